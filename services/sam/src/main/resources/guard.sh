@@ -1,6 +1,6 @@
 # Guards an application: sends it signals, and kills all its processes when the node is gone or a singleton's lease has
 # ended. The processes of the application have $1 and this shell's pid in their environment. $2 and this pid
-# name the application's cgroup, and $3 is its systemd unit; both may be empty. Lines of standard input:
+# name the application's cgroup, and $3 its systemd units (see parts.sh); both may be empty. Lines of standard input:
 #   SIGNAL PROCESS       sends a signal to an instance and its process group
 #   group PROCESS        an instance has started
 #   left PROCESS         it has exited; kills the rest of its group
@@ -16,11 +16,12 @@
 mark=CAROUSEL_SAM_GUARD=$1$$
 reaper_mark=CAROUSEL_SAM_REAPER=$1$$
 cgroup=${2:+$2$$}
-unit=${3:-}
+record=${3:-}
+releasing=
 group=0
 patience=
 # Read it now, because the disk may be stalled when it is needed.
-[ -z "$unit" ] || . "${0%/*}/.unit.sh"
+[ -z "$record" ] || { . "${0%/*}/.parts.sh" && . "${0%/*}/.mounts.sh"; }
 exec 3<&0
 trap '' PIPE
 
@@ -43,7 +44,7 @@ kill_cgroup() {
 end_all() {
     # A subreaper kills all descendants when the main process has died.
     [ "$group" = 0 ] || kill -s KILL -- "-$group"
-    [ -z "$unit" ] || kill_unit
+    [ -z "$record" ] || kill_services
     kill_cgroup
     for file in $(grep -lzxF -e "$reaper_mark" /proc/[0-9]*/environ); do
         process=${file#/proc/}
@@ -58,6 +59,11 @@ end_all() {
             kill -s KILL "${process%/environ}"
         done
     done
+    # In the background, because an unmount can take long.
+    if [ -n "$record" ]; then
+        release_for_guard &
+        releasing=$!
+    fi
 }
 
 # A process that was just started has no group of its own yet.
@@ -172,7 +178,10 @@ while read -r word value extra; do
     esac
 done 2> /dev/null
 trap - EXIT
-[ "$word" = end ] || end_all 2> /dev/null
+if [ "$word" != end ]; then
+    end_all
+    [ -z "$releasing" ] || wait "$releasing"
+fi 2> /dev/null
 if [ -d "$cgroup" ]; then
     kill_cgroup
     rmdir "$cgroup"/*/

@@ -29,9 +29,10 @@ import org.jspecify.annotations.Nullable;
  * @param user the name or id of the user who runs the application, with a clean environment; empty for the node's user
  * @param group the name or id of the primary group; empty for that of {@code user}
  * @param isSingleton whether only one quorate node of those that have the application runs it at a time
- * @param unit the systemd service that the node starts instead of a command, such as {@code nginx.service}; empty for
- *     none. With a unit, {@code command} is empty
+ * @param unit the systemd units that the node starts instead of a command, in this order and separated by spaces, such
+ *     as {@code srv-db.mount postgresql@15-main.service}; empty for none. With a unit, {@code command} is empty
  * @param limits the limits of memory and tasks
+ * @param allowsMountWithoutWatchdog whether a singleton may mount a file system on a node without an armed watchdog
  */
 public record Application(
         String name,
@@ -52,10 +53,55 @@ public record Application(
         String group,
         boolean isSingleton,
         String unit,
-        ResourceLimits limits) {
+        ResourceLimits limits,
+        boolean allowsMountWithoutWatchdog) {
 
     /** The default for {@link #stopTimeoutMillis}: 5 seconds. */
     public static final long STOP_TIMEOUT_MILLIS = 5000;
+
+    /** Creates the settings of an application whose listed mounts need a watchdog. */
+    public Application(
+            String name,
+            List<String> command,
+            @Nullable Path workingDirectory,
+            Map<String, String> environment,
+            Health health,
+            long intervalMillis,
+            long startTimeoutMillis,
+            Recovery recovery,
+            boolean needsQuorum,
+            boolean publishesKeys,
+            String warningSignal,
+            long stopTimeoutMillis,
+            RestartRules restarts,
+            boolean hasSpare,
+            String user,
+            String group,
+            boolean isSingleton,
+            String unit,
+            ResourceLimits limits) {
+        this(
+                name,
+                command,
+                workingDirectory,
+                environment,
+                health,
+                intervalMillis,
+                startTimeoutMillis,
+                recovery,
+                needsQuorum,
+                publishesKeys,
+                warningSignal,
+                stopTimeoutMillis,
+                restarts,
+                hasSpare,
+                user,
+                group,
+                isSingleton,
+                unit,
+                limits,
+                false);
+    }
 
     /** Creates the settings of an application that runs a command without limits of its own. */
     public Application(
@@ -156,10 +202,22 @@ public record Application(
                 false);
     }
 
-    /** Returns the default settings for a systemd service, such as {@code nginx.service}. */
+    /** Returns the default settings for systemd units, such as {@code nginx.service}. See {@link #unit}. */
     public static Application ofUnit(String name, String unit) {
         Builder builder = new Builder(of(name, List.of()));
         builder.unit = unit;
+        return builder.build();
+    }
+
+    /** Returns the names in {@link #unit}, in the order of their start. */
+    public List<String> units() {
+        return unit.isBlank() ? List.of() : List.of(unit.strip().split("\\s+"));
+    }
+
+    /** Returns a copy that accepts the risk of mounting a disk twice. See {@link #allowsMountWithoutWatchdog}. */
+    public Application withMountWithoutWatchdog() {
+        Builder builder = new Builder(this);
+        builder.allowsMountWithoutWatchdog = true;
         return builder.build();
     }
 
@@ -259,6 +317,7 @@ public record Application(
         private boolean isSingleton;
         private String unit;
         private ResourceLimits limits;
+        private boolean allowsMountWithoutWatchdog;
 
         Builder(Application before) {
             this.before = before;
@@ -274,6 +333,7 @@ public record Application(
             isSingleton = before.isSingleton;
             unit = before.unit;
             limits = before.limits;
+            allowsMountWithoutWatchdog = before.allowsMountWithoutWatchdog;
         }
 
         Application build() {
@@ -296,7 +356,8 @@ public record Application(
                     group,
                     isSingleton,
                     unit,
-                    limits);
+                    limits,
+                    allowsMountWithoutWatchdog);
         }
     }
 }

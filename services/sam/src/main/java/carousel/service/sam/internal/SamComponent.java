@@ -12,6 +12,7 @@ import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.ProblemSource;
 import carousel.api.maintenance.Maintenance;
 import carousel.api.node.Node;
+import carousel.api.os.HostWatchdog;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.QuorumState;
 import carousel.api.quorum.QuorumTrack;
@@ -342,6 +343,20 @@ public final class SamComponent implements Sam, ProblemSource {
         if (oldCpg.equals(cpg)) {
             cpg = null;
             notifyPlacement();
+        }
+    }
+
+    @Reference(
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY,
+            cardinality = ReferenceCardinality.OPTIONAL)
+    void bindWatchdog(HostWatchdog watchdog) {
+        lease.useWatchdog(watchdog);
+    }
+
+    void unbindWatchdog(HostWatchdog watchdog) {
+        if (lease.usesWatchdog(watchdog)) {
+            lease.useWatchdog(null);
         }
     }
 

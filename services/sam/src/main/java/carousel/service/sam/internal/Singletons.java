@@ -10,7 +10,9 @@ import carousel.api.node.NodeNames;
 import carousel.api.sam.SingletonStatus;
 import carousel.api.sam.SingletonStatus.Phase;
 import carousel.service.sam.internal.application.SupervisedApplication;
+import carousel.service.sam.internal.application.UnitWatch;
 import carousel.service.sam.internal.config.SamConfiguration;
+import carousel.service.sam.internal.host.Units;
 import carousel.service.sam.internal.io.SupervisorLoop;
 import carousel.service.sam.internal.singleton.Availability;
 import carousel.service.sam.internal.singleton.FencingTokens;
@@ -60,6 +62,7 @@ final class Singletons {
     private final SingletonRecords records;
     private final SingletonAddresses addresses;
     private final OwnerKeys ownerKeys;
+    private final UnitWatch units;
     private final LoopTimer vacancyLog;
     private final List<CompletableFuture<PlacementService>> awaitingStart = new ArrayList<>();
     private final Set<Long> grantedTokens = new HashSet<>();
@@ -79,7 +82,8 @@ final class Singletons {
     private volatile boolean isLeaving;
     private volatile Consumer<MaintenanceState> maintenanceListener = state -> {};
 
-    Singletons(EventLoop loop, Supervisor supervisor, SupervisorServices services, TokenFile tokenFile) {
+    Singletons(
+            EventLoop loop, Supervisor supervisor, SupervisorServices services, TokenFile tokenFile, Units hostUnits) {
         this.loop = loop;
         this.supervisor = supervisor;
         this.services = services;
@@ -89,6 +93,8 @@ final class Singletons {
         records = new SingletonRecords(tokenFile.directory());
         addresses = new SingletonAddresses(loop, services.balancer(), this::applicationsChanged);
         ownerKeys = new OwnerKeys(services.map());
+        units = new UnitWatch(
+                loop, hostUnits, supervisor::applications, services.lease()::resetMillis, this::applicationsChanged);
         vacancyLog = loop.newTimer(() -> statuses.forEach(this::log));
     }
 
@@ -109,6 +115,7 @@ final class Singletons {
     /** Passes the applications of corosync.conf to the supervisor, without the changes of frozen singletons. */
     void configureApplications(SamConfiguration configuration) {
         frozenSettings.configure(configuration);
+        units.configure(configuration);
         records.retain(name ->
                 supervisor.status().stream().anyMatch(status -> status.name().equals(name)));
         applicationsChanged();
@@ -119,11 +126,11 @@ final class Singletons {
         addresses.configure(keys);
     }
 
-    /** Returns a warning for each singleton that this node has given up. */
+    /** Returns the problems of systemd units, and a warning for each singleton that this node has given up. */
     List<Problem> problems() {
-        return singletons()
-                .flatMap(each -> records.problem(each.settings().name()).stream())
-                .toList();
+        List<Problem> problems = new ArrayList<>(units.problems());
+        singletons().forEach(each -> records.problem(each.settings().name()).ifPresent(problems::add));
+        return problems;
     }
 
     private Stream<SupervisedApplication> singletons() {
@@ -199,6 +206,7 @@ final class Singletons {
     }
 
     private void publish() {
+        units.check();
         isPublishing = false;
         if (running == null
                 && settings != null
@@ -215,6 +223,7 @@ final class Singletons {
             Set<Long> returned = new HashSet<>(grantedTokens);
             supervisor.applications().forEach(application -> returned.remove(application.fencingToken()));
             grantedTokens.removeAll(returned);
+            present.service().setResources(units.resources());
             present.service().localChanged(localStates(), returned);
             awaitingStart.forEach(started -> started.complete(present.service()));
             awaitingStart.clear();
@@ -270,6 +279,9 @@ final class Singletons {
                                 records.ownedToken(name)));
             }
         }
+        units.availability()
+                .forEach((name, limit) -> states.put(
+                        name, states.getOrDefault(name, LocalState.ABSENT).limitedTo(limit)));
         return states;
     }
 
@@ -289,6 +301,7 @@ final class Singletons {
                     new MaintenanceReplica(own, tokens, stored, maintenanceFile),
                     new Decisions());
             // The very first report must list the instances that are still running without "singleton".
+            service.setResources(units.resources());
             service.localChanged(localStates(), Set.of());
             running = new Running(own, service);
             servicesChanged();

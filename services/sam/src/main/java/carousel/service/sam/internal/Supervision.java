@@ -45,7 +45,7 @@ final class Supervision {
                         services.beforeStart(),
                         () -> singletons().applicationsChanged()),
                 host::javaCommand);
-        singletons = new Singletons(loop, supervisor, services, new TokenFile(host.directory()));
+        singletons = new Singletons(loop, supervisor, services, new TokenFile(host.directory()), host.units());
         plannedStop = new PlannedStop(loop, supervisor, singletons, services.votes());
         try {
             server = new ChildServer(host.directory(), loop, supervisor);

@@ -15,7 +15,6 @@ import carousel.service.sam.internal.application.DeferredApplication;
 import carousel.service.sam.internal.application.Instance;
 import carousel.service.sam.internal.application.SupervisedApplication;
 import carousel.service.sam.internal.application.SupervisorContext;
-import carousel.service.sam.internal.application.UnitWatch;
 import carousel.service.sam.internal.config.ApplicationKeys;
 import carousel.service.sam.internal.config.SamConfiguration;
 import carousel.service.sam.internal.io.Child;
@@ -24,6 +23,7 @@ import carousel.service.sam.internal.io.ChildListener;
 import carousel.text.log.Futures;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -67,9 +67,6 @@ final class Supervisor implements ChildAcceptor {
     /** The rejected applications whose settings are valid, but need something that this host lacks. */
     private final Map<String, DeferredApplication> deferred = new HashMap<>();
 
-    /** Watches the units of the deferred applications that have no supervised predecessor. */
-    private final Map<Application, UnitWatch> deferredUnits = new HashMap<>();
-
     /** The deferred applications that were stopped, and so must not start when the host is ready. */
     private final Set<String> held = new HashSet<>();
 
@@ -85,19 +82,11 @@ final class Supervisor implements ChildAcceptor {
     }
 
     private void poll() {
-        if (!applications.isEmpty() || !deferred.isEmpty()) {
+        if (!applications.isEmpty()) {
             pollTimer.start(POLL_INTERVAL_NANOS);
         }
         applications.keySet().forEach(context.host()::trimOutput);
         applications().forEach(SupervisedApplication::poll);
-        List<Application> waiting = deferred.values().stream()
-                .map(DeferredApplication::settings)
-                .filter(settings -> !applications.containsKey(settings.name()))
-                .toList();
-        deferredUnits.keySet().retainAll(waiting);
-        waiting.forEach(settings -> deferredUnits
-                .computeIfAbsent(settings, unused -> new UnitWatch(settings, context))
-                .poll(false));
     }
 
     // ---- corosync.conf
@@ -145,9 +134,6 @@ final class Supervisor implements ChildAcceptor {
     private void defer(Application application, String problem) {
         String name = application.name();
         deferred.put(name, new DeferredApplication(application, problem, context, () -> retry(name)));
-        if (!pollTimer.isRunning()) {
-            pollTimer.start(POLL_INTERVAL_NANOS);
-        }
     }
 
     private void cancelRetries() {
@@ -255,9 +241,8 @@ final class Supervisor implements ChildAcceptor {
         } catch (IllegalArgumentException e) {
             throw invalidApplication(name, String.valueOf(e.getMessage()));
         }
-        if (!checked.unit().isEmpty()
-                && applications().stream()
-                        .anyMatch(other -> other.settings().unit().equals(checked.unit()))) {
+        if (applications().stream()
+                .anyMatch(other -> !Collections.disjoint(other.settings().units(), checked.units()))) {
             throw invalidApplication(name, "another application has the same unit");
         }
         check(checked);
@@ -402,7 +387,6 @@ final class Supervisor implements ChildAcceptor {
             }
             problems.addAll(application.problems());
         });
-        deferredUnits.values().forEach(unit -> problems.addAll(unit.problems()));
         return problems;
     }
 

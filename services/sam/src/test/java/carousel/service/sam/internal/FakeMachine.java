@@ -9,6 +9,7 @@ import carousel.service.sam.internal.application.SupervisorContext;
 import carousel.service.sam.internal.host.ExitReport;
 import carousel.service.sam.internal.host.HealthProbes;
 import carousel.service.sam.internal.host.ProcessHost;
+import carousel.service.sam.internal.host.Units;
 import carousel.service.sam.internal.io.Child;
 import carousel.service.sam.internal.io.ChildEndpoints;
 import carousel.service.sam.internal.singleton.Permit;
@@ -51,10 +52,7 @@ final class FakeMachine implements ProcessHost, HealthProbes, ChildEndpoints {
 
     ExitReport exitReport = ExitReport.NONE;
 
-    /** Whether the unit has processes. They survive a kill, but not the stop of a stray copy. */
-    boolean isUnitRunning;
-
-    String autostart = "";
+    final FakeUnits units = new FakeUnits();
     boolean lacksThreads;
 
     /** The duration of a health check. */
@@ -161,20 +159,8 @@ final class FakeMachine implements ProcessHost, HealthProbes, ChildEndpoints {
     }
 
     @Override
-    public CompletableFuture<Boolean> killUnit(Application application) {
-        return CompletableFuture.completedFuture(!isUnitRunning);
-    }
-
-    @Override
-    public CompletableFuture<Boolean> stopStrayUnit(Application application) {
-        boolean wasRunning = isUnitRunning;
-        isUnitRunning = false;
-        return CompletableFuture.completedFuture(wasRunning);
-    }
-
-    @Override
-    public CompletableFuture<String> unitAutostart(Application application) {
-        return CompletableFuture.completedFuture(autostart);
+    public Units units() {
+        return units;
     }
 
     @Override

@@ -172,29 +172,30 @@ class HostTroubleTest {
         machine.loop.advanceMillis(1000);
         assertEquals(State.STARTING, status().state());
         machine.isHealthy = true;
-        machine.isUnitRunning = true;
+        machine.units.stuck = "web.service";
         machine.loop.advanceMillis(100);
         assertEquals(State.RUNNING, status().state());
         machine.exitLastInstance(3);
         machine.loop.advanceMillis(100_000);
         assertEquals(State.STOPPING, status().state());
-        machine.isUnitRunning = false;
-        machine.loop.advanceMillis(1000);
+        assertEquals(List.of("application_unkillable"), problemKinds());
+        machine.units.stuck = "";
+        machine.loop.advanceMillis(2000);
         assertEquals(2, status().instance());
         assertEquals("exited, because web.service has failed", status().lastFailure());
     }
 
     @Test
-    void standbyNodeStopsACopyOfTheUnitAndReportsItsAutomaticStart() {
-        machine.autostart = "web.service is enabled at boot.";
-        configure(Application.ofUnit("app", "web.service").asSingleton());
-        machine.isUnitRunning = true;
-        machine.loop.advanceMillis(2000);
-        assertFalse(machine.isUnitRunning);
-        assertEquals(List.of("unit_starts_by_itself"), problemKinds());
-        machine.autostart = "";
-        machine.loop.advanceMillis(30_000);
-        assertEquals(List.of(), problemKinds());
+    void otherUnitsGetTheStopTimeoutAfterAFailureAndAMountThatRemainsIsCritical() {
+        machine.isHealthy = true;
+        configure(Application.ofUnit("app", "srv.mount db.service"));
+        machine.units.stuck = "srv.mount";
+        machine.exitLastInstance(3);
+        assertEquals(Application.STOP_TIMEOUT_MILLIS, machine.units.graceMillis);
+        machine.loop.advanceMillis(10_000);
+        assertEquals(0, machine.units.graceMillis);
+        assertEquals(State.STOPPING, status().state());
+        assertEquals(List.of("mount_not_released"), problemKinds());
     }
 
     @Test
@@ -208,12 +209,5 @@ class HostTroubleTest {
         machine.isHealthy = true;
         machine.loop.advanceMillis(1000);
         assertEquals(List.of(), problemKinds());
-    }
-
-    @Test
-    void stopsAStrayUnitAlsoWhileItsApplicationLacksAProgram() {
-        machine.isUnitRunning = true;
-        configureWithoutProgram(Application.ofUnit("app", "nginx.service").asSingleton());
-        assertFalse(machine.isUnitRunning);
     }
 }

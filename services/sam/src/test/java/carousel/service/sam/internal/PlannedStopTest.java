@@ -39,7 +39,8 @@ class PlannedStopTest {
                 CompletableFuture::new,
                 () -> null,
                 () -> {});
-        Singletons singletons = new Singletons(machine.loop, supervisor, services, new TokenFile(directory));
+        Singletons singletons =
+                new Singletons(machine.loop, supervisor, services, new TokenFile(directory), machine.units);
         stop = new PlannedStop(machine.loop, supervisor, singletons, () -> null);
         machine.exitsOnWarning = false;
         configure("db");

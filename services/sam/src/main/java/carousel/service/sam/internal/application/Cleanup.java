@@ -1,10 +1,13 @@
 package carousel.service.sam.internal.application;
 
+import carousel.api.diagnosis.Problem;
+import carousel.api.diagnosis.Problem.Severity;
 import carousel.api.loop.LoopTimer;
 import carousel.api.sam.Application;
-import carousel.text.log.Futures;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,10 +28,19 @@ final class Cleanup {
     private final Runnable done;
     private final LoopTimer timer;
     private final long beginNanos;
+    private final long graceMillis;
     private boolean isOverdue;
-    private boolean isCancelled;
+    private @Nullable UnitRelease units;
 
-    Cleanup(Application settings, SupervisorContext context, Process process, LongSupplier spareId, Runnable done) {
+    /** {@code graceMillis} is the time that the systemd units which still run get for a clean stop. */
+    Cleanup(
+            Application settings,
+            SupervisorContext context,
+            Process process,
+            LongSupplier spareId,
+            long graceMillis,
+            Runnable done) {
+        this.graceMillis = graceMillis;
         this.settings = settings;
         this.context = context;
         this.process = process;
@@ -44,22 +56,8 @@ final class Cleanup {
         } else if (settings.unit().isEmpty()) {
             done.run();
         } else {
-            Futures.whenDone(
-                    context.probes().killUnit(settings),
-                    LOG,
-                    "Stopping " + settings.unit(),
-                    (isGone, failure) -> context.onLoop(() -> unitKilled(failure == null && isGone)));
-        }
-    }
-
-    private void unitKilled(boolean isGone) {
-        if (isCancelled) {
-            return;
-        }
-        if (isGone) {
-            done.run();
-        } else {
-            retry();
+            units = new UnitRelease(context.loop(), context.host().units(), settings.name(), settings.units(), done);
+            units.start(graceMillis);
         }
     }
 
@@ -75,13 +73,25 @@ final class Cleanup {
         timer.start(Math.min(MAX_DELAY_NANOS, Math.max(MIN_DELAY_NANOS, elapsedNanos / 2)));
     }
 
-    /** Returns whether processes have survived SIGKILL for seconds. */
-    boolean isOverdue() {
-        return isOverdue;
+    /** Returns what has survived SIGKILL or an unmount for seconds. */
+    List<Problem> problems() {
+        if (units != null) {
+            return units.problems();
+        }
+        return isOverdue
+                ? List.of(new Problem(
+                        Severity.CRITICAL,
+                        "application_unkillable",
+                        settings.name(),
+                        "Processes of application " + settings.name() + " have not exited after SIGKILL.",
+                        "It does not restart or move until they are gone. Check its disks, or reboot the node."))
+                : List.of();
     }
 
     void cancel() {
-        isCancelled = true;
         timer.cancel();
+        if (units != null) {
+            units.cancel();
+        }
     }
 }

@@ -21,7 +21,8 @@ final class ExitReason {
 
     static String of(Application settings, int status, ExitReport report) {
         if (!settings.unit().isEmpty() && (status == 0 || status == UNIT_FAILED_STATUS)) {
-            return "exited, because " + settings.unit() + (status == 0 ? " has stopped" : " has failed");
+            String subject = settings.units().size() == 1 ? settings.unit() : "one of its units";
+            return "exited, because " + subject + (status == 0 ? " has stopped" : " has failed");
         }
         if (isBackgrounded(status, report)) {
             return "went into the background, so its processes were killed";

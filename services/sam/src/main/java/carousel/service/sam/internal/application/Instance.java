@@ -124,13 +124,17 @@ public final class Instance {
             return;
         }
         boolean isUnrequested = !isStopping;
+        // When one unit of a chain fails, the others still stop cleanly.
+        long graceMillis = isUnrequested
+                ? settings.stopTimeoutMillis()
+                : Math.max(0, TimeUnit.NANOSECONDS.toMillis(killNanos - loop.nanoTime()));
         isStopping = true;
         killNanos = loop.nanoTime();
         deadline.cancel();
         nextProbe.cancel();
         report = context.host().inspect(settings.name(), guard.pid(), number, process);
         guard.instanceExited(process);
-        cleanup = new Cleanup(settings, context, process, owner::spareId, () -> allExited(isUnrequested));
+        cleanup = new Cleanup(settings, context, process, owner::spareId, graceMillis, () -> allExited(isUnrequested));
         cleanup.run();
     }
 
@@ -166,13 +170,8 @@ public final class Instance {
 
     /** Returns the faults that the application's state does not show. */
     List<Problem> problems() {
-        if (cleanup != null && cleanup.isOverdue()) {
-            return List.of(new Problem(
-                    Severity.CRITICAL,
-                    "application_unkillable",
-                    settings.name(),
-                    "Processes of application " + settings.name() + " have not exited after SIGKILL.",
-                    "It does not restart or move until they are gone. Check its disks, or reboot the node."));
+        if (cleanup != null && !cleanup.problems().isEmpty()) {
+            return cleanup.problems();
         }
         if (checkProblem.isEmpty()) {
             return isStopping ? List.of() : healthProblems();

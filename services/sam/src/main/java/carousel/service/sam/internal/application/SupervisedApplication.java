@@ -42,7 +42,6 @@ public final class SupervisedApplication implements Instance.Owner {
     private final ApplicationPublisher statusPublisher;
     private final GuardManager guards;
     private final SpareProcess spare;
-    private final UnitWatch unitWatch;
     private final RestartBackoff failures;
     private final Probation probation;
     private final LoopTimer restartTimer;
@@ -81,7 +80,6 @@ public final class SupervisedApplication implements Instance.Owner {
         this.context = context;
         this.statusPublisher = new ApplicationPublisher(settings, context);
         this.guards = new GuardManager(settings, context, this::guardLost);
-        this.unitWatch = new UnitWatch(settings, context);
         this.spare = new SpareProcess(settings, context.host());
         this.failures = new RestartBackoff(settings.restarts(), snapshot.failures());
         this.probation = new Probation(settings, context);
@@ -117,11 +115,11 @@ public final class SupervisedApplication implements Instance.Owner {
 
     /** Returns the faults that the state does not show. */
     public List<Problem> problems() {
-        List<Problem> problems = new ArrayList<>(unitWatch.problems());
-        if (instance != null) {
-            problems.addAll(instance.problems());
-        }
-        return problems;
+        return instance == null ? List.of() : instance.problems();
+    }
+
+    boolean hasInstance() {
+        return instance != null;
     }
 
     // ---- requests and events
@@ -129,7 +127,6 @@ public final class SupervisedApplication implements Instance.Owner {
     /** Checks the processes. Call it once per second. */
     public void poll() {
         guards.poll();
-        unitWatch.poll(instance != null);
         if (instance != null) {
             instance.poll();
         }
@@ -228,6 +225,11 @@ public final class SupervisedApplication implements Instance.Owner {
     /** Returns the fencing token of the current instance, or 0. */
     public long fencingToken() {
         return permit == null ? 0 : permit.token();
+    }
+
+    /** Returns {@link Permit#resetMillis} of the current instance, or 0. */
+    long resetMillis() {
+        return permit == null ? 0 : permit.resetMillis();
     }
 
     @Override

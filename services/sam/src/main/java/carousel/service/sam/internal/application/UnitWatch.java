@@ -1,91 +1,332 @@
 package carousel.service.sam.internal.application;
 
 import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.Problem.Severity;
+import carousel.api.loop.EventLoop;
+import carousel.api.loop.LoopTimer;
 import carousel.api.sam.Application;
+import carousel.service.sam.internal.config.SamConfiguration;
+import carousel.service.sam.internal.host.UnitChain;
+import carousel.service.sam.internal.host.Units;
+import carousel.service.sam.internal.host.Units.Restriction;
+import carousel.service.sam.internal.singleton.Availability;
+import carousel.service.sam.internal.singleton.Resources;
 import carousel.text.log.Futures;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches a systemd unit that may run only when the supervisor starts it: stops other copies, and warns if systemd would
- * start the unit by itself. Use only on the supervisor's event loop.
+ * Keeps the units of singletons, and of applications that need quorum, from running without an instance. systemd
+ * enforces that through drop-ins. This class keeps those up to date, stops what was started without them, and keeps all
+ * nodes from starting a singleton while a part of it is active here. Use only on the supervisor's event loop.
  */
 public final class UnitWatch {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
-    private static final int POLLS_PER_STRAY_CHECK = 2;
-    private static final int POLLS_PER_AUTOSTART_CHECK = 30;
 
-    private final Application settings;
-    private final SupervisorContext context;
-    private long polls;
-    private boolean isCheckingStray;
-    private String autostart = "";
+    /** A check reads a few files, and starts a process only after a change. */
+    private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The latest warning about a copy, so that a lasting fault is logged once. */
-    private String strayWarning = "";
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    public UnitWatch(Application settings, SupervisorContext context) {
-        this.settings = settings;
-        this.context = context;
+    /** The state of one application. Its settings are null if they are invalid or removed. */
+    private static final class Entry {
+        @Nullable
+        Application settings;
+
+        @Nullable
+        Restriction restriction;
+
+        @Nullable
+        SupervisedApplication running;
+
+        @Nullable
+        UnitRelease release;
+
+        /** The exclusive mounts that are active without an instance. */
+        List<String> mounted = List.of();
+
+        /** Whether an instance of another application has one of the units, as after a change of the name. */
+        boolean isShared;
+
+        Optional<UnitChain> chain() {
+            return restriction != null
+                    ? Optional.of(restriction.chain())
+                    : Optional.ofNullable(settings).map(UnitChain::listed);
+        }
     }
 
-    /** Runs the checks that are due. Call it once per second. */
-    public void poll(boolean hasInstance) {
-        if (settings.unit().isEmpty() || !(settings.isSingleton() || settings.needsQuorum())) {
+    private final EventLoop loop;
+    private final Units units;
+    private final Supplier<List<SupervisedApplication>> supervised;
+    private final LongSupplier resetMillis;
+    private final Runnable changed;
+    private final LoopTimer timer;
+    private final LoopTimer retry;
+    private final SortedMap<String, Entry> entries = new TreeMap<>();
+
+    private @Nullable SamConfiguration configuration;
+    private boolean isRestricting;
+
+    /** What the latest restriction was based on. It is repeated when this changes. */
+    private List<Object> restrictedFor = List.of();
+
+    private List<Object> published = List.of();
+    private List<Problem> logged = List.of();
+
+    /**
+     * Creates a watch that does nothing until it is configured.
+     *
+     * @param resetMillis supplies the time in which the watchdog would reset the host, or 0 if it is not armed
+     * @param changed called when {@link #availability} or {@link #resources} may have changed
+     */
+    public UnitWatch(
+            EventLoop loop,
+            Units units,
+            Supplier<List<SupervisedApplication>> supervised,
+            LongSupplier resetMillis,
+            Runnable changed) {
+        this.loop = loop;
+        this.units = units;
+        this.supervised = supervised;
+        this.resetMillis = resetMillis;
+        this.changed = changed;
+        timer = loop.newTimer(this::check);
+        retry = loop.newTimer(this::restrictAgain);
+    }
+
+    public void configure(SamConfiguration next) {
+        configuration = next;
+        restrictAgain();
+    }
+
+    private void restrictAgain() {
+        restrictedFor = List.of();
+        check();
+    }
+
+    /** Applies the current state of the applications and of the host. */
+    public void check() {
+        SamConfiguration current = configuration;
+        if (current == null) {
             return;
         }
-        if (polls % POLLS_PER_AUTOSTART_CHECK == 0) {
-            Futures.whenDone(
-                    context.probes().unitAutostart(settings),
-                    LOG,
-                    "Checking " + settings.unit(),
-                    (found, failure) -> context.onLoop(() -> autostartChecked(found)));
+        Map<String, Application> wanted = new TreeMap<>();
+        Map<String, SupervisedApplication> running = new HashMap<>();
+        current.applications().forEach(application -> wanted.put(application.name(), application));
+        for (SupervisedApplication application : supervised.get()) {
+            wanted.put(application.settings().name(), application.settings());
+            if (application.hasInstance()) {
+                running.put(application.settings().name(), application);
+            }
         }
-        if (polls % POLLS_PER_STRAY_CHECK == 0 && !hasInstance && !isCheckingStray) {
-            isCheckingStray = true;
-            Futures.whenDone(
-                    context.probes().stopStrayUnit(settings),
-                    LOG,
-                    "Checking " + settings.unit(),
-                    (wasRunning, failure) ->
-                            context.onLoop(() -> strayChecked(failure == null && wasRunning, failure)));
+        wanted.values().removeIf(application -> !UnitChain.isRestricted(application));
+        Set<String> unreleased = new HashSet<>(units.unreleased());
+        unreleased.removeAll(running.keySet());
+
+        wanted.keySet().forEach(name -> entries.putIfAbsent(name, new Entry()));
+        unreleased.forEach(name -> entries.putIfAbsent(name, new Entry()));
+        entries.forEach((name, entry) -> {
+            update(entry, wanted.get(name), running.get(name), List.copyOf(running.values()));
+            if (unreleased.contains(name)) {
+                release(name, entry, List.of(), 0);
+            }
+        });
+        entries.values().removeIf(entry -> entry.settings == null && entry.release == null);
+        restrict(
+                List.copyOf(wanted.values()),
+                running.keySet(),
+                current.rejected().keySet());
+        publish();
+        if (!entries.isEmpty() && !timer.isRunning()) {
+            timer.start(CHECK_INTERVAL_NANOS);
         }
-        polls++;
     }
 
-    private void autostartChecked(@Nullable String found) {
-        if (found != null && !found.equals(autostart)) {
-            autostart = found;
-            problems().forEach(problem -> LOG.warn("{} {}", problem.message(), problem.advice()));
+    private void update(
+            Entry entry,
+            @Nullable Application settings,
+            @Nullable SupervisedApplication running,
+            List<SupervisedApplication> allRunning) {
+        if (settings == null || !settings.equals(entry.settings)) {
+            entry.restriction = null;
         }
+        entry.settings = settings;
+        entry.running = running;
+        if (running != null && entry.release != null) {
+            entry.release.cancel(); // the instance takes the parts over
+            entry.release = null;
+        }
+        boolean isIdleSingleton = running == null && settings != null && settings.isSingleton();
+        entry.mounted = isIdleSingleton
+                ? units.mounted(entry.chain().map(UnitChain::exclusiveMounts).orElse(List.of()))
+                : List.of();
+        entry.isShared = running == null
+                && settings != null
+                && allRunning.stream()
+                        .anyMatch(
+                                other -> !Collections.disjoint(other.settings().units(), settings.units()));
     }
 
-    private void strayChecked(boolean wasRunning, @Nullable Throwable failure) {
-        isCheckingStray = false;
-        String warning = "";
+    private void restrict(List<Application> wanted, Set<String> running, Set<String> rejected) {
+        Set<String> kept = new HashSet<>(rejected);
+        kept.addAll(entries.keySet());
+        List<String> unmoved = entries.values().stream()
+                .flatMap(entry -> entry.chain().stream())
+                .flatMap(chain -> chain.unmovedMounts().stream())
+                .toList();
+        // A start can change the chain, so the running applications are part of the basis.
+        List<Object> basis = List.of(wanted, Set.copyOf(running), kept, units.fingerprint(), units.mounted(unmoved));
+        if (isRestricting || basis.equals(restrictedFor)) {
+            return;
+        }
+        isRestricting = true;
+        restrictedFor = basis;
+        Futures.whenDone(
+                units.restrict(wanted, Set.copyOf(running), kept),
+                LOG,
+                "Restricting the units of applications",
+                (results, failure) -> loop.tryExecute(() -> restricted(wanted, results, failure)));
+    }
+
+    private void restricted(
+            List<Application> wanted, @Nullable Map<String, Restriction> results, @Nullable Throwable failure) {
+        isRestricting = false;
+        String reason =
+                failure == null ? "" : String.valueOf(Futures.cause(failure).getMessage());
         if (failure != null) {
-            warning = "Cannot make sure that " + settings.unit() + " is stopped on this node: " + failure.getMessage();
-        } else if (wasRunning) {
-            warning = "Stopped " + settings.unit() + ", which ran although this node does not run application "
-                    + settings.name() + ". Do not start it with systemctl.";
+            LOG.warn("Cannot update the drop-ins of the applications' systemd units: {}.", reason);
+            retry.start(RETRY_NANOS);
         }
-        if (!warning.isEmpty() && !warning.equals(strayWarning)) {
-            LOG.warn("{}", warning);
+        for (Application settings : wanted) {
+            Entry entry = entries.get(settings.name());
+            if (entry == null || !settings.equals(entry.settings)) {
+                continue;
+            }
+            Restriction result = new Restriction(UnitChain.listed(settings), false, reason);
+            result = results == null ? result : results.getOrDefault(settings.name(), result);
+            entry.restriction = result;
+            if (!result.failure().isEmpty()) {
+                retry.start(RETRY_NANOS);
+            }
+            if (result.runsUncontrolled() && entry.running == null && entry.release == null && !entry.isShared) {
+                LOG.warn(
+                        "Stopping {}, which was started although this node does not run application {}.",
+                        settings.unit(),
+                        settings.name());
+                release(settings.name(), entry, result.chain().parts(), settings.stopTimeoutMillis());
+            }
         }
-        strayWarning = warning;
+        check();
+    }
+
+    private void release(String name, Entry entry, List<String> parts, long graceMillis) {
+        if (entry.release == null) {
+            entry.release = new UnitRelease(loop, units, name, parts, () -> {
+                entry.release = null;
+                check();
+            });
+            entry.release.start(graceMillis);
+        }
+    }
+
+    private void publish() {
+        List<Object> now = List.of(availability(), resources());
+        if (!now.equals(published)) {
+            published = now;
+            changed.run();
+        }
+        List<Problem> problems = hostProblems();
+        problems.stream()
+                .filter(problem -> !logged.contains(problem))
+                .forEach(problem -> LOG.warn("{} {}", problem.message(), problem.advice()));
+        logged = problems;
+    }
+
+    /** Returns the singletons without an instance that are not ready for one, with what to report for them. */
+    public Map<String, Availability> availability() {
+        Map<String, Availability> limits = new TreeMap<>();
+        entries.forEach((name, entry) -> {
+            if (entry.settings != null && !entry.settings.isSingleton()) {
+                return;
+            }
+            if (entry.release != null || entry.isShared || !entry.mounted.isEmpty()) {
+                limits.put(name, Availability.UNCOORDINATED);
+            } else if (entry.running == null && lacksRequiredWatchdog(entry)) {
+                limits.put(name, Availability.UNAVAILABLE);
+            } else if (entry.running == null && entry.restriction == null) {
+                limits.put(name, Availability.BUSY);
+            }
+        });
+        return limits;
+    }
+
+    private boolean lacksRequiredWatchdog(Entry entry) {
+        return entry.settings != null && UnitChain.requiresWatchdog(entry.settings) && resetMillis(entry) == 0;
+    }
+
+    private long resetMillis(Entry entry) {
+        return entry.running == null ? resetMillis.getAsLong() : entry.running.resetMillis();
+    }
+
+    /** Returns what each singleton with units occupies while it runs on this node. */
+    public Map<String, Resources> resources() {
+        Map<String, Resources> resources = new TreeMap<>();
+        entries.forEach((name, entry) -> {
+            if (entry.settings != null && entry.settings.isSingleton()) {
+                boolean needsRelease =
+                        entry.running != null || entry.chain().orElseThrow().needsRelease();
+                resources.put(name, new Resources(entry.settings.units(), needsRelease ? resetMillis(entry) : 0));
+            }
+        });
+        return resources;
     }
 
     public List<Problem> problems() {
-        return autostart.isEmpty()
-                ? List.of()
-                : List.of(new Problem(
-                        Severity.WARNING,
-                        "unit_starts_by_itself",
-                        settings.name(),
-                        "systemd can start application " + settings.name() + " on a node that must not run it.",
-                        autostart));
+        List<Problem> problems = hostProblems();
+        for (Entry entry : entries.values()) {
+            if (entry.release != null) {
+                problems.addAll(entry.release.problems());
+            }
+        }
+        return problems;
+    }
+
+    private List<Problem> hostProblems() {
+        List<Problem> problems = new ArrayList<>();
+        entries.forEach((name, entry) -> {
+            Application settings = entry.settings;
+            Restriction restriction = entry.restriction;
+            if (entry.release == null && restriction != null && !entry.isShared) {
+                entry.mounted.forEach(mount -> problems.add(UnitProblems.mountedWithoutInstance(name, mount)));
+            }
+            if (settings == null || restriction == null) {
+                return;
+            }
+            UnitChain chain = restriction.chain();
+            if (!restriction.failure().isEmpty() && !entry.isShared) {
+                problems.add(UnitProblems.notRestricted(name, restriction.failure()));
+            }
+            chain.unmovedMounts().forEach(mount -> problems.add(UnitProblems.mountNotMoved(name, mount)));
+            if (settings.isSingleton()
+                    && !settings.allowsMountWithoutWatchdog()
+                    && !chain.mounts().isEmpty()
+                    && resetMillis(entry) == 0) {
+                problems.add(UnitProblems.watchdogMissing(name, chain.mounts(), lacksRequiredWatchdog(entry)));
+            }
+        });
+        return problems;
     }
 }

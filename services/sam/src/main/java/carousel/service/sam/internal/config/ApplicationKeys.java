@@ -107,6 +107,9 @@ public final class ApplicationKeys {
         if (application.unit().isEmpty() || !application.command().isEmpty()) {
             keys.put("command", CommandArguments.join(application.command()));
         }
+        if (application.allowsMountWithoutWatchdog()) {
+            keys.put(SamKeys.MOUNT_WITHOUT_WATCHDOG.name(), "yes");
+        }
         LimitKeys.write(application.limits(), keys);
         Path workingDirectory = application.workingDirectory();
         if (workingDirectory != null) {
@@ -186,10 +189,13 @@ public final class ApplicationKeys {
                 account(SamKeys.USER.name()),
                 account(SamKeys.GROUP.name()),
                 isSingleton(),
-                SamKeys.UNIT.valueIn(keys),
-                LimitKeys.read(values));
+                UnitKeys.normalise(SamKeys.UNIT.valueIn(keys)),
+                LimitKeys.read(values),
+                values.flag(SamKeys.MOUNT_WITHOUT_WATCHDOG));
         if (keys.containsKey("unit")) {
             UnitKeys.check(application);
+        } else if (application.allowsMountWithoutWatchdog()) {
+            throw new IllegalArgumentException("the key mount_without_watchdog requires the key unit");
         }
         return application;
     }

@@ -4,6 +4,7 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.QuorumConfiguration;
 import carousel.api.sam.Application;
 import carousel.service.sam.internal.config.ApplicationKeys.JavaCommand;
+import carousel.service.sam.internal.host.UnitChain;
 import carousel.text.value.Booleans;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,6 +21,7 @@ import java.util.TreeMap;
  */
 public final class ConfigurationSection {
     private static final String PREFIX = "sam.application.";
+    private static final String WATCHDOG_DEVICE = "resources.watchdog_device";
 
     private ConfigurationSection() {}
 
@@ -49,8 +51,14 @@ public final class ConfigurationSection {
                     throw new IllegalArgumentException("its command starts a system service, which would keep running"
                             + " after the singleton has moved; name that service with the key unit instead");
                 }
-                if (!application.unit().isEmpty() && !units.add(application.unit())) {
+                if (!application.units().stream().allMatch(units::add)) {
                     throw new IllegalArgumentException("another application has the same unit");
+                }
+                if (UnitChain.requiresWatchdog(application)
+                        && all.getOrDefault(WATCHDOG_DEVICE, "").matches("|off")) {
+                    throw new IllegalArgumentException("it lists a mount, which needs a watchdog that resets a node"
+                            + " that cannot unmount; set " + WATCHDOG_DEVICE
+                            + ", or accept the risk with mount_without_watchdog: yes");
                 }
                 applications.add(application);
             } catch (IllegalArgumentException e) {

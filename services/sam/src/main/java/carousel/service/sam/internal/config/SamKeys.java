@@ -32,8 +32,17 @@ final class SamKeys {
     /** With {@code class}, the options of the JVM. */
     static final Key JAVA_OPTIONS = TABLE.add(Key.text("java_options"));
 
-    /** A systemd service, such as {@code nginx.service}, instead of {@code command}. */
+    /**
+     * A systemd service instead of {@code command}, or up to 32 services and mounts in the order of their start, such as
+     * {@code srv-db.mount postgresql@15-main.service}.
+     */
     static final Key UNIT = TABLE.add(Key.text("unit"));
+
+    /**
+     * With {@code yes}, a singleton mounts file systems without an armed watchdog. A shared disk is then mounted twice
+     * if a node loses its lease and cannot unmount it.
+     */
+    static final Key MOUNT_WITHOUT_WATCHDOG = TABLE.add(Key.flag("mount_without_watchdog", false));
 
     /** The name or id of the user who runs the application. */
     static final Key USER = TABLE.add(Key.text("user").defaultIs("the node's user"));

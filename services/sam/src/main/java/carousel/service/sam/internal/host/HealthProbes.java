@@ -3,7 +3,7 @@ package carousel.service.sam.internal.host;
 import carousel.api.sam.Application;
 import java.util.concurrent.CompletableFuture;
 
-/** Runs checks and unit commands, which block, outside the supervisor's event loop. Futures complete on any thread. */
+/** Runs checks, which block, outside the supervisor's event loop. Futures complete on any thread. */
 public interface HealthProbes {
     /**
      * Runs a health check. The result says why the check failed and contains no secret, or is empty if the application
@@ -18,13 +18,4 @@ public interface HealthProbes {
 
     /** Returns whether a check has not begun yet, because no thread could be started for it. */
     boolean isWaitingForThread();
-
-    /** Kills an application's systemd unit unless it has stopped. The result is true if its processes are gone. */
-    CompletableFuture<Boolean> killUnit(Application application);
-
-    /** Stops an application's unit if it runs without an instance. The result is true if it did. */
-    CompletableFuture<Boolean> stopStrayUnit(Application application);
-
-    /** Returns how systemd would start an application's unit by itself, as full sentences, or an empty string. */
-    CompletableFuture<String> unitAutostart(Application application);
 }

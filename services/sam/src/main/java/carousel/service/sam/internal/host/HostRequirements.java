@@ -42,7 +42,7 @@ public final class HostRequirements {
     }
 
     static @Nullable String unitProblem(Application application) {
-        return application.unit().isEmpty() ? null : Systemd.problem(application.unit());
+        return application.unit().isEmpty() ? null : Systemd.problem(application.units());
     }
 
     private static boolean hasRelativeProgram(Application application) {

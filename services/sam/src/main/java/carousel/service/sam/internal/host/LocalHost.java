@@ -59,7 +59,7 @@ public final class LocalHost implements ProcessHost {
     private final Path runtimeDirectory;
     private final boolean isRoot;
     private final Confinement confinement;
-    private final UnitScript units;
+    private final SystemdUnits units;
 
     /** The accounts by user and group, so that health checks and automatic restarts need no lookup. */
     private final Map<List<String>, Account> accounts = new ConcurrentHashMap<>();
@@ -89,7 +89,10 @@ public final class LocalHost implements ProcessHost {
                 unpack("/start.sh", ".start.sh"),
                 unpack("/reaper.pl", ".reaper.pl"),
                 ApplicationCgroups.locate(Integer.toHexString(directoryId.hashCode())));
-        units = new UnitScript(unpack("/unit.sh", ".unit.sh"), runtimeDirectory.resolve("units"));
+        unpack("/parts.sh", ".parts.sh");
+        unpack("/mounts.sh", ".mounts.sh");
+        units = new SystemdUnits(
+                this.directory, new UnitScript(unpack("/unit.sh", ".unit.sh"), runtimeDirectory.resolve("units")));
     }
 
     private Path unpack(String resource, String name) throws IOException {
@@ -144,10 +147,17 @@ public final class LocalHost implements ProcessHost {
     /** Removes the cgroups that have no processes. Call it after the supervisor has stopped. */
     public void close() {
         confinement.prune();
+        units.close();
     }
 
-    UnitScript units() {
+    @Override
+    public Units units() {
         return units;
+    }
+
+    /** Returns whether the units of the instance with this guard have all become active. Thread-safe. */
+    boolean areUnitsReady(Application application, long guardId) throws IOException {
+        return units.script().isReady(application, guardId);
     }
 
     @Override
@@ -201,7 +211,7 @@ public final class LocalHost implements ProcessHost {
         }
         boolean isUnit = !application.unit().isEmpty();
         ProcessBuilder builder = isUnit
-                ? command(application, List.of(), units.instanceCommand(application), guardId)
+                ? command(application, List.of(), unitCommand(application, permit), guardId)
                 : command(application, confinement.instancePrefix(application, guardId, instance), arguments, guardId);
         boolean hasReaper = !isUnit && confinement.hasReaper();
         if (hasReaper) {
@@ -229,6 +239,18 @@ public final class LocalHost implements ProcessHost {
         Process process = hasReaper ? ReapedProcess.await(started) : started;
         confinement.started(name, guardId, instance, process);
         return process;
+    }
+
+    /** Returns the command that starts an application's units. A singleton's release is left to the watchdog too. */
+    private List<String> unitCommand(Application application, @Nullable Permit permit) throws IOException {
+        UnitChain chain = units.prepareStart(application);
+        if (permit != null
+                && chain.needsRelease()
+                && !permit.holdWatchdog()
+                && UnitChain.requiresWatchdog(application)) {
+            throw new IOException("its mount needs an armed watchdog, which this node does not have");
+        }
+        return units.script().instanceCommand(application, chain);
     }
 
     @Override
@@ -337,7 +359,7 @@ public final class LocalHost implements ProcessHost {
                 directory.resolve(GUARD_PROGRAM).toString(),
                 mark(name),
                 confinement.cgroupPrefix(name),
-                application.unit()));
+                application.unit().isEmpty() ? "" : units.script().record(name)));
         ProcessBuilder builder = ChildProcesses.builder(command)
                 .directory(directory.toFile())
                 .redirectError(ProcessBuilder.Redirect.DISCARD);

@@ -33,8 +33,10 @@ public final class LocalProbes implements HealthProbes, AutoCloseable {
     }
 
     private String failure(Application application, long guardId) throws IOException, InterruptedException {
-        if (!application.unit().isEmpty() && !host.units().isReady(application, guardId)) {
-            return "the unit " + application.unit() + " is not active yet";
+        if (!application.unit().isEmpty() && !host.areUnitsReady(application, guardId)) {
+            return application.units().size() == 1
+                    ? "the unit " + application.unit() + " is not active yet"
+                    : "not all of its units are active yet";
         }
         if (application.health() instanceof Health.Command command) {
             return commandFailure(application, command.commandLine(), guardId);
@@ -42,21 +44,6 @@ public final class LocalProbes implements HealthProbes, AutoCloseable {
         return application.health() instanceof Health.Address address
                 ? HttpCheck.run(address.uri(), (int) application.intervalMillis())
                 : "";
-    }
-
-    @Override
-    public CompletableFuture<Boolean> killUnit(Application application) {
-        return call(() -> host.units().kill(application));
-    }
-
-    @Override
-    public CompletableFuture<Boolean> stopStrayUnit(Application application) {
-        return call(() -> host.units().stopStray(application));
-    }
-
-    @Override
-    public CompletableFuture<String> unitAutostart(Application application) {
-        return call(() -> Systemd.autostart(application.unit()));
     }
 
     @Override

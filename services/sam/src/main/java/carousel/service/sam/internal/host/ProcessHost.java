@@ -29,6 +29,9 @@ public interface ProcessHost {
     /** Starts a guard process, which kills the application if the node dies. {@link Guard} controls that process. */
     Process startGuard(Application application) throws IOException;
 
+    /** Returns the control of the applications' systemd units. */
+    Units units();
+
     /** Marks the position in the application's output file at which the output of its next run begins. */
     void beginOutput(String name);
 

@@ -5,14 +5,19 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Queries systemd through {@code systemctl}, which needs no D-Bus daemon for root. The methods block. */
 final class Systemd {
+    static final String NODE_UNIT = "corosync.service";
+
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private Systemd() {}
@@ -24,20 +29,60 @@ final class Systemd {
 
     /** Returns properties of a unit. {@code names} are separated by commas. */
     static Map<String, String> properties(String unit, boolean isUserUnit, String names) throws IOException {
-        Program.Result result = Programs.run(
-                Program.of(List.of(
-                        "systemctl", isUserUnit ? "--user" : "--system", "show", "--property=" + names, "--", unit)),
-                TIMEOUT);
-        if (!result.succeeded()) {
-            throw new IOException("systemctl cannot show " + unit + " (" + Programs.failure(result) + ")");
+        return show(List.of(unit), isUserUnit, names).get(0);
+    }
+
+    /** Returns properties of system units, in the same order. */
+    static List<Map<String, String>> properties(List<String> units, String names) throws IOException {
+        return units.isEmpty() ? List.of() : show(units, false, names);
+    }
+
+    private static List<Map<String, String>> show(List<String> units, boolean isUserUnit, String names)
+            throws IOException {
+        // With Id, the output for each unit has at least one line.
+        List<String> command = new ArrayList<>(
+                List.of("systemctl", isUserUnit ? "--user" : "--system", "show", "--property=Id," + names, "--"));
+        command.addAll(units);
+        Program.Result result = Programs.run(Program.of(command), TIMEOUT);
+        List<Map<String, String>> all = parse(result.output());
+        if (!result.succeeded() || all.size() != units.size()) {
+            throw new IOException(
+                    "systemctl cannot show " + String.join(" ", units) + " (" + Programs.failure(result) + ")");
         }
-        Map<String, String> properties = new HashMap<>();
-        result.output()
-                .lines()
-                .map(line -> line.split("=", 2))
-                .filter(pair -> pair.length == 2)
-                .forEach(pair -> properties.put(pair[0], pair[1]));
-        return properties;
+        return all;
+    }
+
+    /** Parses the output of {@code systemctl show}, in which an empty line separates the units. */
+    static List<Map<String, String>> parse(String output) {
+        List<Map<String, String>> all = new ArrayList<>();
+        for (String block : output.strip().split("\n\n", -1)) {
+            Map<String, String> properties = new HashMap<>();
+            block.lines()
+                    .map(line -> line.split("=", 2))
+                    .filter(pair -> pair.length == 2)
+                    .forEach(pair -> properties.put(pair[0], pair[1]));
+            all.add(properties);
+        }
+        return all;
+    }
+
+    /** Splits a property that lists units. systemctl quotes a name with a backslash as a shell would need it. */
+    static List<String> unitNames(String property) {
+        return Stream.of(property.split(" "))
+                .filter(name -> !name.isEmpty())
+                .map(name -> name.startsWith("\"") ? name.replace("\"", "").replace("\\\\", "\\") : name)
+                .toList();
+    }
+
+    static boolean isInactive(Map<String, String> properties) {
+        return Set.of("inactive", "failed").contains(properties.getOrDefault("ActiveState", ""));
+    }
+
+    /** Returns whether a unit is active. With KillMode=process, an inactive unit can still have processes. */
+    static boolean isAnyInUse(List<String> units) throws IOException {
+        return properties(units, "ActiveState,ControlGroup").stream()
+                .anyMatch(unit -> !isInactive(unit)
+                        || !unit.getOrDefault("ControlGroup", "").isEmpty());
     }
 
     /**
@@ -56,33 +101,44 @@ final class Systemd {
                 "--property=DefaultDependencies=no");
     }
 
-    /** Returns why the node cannot run a unit, or null. */
-    static @Nullable String problem(String unit) {
+    /** Returns why the node cannot run a chain of units, or null. */
+    static @Nullable String problem(List<String> units) {
         try {
             if (!isRunning()) {
-                return "its unit " + unit + " requires systemd, which does not run on this host";
+                return "its unit " + units.get(0) + " requires systemd, which does not run on this host";
             }
             if (!Account.isNodeRoot()) {
-                return "its unit " + unit + " requires a node that runs as root";
+                return "its unit " + units.get(0) + " requires a node that runs as root";
             }
-            return problem(unit, properties(unit, false, "Id,LoadState,Type,CanStart,CanStop,MainPID"));
+            List<Map<String, String>> all =
+                    properties(units, "LoadState,Type,CanStart,CanStop,MainPID,ExecStop,ConsistsOf");
+            for (int i = 0; i < units.size(); i++) {
+                String problem = problem(units.get(i), all.get(i), units.size() == 1);
+                if (problem != null) {
+                    return problem;
+                }
+            }
+            return null;
         } catch (IOException e) {
             return String.valueOf(e.getMessage());
         }
     }
 
-    static @Nullable String problem(String unit, Map<String, String> properties) {
+    static @Nullable String problem(String unit, Map<String, String> properties, boolean isAlone) {
         String state = properties.getOrDefault("LoadState", "not-found");
         if (!state.equals("loaded")) {
             return state.equals("not-found")
                     ? "there is no unit " + unit
                     : "systemd has not loaded its unit " + unit + " (" + state + ")";
         }
-        if ("corosync.service".equals(properties.get("Id"))
+        if (NODE_UNIT.equals(properties.get("Id"))
                 || Long.toString(ProcessHandle.current().pid()).equals(properties.get("MainPID"))) {
             return "its unit " + unit + " runs the node itself";
         }
-        if ("oneshot".equals(properties.get("Type"))) {
+        // Such a wrapper would let the singleton move while the real server is still stopping.
+        boolean isWrapper = properties.getOrDefault("ExecStop", "").isEmpty()
+                && !properties.getOrDefault("ConsistsOf", "").isEmpty();
+        if ("oneshot".equals(properties.get("Type")) && (isAlone || isWrapper)) {
             return "its unit " + unit + " has Type=oneshot, and so no processes that the node could watch and kill;"
                     + " name the unit that runs the server, such as postgresql@15-main.service";
         }
@@ -90,17 +146,5 @@ final class Systemd {
             return "its unit " + unit + " refuses to be started or stopped with systemctl";
         }
         return null;
-    }
-
-    /** Returns how systemd would start a unit by itself and how to prevent that, or an empty string. */
-    static String autostart(String unit) throws IOException {
-        Map<String, String> properties = properties(unit, false, "UnitFileState,TriggeredBy");
-        String triggers = properties.getOrDefault("TriggeredBy", "");
-        return switch (properties.getOrDefault("UnitFileState", "")) {
-            case "enabled" -> unit + " is enabled at boot. Run \"systemctl disable " + unit + "\".";
-            case "enabled-runtime" ->
-                unit + " is enabled in /run, probably at each boot by a generator. Turn its automatic start off.";
-            default -> triggers.isEmpty() ? "" : unit + " is triggered by " + triggers + ". Disable and stop that.";
-        };
     }
 }

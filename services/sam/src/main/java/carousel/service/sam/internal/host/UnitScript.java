@@ -1,6 +1,7 @@
 package carousel.service.sam.internal.host;
 
 import carousel.api.sam.Application;
+import carousel.text.Printable;
 import carousel.text.process.Program;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,59 +11,100 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Calls {@code unit.sh}. Its process stands for a systemd unit, so that the supervisor and the guard can treat the unit
- * like any other instance. Thread-safe; the methods block.
+ * Calls {@code unit.sh}. Its process stands for an application's systemd units, so that the supervisor and the guard
+ * can treat them like any other instance. Thread-safe; the methods block.
  *
  * @param script the unpacked script
- * @param directory holds the files of the units; only root may open the locks in it
+ * @param directory holds the files that {@code parts.sh} describes; only root may open the locks in it
  */
 record UnitScript(Path script, Path directory) {
-    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(30);
-    private static final int STRAY_STATUS = 10;
+    private static final Logger LOG = LoggerFactory.getLogger("SAM");
+    private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(60);
+    private static final String PARTS = ".parts";
+    private static final String NOT_RELEASED = "Not released: ";
+    private static final String SIGNAL_SENT = "Sent SIG";
+    private static final long MILLIS_PER_TICK = 10;
 
-    private List<String> command(String action, Application application) throws IOException {
+    void createDirectory() throws IOException {
         if (!Files.isDirectory(directory)) {
             Files.createDirectories(directory.resolveSibling(""));
             Files.createDirectories(
                     directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         }
-        return new ArrayList<>(List.of("sh", script.toString(), action, application.unit(), directory.toString()));
+    }
+
+    /** Returns the prefix of an application's files. */
+    String record(String name) {
+        return directory.resolve(name).toString();
+    }
+
+    private List<String> command(String action, String name) throws IOException {
+        createDirectory();
+        return new ArrayList<>(List.of("sh", script.toString(), action, record(name)));
     }
 
     /** Returns the command of an instance. */
-    List<String> instanceCommand(Application application) throws IOException {
+    List<String> instanceCommand(Application application, UnitChain chain) throws IOException {
         List<String> command = new ArrayList<>(Systemd.inOwnScope("instance", application.name()));
-        command.addAll(command("run", application));
+        // At a shutdown, systemd stops the node, then this scope, and only then the parts. The node thus stops them in
+        // their order. Ordering the units themselves would also apply at the boot, and to "systemctl stop corosync".
+        command.add("--property=Conflicts=shutdown.target");
+        command.add("--property=Before=" + Systemd.NODE_UNIT);
+        for (String unit : chain.units()) {
+            if (!chain.stoppedBeforeNode().contains(unit)) {
+                command.add("--property=After=" + unit.replace("\\", "\\\\"));
+            }
+        }
+        command.addAll(command("run", application.name()));
+        command.addAll(chain.parts());
         return command;
     }
 
-    /** Returns whether the unit has become active since the current instance started it. */
+    /** Returns whether all units have become active since the current instance started them. */
     boolean isReady(Application application, long guardId) throws IOException {
+        List<String> units = application.units();
         try {
-            return Files.readString(directory.resolve(application.unit() + ".ready"))
+            return Files.readString(directory.resolve(units.get(units.size() - 1) + ".ready"))
                     .equals(guardId + "\n");
         } catch (NoSuchFileException e) {
             return false;
         }
     }
 
-    /** Kills the unit unless it has stopped. Returns whether all its processes are gone. */
-    boolean kill(Application application) throws IOException {
-        return Programs.run(Program.of(command("kill", application)), KILL_TIMEOUT)
-                .succeeded();
+    /** Implements {@link Units#unreleased}. */
+    Set<String> unreleased() {
+        Set<String> names = new TreeSet<>();
+        String[] files = directory.toFile().list();
+        for (String file : files == null ? new String[0] : files) {
+            if (file.endsWith(PARTS)) {
+                names.add(file.substring(0, file.length() - PARTS.length()));
+            }
+        }
+        return names;
     }
 
-    /** Stops the unit if it runs without an instance. Returns whether it did. */
-    boolean stopStray(Application application) throws IOException {
-        List<String> command = command("stray", application);
-        command.add(Long.toString(application.stopTimeoutMillis() / 100));
-        Program.Result result =
-                Programs.run(Program.of(command), KILL_TIMEOUT.plusMillis(2 * application.stopTimeoutMillis()));
-        if (!result.succeeded() && result.status() != STRAY_STATUS) {
+    /** Implements {@link Units#release}. */
+    String release(String name, List<String> parts, long graceMillis) throws IOException {
+        List<String> command = command("release", name);
+        command.add(Long.toString(graceMillis / MILLIS_PER_TICK));
+        command.addAll(parts);
+        Program.Result result = Programs.run(Program.of(command), RELEASE_TIMEOUT.plusMillis(graceMillis));
+        for (String line : result.output().lines().toList()) {
+            if (line.startsWith(SIGNAL_SENT)) {
+                LOG.warn("Stopping application {}: {}", name, Printable.of(line));
+            } else if (line.startsWith(NOT_RELEASED)) {
+                return line.substring(NOT_RELEASED.length());
+            }
+        }
+        if (!result.succeeded()) {
             throw new IOException(Programs.failure(result));
         }
-        return result.status() == STRAY_STATUS;
+        return "";
     }
 }

@@ -58,6 +58,14 @@ public final class InstanceLease {
         return endNanos.isPresent() && clockNanos.getAsLong() - endNanos.getAsLong() >= 0;
     }
 
+    /**
+     * Returns whether the other nodes may have begun their takeover delay. Without a lease, the node knows that only
+     * from the loss of quorum, which ends the renewals.
+     */
+    synchronized boolean isOverdue() {
+        return hasEnded() || !isRenewable;
+    }
+
     /** Lets later changes only shorten the lease. */
     synchronized void stopRenewing() {
         isRenewable = false;

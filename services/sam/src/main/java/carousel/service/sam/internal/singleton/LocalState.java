@@ -7,10 +7,15 @@ package carousel.service.sam.internal.singleton;
  * @param ownedToken the token of the last instance that this node ran, if it remembers one across a restart; otherwise 0
  */
 public record LocalState(Availability availability, boolean isCrashLooping, Progress progress, long ownedToken) {
-    static final LocalState ABSENT = new LocalState(Availability.UNAVAILABLE, false);
+    public static final LocalState ABSENT = new LocalState(Availability.UNAVAILABLE, false);
 
     /** Creates a state without details. */
     public LocalState(Availability availability, boolean isCrashLooping) {
         this(availability, isCrashLooping, Progress.NONE, 0);
+    }
+
+    /** Returns the state on a host that allows no more than this. Later constants allow less than earlier ones. */
+    public LocalState limitedTo(Availability limit) {
+        return limit.compareTo(availability) > 0 ? new LocalState(limit, isCrashLooping, progress, ownedToken) : this;
     }
 }

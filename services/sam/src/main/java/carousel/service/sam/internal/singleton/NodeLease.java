@@ -1,9 +1,11 @@
 package carousel.service.sam.internal.singleton;
 
+import carousel.api.os.HostWatchdog;
 import carousel.api.totem.Lease;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Holds the node's current lease, and passes each change to the running instances. Thread-safe, and never blocks. */
 public final class NodeLease {
@@ -14,6 +16,9 @@ public final class NodeLease {
 
     private volatile Lease current = Lease.NOT_REQUIRED;
 
+    /** Enforces the end of a lease for instances that hold more than processes. */
+    private volatile @Nullable HostWatchdog watchdog;
+
     /** Creates a holder that reads the clock of the node's event loop from {@code clockNanos}. */
     public NodeLease(LongSupplier clockNanos) {
         this.clockNanos = clockNanos;
@@ -21,6 +26,21 @@ public final class NodeLease {
 
     public Lease current() {
         return current;
+    }
+
+    /** Sets the watchdog for the instances that start from now on. */
+    public void useWatchdog(@Nullable HostWatchdog next) {
+        watchdog = next;
+    }
+
+    public boolean usesWatchdog(HostWatchdog other) {
+        return other.equals(watchdog);
+    }
+
+    /** Returns the time in which the watchdog resets the host, or 0 if none is armed. */
+    public long resetMillis() {
+        HostWatchdog present = watchdog;
+        return present == null ? 0 : present.resetMillis();
     }
 
     /** Applies a lease, and returns when all guards have it. Returns false if it merely renews the previous one. */
@@ -45,7 +65,7 @@ public final class NodeLease {
         InstanceLease instance = new InstanceLease(decided, clockNanos);
         instance.update(current);
         instances.put(token, instance);
-        return new Permit(token, instance);
+        return new Permit(token, instance, watchdog);
     }
 
     /** Forgets the lease of an instance that has exited or never started. */

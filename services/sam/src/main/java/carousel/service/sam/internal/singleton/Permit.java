@@ -1,5 +1,6 @@
 package carousel.service.sam.internal.singleton;
 
+import carousel.api.os.HostWatchdog;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,11 +10,14 @@ import org.jspecify.annotations.Nullable;
 public final class Permit {
     private final long token;
     private final InstanceLease lease;
+    private final @Nullable HostWatchdog watchdog;
+    private volatile HostWatchdog.@Nullable Hold hold;
     private @Nullable Runnable kill;
     private boolean isExpired;
     private volatile boolean isFrozen;
 
-    Permit(long token, InstanceLease lease) {
+    Permit(long token, InstanceLease lease, @Nullable HostWatchdog watchdog) {
+        this.watchdog = watchdog;
         this.token = token;
         this.lease = lease;
     }
@@ -37,6 +41,27 @@ public final class Permit {
         isFrozen = next;
     }
 
+    /**
+     * Makes the watchdog reset the host if this permit is still open when the other nodes may start the next instance.
+     * Call it at most once, before the start. Returns false if no watchdog is armed.
+     */
+    public boolean holdWatchdog() {
+        hold = watchdog == null ? null : watchdog.hold(lease::isOverdue).orElse(null);
+        return hold != null;
+    }
+
+    /** Returns the time after the end of the lease in which the host is reset, or 0 if the watchdog is not held. */
+    public long resetMillis() {
+        HostWatchdog.Hold present = hold;
+        return present == null ? 0 : present.resetMillis();
+    }
+
+    /** Returns whether the watchdog gets no more keepalives, and will reset the host unless the instance stops. */
+    boolean isResetPending() {
+        HostWatchdog.Hold present = hold;
+        return present != null && present.isResetPending();
+    }
+
     /** Returns whether the instance must not start any more. */
     public synchronized boolean isExpired() {
         return isExpired || lease.hasEnded();
@@ -58,10 +83,16 @@ public final class Permit {
         }
     }
 
-    /** Ends the permit after its instance has exited, so that a later expiry cannot kill the next instance. */
-    public synchronized void close() {
-        lease.close();
-        kill = null;
-        isExpired = true;
+    /** Ends the permit after its instance has released everything, so that a later expiry cannot kill the next one. */
+    public void close() {
+        synchronized (this) {
+            lease.close();
+            kill = null;
+            isExpired = true;
+        }
+        HostWatchdog.Hold present = hold;
+        if (present != null) {
+            present.release(); // it can block, and the placement must not wait for that
+        }
     }
 }

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *       to the same application. It keeps the claim until the processes have exited.
  *   <li>A node that loses quorum or the group stops its instances within a fixed time. In a ring that uses leases, its
  *       guards also do so if the node is frozen.
- *   <li>A member acknowledges nothing while an absent node may still run an instance (see {@link TakeoverDelay}).
+ *   <li>A member acknowledges no claim while an absent node may still run an instance (see {@link TakeoverDelay}).
  * </ol>
  *
  * <p>The order of messages alone would not be enough, because each side of a new partition may deliver its own claim.
@@ -77,11 +77,13 @@ final class Placement {
     private final TakeoverDelay takeoverDelay;
     private final SortedMap<String, Slot> slots = new TreeMap<>();
     private final Map<Integer, PlacementReport> reports = new TreeMap<>();
+    private final ReportedResources reportedResources = new ReportedResources();
 
     private PlacementSettings settings;
     private QuorumState quorum = QuorumState.UNDECIDED;
     private Lease lease = Lease.NOT_REQUIRED;
     private Set<Integer> members = Set.of();
+    private Map<String, Resources> resources = Map.of();
     private @Nullable PlacementReport sent;
     private boolean isLeaving;
     private boolean isNodeStopping;
@@ -175,11 +177,11 @@ final class Placement {
         sent = null;
     }
 
-    /** Stops an instance whose lease has ended. The node may be quorate again by now. */
-    void leaseEnded(long token) {
+    /** Stops an instance whose lease or watchdog has ended. The node may be quorate again by now. */
+    void revoke(long token, String reason) {
         slots.forEach((name, slot) -> {
             if (slot.claimToken == token) {
-                stop(name, slot, InstanceLease.STOP_MILLIS, "its lease has ended");
+                stop(name, slot, InstanceLease.STOP_MILLIS, reason);
             }
         });
     }
@@ -200,6 +202,8 @@ final class Placement {
     void delivered(int nodeId, PlacementReport report) {
         if (members.contains(nodeId)) {
             reports.put(nodeId, report);
+            reportedResources.delivered(nodeId, report);
+            takeoverDelay.setResetTimes(reportedResources.resetTimesMillis());
             tokens.observe(report.highestToken());
             if (report.maintenance() != null) {
                 maintenance.merge(report.maintenance().modes());
@@ -212,6 +216,11 @@ final class Placement {
     void unreadable(int nodeId) {
         reports.remove(nodeId);
         update();
+    }
+
+    /** Sets what this node's singletons occupy. It takes effect with the next {@link #localChanged}. */
+    void setResources(Map<String, Resources> next) {
+        resources = next;
     }
 
     /** Applies the state of this node's applications, and the tokens whose instances have exited or never started. */
@@ -297,7 +306,8 @@ final class Placement {
                 entries,
                 acknowledgements(),
                 maintenance.report(takeoverDelay.awaitedNode().isPresent()),
-                progress);
+                progress,
+                resources);
         if (!members.isEmpty() && !report.equals(sent)) {
             sent = report;
             actions.send(report);
@@ -365,7 +375,7 @@ final class Placement {
     /** Returns why no node may start the application now, or an empty string. */
     private String obstacle(String name, Slot slot) {
         String reason = lastingObstacle(name, slot, startsFrozen(name, slot));
-        return reason.isEmpty() ? passingObstacle() : reason;
+        return reason.isEmpty() ? passingObstacle(name) : reason;
     }
 
     private String lastingObstacle(String name, Slot slot, boolean ignoresFreeze) {
@@ -397,16 +407,23 @@ final class Placement {
     }
 
     /** Returns an obstacle that ends without an administrator, or an empty string. */
-    private String passingObstacle() {
+    private String passingObstacle(String name) {
         for (int member : members) {
             if (!reports.containsKey(member)) {
                 return view().describe(member) + " has not reported its applications.";
             }
         }
-        return takeoverDelay
-                .awaitedNode()
+        Optional<Integer> otherUser = reportedResources.otherUser(name, reports);
+        if (otherUser.isPresent()) {
+            return view().describe(otherUser.get()) + " runs one of its units under another name.";
+        }
+        return awaitedNode(name)
                 .map(nodeId -> view().describe(nodeId) + " is absent, and may still run it.")
                 .orElse(maintenance.isCurrent() ? "" : "This node waits for the other nodes' maintenance modes.");
+    }
+
+    private Optional<Integer> awaitedNode(String name) {
+        return takeoverDelay.awaitedNode(reportedResources.resetMillis(name));
     }
 
     private boolean isConnected() {
@@ -450,14 +467,16 @@ final class Placement {
 
     private Set<Claim> acknowledgements() {
         Set<Claim> claims = new HashSet<>();
-        if (takeoverDelay.awaitedNode().isEmpty() && !isNeededForQuorum) {
-            // Only the missing acknowledgement keeps a node of release 0.3.0 from starting a disabled singleton.
-            reports.forEach((nodeId, report) -> report.entries().forEach((name, entry) -> {
-                if (entry.claimToken() != 0 && !entry.isStarted() && view().allowsClaim(name, nodeId)) {
-                    claims.add(new Claim(nodeId, entry.claimToken()));
-                }
-            }));
-        }
+        // Only the missing acknowledgement keeps a node of release 0.3.0 from starting a disabled singleton.
+        reports.forEach((nodeId, report) -> report.entries().forEach((name, entry) -> {
+            if (entry.claimToken() != 0
+                    && !entry.isStarted()
+                    && view().allowsClaim(name, nodeId)
+                    && awaitedNode(name).isEmpty()
+                    && !isNeededForQuorum) {
+                claims.add(new Claim(nodeId, entry.claimToken()));
+            }
+        }));
         if (claims.removeIf(claim -> !tokens.isDurable(claim.token())) && !isStoring) {
             isStoring = true;
             actions.store(tokens.highest());

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param acknowledged the pending claims that the sender has seen
  * @param maintenance the sender's maintenance modes; null in a report of release 0.3.0, which also ignores them
  * @param progress the details of the sender's applications, by name; null in a report of release 0.4.0 or older
+ * @param resources what the sender's singletons occupy, by name; empty in a report of release 0.4.0 or older
  */
 record PlacementReport(
         long highestToken,
@@ -27,7 +28,8 @@ record PlacementReport(
         Map<String, Entry> entries,
         Set<Claim> acknowledged,
         @Nullable Modes maintenance,
-        @Nullable Map<String, Progress> progress) {
+        @Nullable Map<String, Progress> progress,
+        Map<String, Resources> resources) {
     private static final int VERSION = 1;
 
     /** Creates a report of release 0.4.0. */
@@ -37,7 +39,7 @@ record PlacementReport(
             Map<String, Entry> entries,
             Set<Claim> acknowledged,
             @Nullable Modes maintenance) {
-        this(highestToken, isLeaving, entries, acknowledged, maintenance, null);
+        this(highestToken, isLeaving, entries, acknowledged, maintenance, null, Map.of());
     }
 
     /** Creates a report of release 0.3.0. */
@@ -108,6 +110,7 @@ record PlacementReport(
         if (maintenance != null && progress != null) {
             out.putShort(progress.size());
             progress.forEach((name, each) -> each.write(out.putUtf(name)));
+            Resources.write(resources, out);
         }
         return out.toBuffer();
     }
@@ -148,7 +151,8 @@ record PlacementReport(
                 ? new Modes(MaintenanceModes.read(in, highestToken), in.getBoolean(), in.getBoolean(), in.getBoolean())
                 : null;
         Map<String, Progress> progress = in.hasRemaining() ? readProgress(in) : null;
-        return new PlacementReport(highestToken, isLeaving, entries, acknowledged, maintenance, progress);
+        Map<String, Resources> resources = in.hasRemaining() ? Resources.read(in) : Map.of();
+        return new PlacementReport(highestToken, isLeaving, entries, acknowledged, maintenance, progress, resources);
     }
 
     private static Map<String, Progress> readProgress(Decoder in) {

@@ -100,12 +100,19 @@ public final class PlacementService {
         placement.checkQuorum();
         permits.forEach((token, permit) -> {
             if (permit.lease().hasEnded()) {
-                placement.leaseEnded(token);
+                placement.revoke(token, "its lease has ended");
+            } else if (permit.isResetPending()) {
+                placement.revoke(token, "the watchdog gets no more keepalives");
             }
         });
         if (!permits.isEmpty()) {
             quorumPoll.start(QUORUM_POLL_NANOS);
         }
+    }
+
+    /** Sets what this node's singletons occupy. Call it before {@link #localChanged}. */
+    public void setResources(Map<String, Resources> resources) {
+        loop.tryExecute(() -> placement.setResources(resources));
     }
 
     /** Applies the state of this node's applications, and takes back the tokens that have no instance any more. */

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Tracks until when the nodes outside the supervisors' group may still run an instance. Each of them gets the stop time
@@ -25,6 +26,10 @@ import java.util.concurrent.TimeUnit;
  *   <li>Without a lease, such a gap can go unnoticed, and an absent node can stay quorate for the published overlap.
  *       All absent nodes therefore get that time after each ring change.
  * </ul>
+ *
+ * <p>A mount cannot be killed. For a singleton that has one, the time in which the watchdog resets the node replaces the
+ * stop time. Without a lease, it counts twice, because a node that resumes from a pause just before the reset sends
+ * another keepalive before it notices that it has lost quorum.
  */
 final class TakeoverDelay {
     /** Allows for scheduling delays, and for the kernel to terminate the processes. */
@@ -44,6 +49,11 @@ final class TakeoverDelay {
 
     /** When the instances of nodes that were in a ring without a lease have exited. */
     private long overlapEndNanos;
+
+    private boolean hasOverlap;
+
+    /** The watchdog times of the singletons, whose delays the timer must signal too. */
+    private Set<Long> resetTimesMillis = Set.of();
 
     private QuorumState quorum = QuorumState.UNDECIDED;
     private Lease lease = Lease.NOT_REQUIRED;
@@ -67,6 +77,14 @@ final class TakeoverDelay {
     /** Returns the delay for a node that can act as an owner for this much longer. */
     static long millisAfter(long ownerMillis) {
         return (ownerMillis + InstanceLease.STOP_MILLIS) * (100 + DRIFT_PERCENT) / 100 + KILL_MARGIN_MILLIS;
+    }
+
+    /** Sets the values with which {@link #awaitedNode(long)} is going to be called. */
+    void setResetTimes(Set<Long> millis) {
+        if (!millis.equals(resetTimesMillis)) {
+            resetTimesMillis = millis;
+            startTimer();
+        }
     }
 
     /** Records that a member has confirmed that it runs no instance and starts none. Call it as the member leaves. */
@@ -128,6 +146,7 @@ final class TakeoverDelay {
         long endNanos = endOfDelay(maxOverlapMillis);
         if (hadRingWithoutLease && endNanos - overlapEndNanos > 0) {
             overlapEndNanos = endNanos;
+            hasOverlap = true;
         }
         maxMemberMillis = 0;
         maxOverlapMillis = 0;
@@ -139,25 +158,39 @@ final class TakeoverDelay {
         return loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millisAfter(ownerMillis));
     }
 
-    /** Returns an absent node that may still run an instance, or empty if the delay is over. */
+    /** Returns an absent node that may still run an instance of any singleton, or empty if all delays are over. */
     Optional<Integer> awaitedNode() {
+        return awaitedNode(resetTimesMillis.stream().max(Long::compare).orElse(0L));
+    }
+
+    /** Returns an absent node that may still run an instance of a singleton with this {@link Resources#resetMillis}. */
+    Optional<Integer> awaitedNode(long resetMillis) {
         return possibleOwners.stream()
-                .filter(nodeId -> remainingNanos(nodeId) > 0)
+                .filter(nodeId -> remainingNanos(nodeId, resetMillis) > 0)
                 .findFirst();
     }
 
-    private long remainingNanos(int nodeId) {
+    private long remainingNanos(int nodeId, long resetMillis) {
+        if (group.contains(nodeId)) {
+            return 0;
+        }
         long nowNanos = loop.nanoTime();
-        return group.contains(nodeId)
-                ? 0
-                : Math.max(overlapEndNanos - nowNanos, stoppedNanos.getOrDefault(nodeId, nowNanos) - nowNanos);
+        Long stopped = stoppedNanos.get(nodeId);
+        return Math.max(
+                hasOverlap ? overlapEndNanos + beyondStopNanos(2 * resetMillis) - nowNanos : 0,
+                stopped == null ? 0 : stopped + beyondStopNanos(resetMillis) - nowNanos);
+    }
+
+    private static long beyondStopNanos(long releaseMillis) {
+        long millis = Math.max(0, releaseMillis - InstanceLease.STOP_MILLIS);
+        return TimeUnit.MILLISECONDS.toNanos(millis * (100 + DRIFT_PERCENT) / 100);
     }
 
     private void startTimer() {
-        possibleOwners.stream()
-                .mapToLong(this::remainingNanos)
+        Stream.concat(Stream.of(0L), resetTimesMillis.stream())
+                .flatMap(resetMillis -> possibleOwners.stream().map(nodeId -> remainingNanos(nodeId, resetMillis)))
                 .filter(nanos -> nanos > 0)
-                .min()
+                .min(Long::compare)
                 .ifPresent(timer::start);
     }
 }

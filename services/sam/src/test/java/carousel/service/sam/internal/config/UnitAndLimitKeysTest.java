@@ -8,6 +8,8 @@ import carousel.api.sam.ResourceLimits;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class UnitAndLimitKeysTest {
@@ -38,13 +40,55 @@ class UnitAndLimitKeysTest {
     }
 
     @Test
-    void acceptsOnlyTheFullNameOfOneService() {
+    void acceptsOnlyTheFullNameOfAUnit() {
         for (String unit : List.of("nginx.service", "postgresql@15-main.service", "a\\x2db.service")) {
             assertEquals(Application.ofUnit("app", unit), parse("unit: " + unit));
         }
         for (String unit : List.of("", "nginx", "*.service", "-a.service", "a@.service", "a.socket", "../a.service")) {
             assertThrows(IllegalArgumentException.class, () -> parse("unit: " + unit), unit);
         }
+    }
+
+    @Test
+    void readsAChainWithAnySeparators() {
+        Application chain = Application.ofUnit("app", "srv-db.mount db.service");
+        assertEquals(List.of("srv-db.mount", "db.service"), chain.units());
+        for (String units :
+                List.of("srv-db.mount db.service", " srv-db.mount\t db.service ", "srv-db.mount, db.service")) {
+            assertEquals(chain, parse("unit: " + units));
+        }
+        assertEquals(chain.withMountWithoutWatchdog(), parse("unit: " + chain.unit(), "mount_without_watchdog: yes"));
+        assertThrows(IllegalArgumentException.class, () -> parse("command: true", "mount_without_watchdog: yes"));
+    }
+
+    @Test
+    void rejectsRepeatedUnitsAndMountsThatTheHostNeeds() {
+        for (String unit :
+                List.of("db.service", "-.mount", "var.mount", "var-lib.mount", "proc-x.mount", "a@b.mount")) {
+            assertThrows(IllegalArgumentException.class, () -> parse("unit: " + unit + " db.service"), unit);
+        }
+        assertEquals(
+                2, parse("unit: var-lib-postgresql.mount db.service").units().size());
+    }
+
+    @Test
+    void aSingletonWithAListedMountNeedsAWatchdogOrTheKeyThatAcceptsTheRisk() {
+        assertEquals(Set.of("db"), rejected(Map.of()));
+        assertEquals(Set.of("db"), rejected(Map.of("resources.watchdog_device", "off")));
+        assertEquals(Set.of(), rejected(Map.of("resources.watchdog_device", "/dev/watchdog")));
+        assertEquals(Set.of(), rejected(Map.of("sam.application.0.mount_without_watchdog", "yes")));
+        assertEquals(Set.of(), rejected(Map.of("sam.application.0.unit", "db.service")));
+    }
+
+    private static Set<String> rejected(Map<String, String> changes) {
+        TreeMap<String, String> keys = new TreeMap<>(Map.of(
+                "sam.application.0.name", "db",
+                "sam.application.0.unit", "srv.mount db.service",
+                "sam.application.0.singleton", "yes"));
+        keys.putAll(changes);
+        return ConfigurationSection.read(keys, true, (mainClass, classPath, options) -> List.of())
+                .rejected()
+                .keySet();
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,7 @@ class SystemdTest {
     private static @Nullable String problem(String property, String value) {
         Map<String, String> properties = new HashMap<>(Map.of("LoadState", "loaded", "Type", "forking"));
         properties.put(property, value);
-        return Systemd.problem("web.service", properties);
+        return Systemd.problem("web.service", properties, true);
     }
 
     @Test
@@ -24,5 +25,23 @@ class SystemdTest {
         assertNotNull(problem("Type", "oneshot"));
         assertNotNull(problem("CanStop", "no"));
         assertNotNull(problem("Id", "corosync.service"));
+    }
+
+    @Test
+    void acceptsAOneshotUnitInAChainUnlessItOnlyWrapsServers() {
+        Map<String, String> properties = new HashMap<>(Map.of("LoadState", "loaded", "Type", "oneshot"));
+        assertNull(Systemd.problem("lvm.service", properties, false));
+        properties.put("ConsistsOf", "postgresql@15-main.service");
+        assertNotNull(Systemd.problem("postgresql.service", properties, false));
+        properties.put("ExecStop", "{ path=/usr/sbin/rpc.nfsd }");
+        assertNull(Systemd.problem("nfs-server.service", properties, false));
+    }
+
+    @Test
+    void readsSeveralUnitsAndQuotedNames() {
+        assertEquals(
+                List.of(Map.of("Id", "a.service", "What", "UUID=1"), Map.of("Id", "b.mount")),
+                Systemd.parse("Id=a.service\nWhat=UUID=1\n\nId=b.mount\n"));
+        assertEquals(List.of("a.service", "a\\x2db.mount"), Systemd.unitNames("a.service \"a\\\\x2db.mount\""));
     }
 }

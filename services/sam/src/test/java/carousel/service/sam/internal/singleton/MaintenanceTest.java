@@ -293,8 +293,14 @@ class MaintenanceTest {
     void appendsTheProgressToTheReportOfRelease040() throws IOException {
         PlacementReport old = report(MaintenanceModes.NONE);
         Progress progress = new Progress(Phase.STOPPING, 7, "x\n".repeat(50_000), "busy", "address", true);
-        PlacementReport report =
-                new PlacementReport(9, false, Map.of(), Set.of(), old.maintenance(), Map.of("web", progress));
+        PlacementReport report = new PlacementReport(
+                9,
+                false,
+                Map.of(),
+                Set.of(),
+                old.maintenance(),
+                Map.of("web", progress),
+                Map.of("web", new Resources(List.of("a.mount"), 6000)));
         assertEquals(old.encode(), report.encode().limit(old.encode().limit()));
         assertEquals(report, PlacementReport.decode(report.encode()));
     }

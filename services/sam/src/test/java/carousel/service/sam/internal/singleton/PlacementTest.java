@@ -110,6 +110,49 @@ class PlacementTest {
         assertFindsTwoInstances(each -> each.guardStopMillis += 1500);
     }
 
+    @Test
+    void neverStartsBeforeTheWatchdogHasResetANodeThatKeepsItsMount() {
+        int seeds = Integer.getInteger("carousel.seeds", 100) / 3;
+        for (Guarantee guarantee : List.of(Guarantee.LEASE, Guarantee.TIMEOUTS)) {
+            simulate(seeds, each -> {
+                each.guarantee = guarantee;
+                each.watchdogMillis = 6000;
+            });
+        }
+    }
+
+    @Test
+    void simulationFindsTwoInstancesIfTheDelayIgnoresTheWatchdog() {
+        assertFindsTwoInstances(each -> {
+            each.watchdogMillis = 6000;
+            each.reportsWatchdog = false;
+        });
+    }
+
+    @Test
+    void onlyASingletonWithAMountWaitsForTheWatchdog() {
+        cluster.watchdogMillis = 6000;
+        startAll(3);
+        assertEquals(List.of(1), cluster.owners("db"));
+        cluster.partition(0, 1, 1);
+        cluster.millisUntilOwner("web", 2);
+        long millis = cluster.millisUntilOwner("db", 2);
+        assertTrue(millis > 3500 && millis < 4500, millis + " ms");
+    }
+
+    @Test
+    void renamedSingletonWaitsForTheInstanceThatHasItsUnits() {
+        start(3);
+        Placement renamed = cluster.node(2).placement();
+        renamed.setResources(Map.of("sql", new Resources(List.of("db.mount"), 0)));
+        renamed.localChanged(Map.of("sql", READY), Set.of());
+        cluster.advance(SETTLE_MILLIS);
+        assertEquals(List.of(), cluster.owners("sql"));
+        cluster.node(3).exit("db", null);
+        cluster.node(1).exit("db", null);
+        cluster.millisUntilOwner("sql", 2);
+    }
+
     private void assertFindsTwoInstances(Consumer<SimulatedCluster> mistake) {
         AssertionError failure = assertThrows(AssertionError.class, () -> simulate(100, mistake));
         assertTrue(failure.toString().contains("second instance"), failure.toString());

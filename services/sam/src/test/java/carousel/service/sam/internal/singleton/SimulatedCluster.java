@@ -81,6 +81,12 @@ final class SimulatedCluster {
     /** How long after the end of a lease a guard kills its instance. A test raises it to show that the checks can fail. */
     long guardStopMillis = InstanceLease.STOP_MILLIS;
 
+    /** If not 0, "db" has a mount that outlives its lease, until a watchdog with this timeout fires. */
+    long watchdogMillis;
+
+    /** Whether the nodes report their watchdog. A test clears it to show that the checks can fail. */
+    boolean reportsWatchdog = true;
+
     long epochSeconds = 1_800_000_000;
     boolean hasQuorumProvider = true;
 
@@ -336,6 +342,9 @@ final class SimulatedCluster {
                             state.isCrashLooping(),
                             progress.getOrDefault(name, state.progress()),
                             state.ownedToken())));
+            placement()
+                    .setResources(
+                            Map.of("db", new Resources(List.of("db.mount"), reportsWatchdog ? watchdogMillis : 0)));
             placement().localChanged(all, returnedTokens);
         }
 
@@ -512,6 +521,22 @@ final class SimulatedCluster {
                             guard.start(nanos - loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(guardStopMillis)));
                     return true;
                 });
+                if (hasMount(name)) {
+                    sendKeepalive(name, permit, loop.newTimer(() -> end(name, token)));
+                }
+            }
+        }
+
+        private boolean hasMount(String name) {
+            return watchdogMillis > 0 && name.equals("db");
+        }
+
+        private void sendKeepalive(String name, Permit permit, LoopTimer reset) {
+            if (isActive() && node.instances.getOrDefault(name, 0L) == permit.token()) {
+                if (!permit.lease().isOverdue() || !reset.isRunning()) {
+                    reset.start(TimeUnit.MILLISECONDS.toNanos(watchdogMillis));
+                }
+                loop.newTimer(() -> sendKeepalive(name, permit, reset)).start(TimeUnit.MILLISECONDS.toNanos(500));
             }
         }
 
@@ -537,6 +562,13 @@ final class SimulatedCluster {
         }
 
         private void kill(String name, long token) {
+            if (!hasMount(name)
+                    || !Objects.requireNonNull(permits.get(name)).lease().isOverdue()) {
+                end(name, token);
+            }
+        }
+
+        private void end(String name, long token) {
             if (node.instances.getOrDefault(name, 0L) == token) {
                 node.exit(name, node.states.get(name));
             }

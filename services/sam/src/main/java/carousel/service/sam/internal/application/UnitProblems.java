@@ -1,0 +1,78 @@
+package carousel.service.sam.internal.application;
+
+import carousel.api.diagnosis.Problem;
+import carousel.api.diagnosis.Problem.Severity;
+import carousel.service.sam.internal.host.MountPoints;
+import java.util.List;
+
+/** Describes the problems of applications that consist of systemd units. */
+final class UnitProblems {
+    private UnitProblems() {}
+
+    static Problem notReleased(String name, String unit) {
+        boolean isMount = MountPoints.isMount(unit);
+        return new Problem(
+                Severity.CRITICAL,
+                isMount ? "mount_not_released" : "application_unkillable",
+                name,
+                "Application " + name + " has stopped, but " + unit
+                        + (isMount ? " cannot be unmounted, or its disk is still in use." : " has not been released."),
+                "It does not restart or move until then. Read \"journalctl -u " + unit + "\", and "
+                        + (isMount
+                                ? "look for a stalled disk, or an NFS export, loop device or swap file on it."
+                                : "check its disks. If its stop command has failed, undo what it set up, and run"
+                                        + " \"systemctl reset-failed " + unit + "\".")
+                        + " A reboot of the node also releases it.");
+    }
+
+    static Problem releaseUnknown(String name, String reason) {
+        return new Problem(
+                Severity.CRITICAL,
+                "application_unkillable",
+                name,
+                "The node cannot make sure that the units of application " + name + " have stopped: " + reason + ".",
+                "It does not restart or move until then. Check that \"systemctl status\" works, or reboot the node.");
+    }
+
+    static Problem mountedWithoutInstance(String name, String mount) {
+        return new Problem(
+                Severity.CRITICAL,
+                "mount_without_singleton",
+                name,
+                mount + " is mounted, although this node does not run singleton " + name + ".",
+                "No node starts the singleton until you unmount it. If another node has had it mounted meanwhile,"
+                        + " disable the singleton and check the file system.");
+    }
+
+    static Problem notRestricted(String name, String reason) {
+        return new Problem(
+                Severity.WARNING,
+                "unit_starts_by_itself",
+                name,
+                "systemd can start application " + name + " on a node that must not run it: " + reason + ".",
+                "Correct this. Until then, disable its units, and start nothing that needs them.");
+    }
+
+    static Problem mountNotMoved(String name, String mount) {
+        return new Problem(
+                Severity.WARNING,
+                "mount_not_moved",
+                name,
+                "Singleton " + name + " needs " + mount
+                        + ", which does not move with it, because it was mounted before.",
+                "If it is a shared disk, list it first in the key unit, or a move will corrupt it. Otherwise have it"
+                        + " mounted at boot.");
+    }
+
+    static Problem watchdogMissing(String name, List<String> mounts, boolean isRequired) {
+        String mounted =
+                "Singleton " + name + " mounts " + String.join(", ", mounts) + ", but no watchdog is armed, so ";
+        return new Problem(
+                Severity.WARNING,
+                "watchdog_missing",
+                name,
+                mounted + (isRequired ? "it cannot run on this node." : "a failed unmount can corrupt a shared disk."),
+                "Set resources.watchdog_device, check that the device exists, and restart the node. To accept the risk,"
+                        + " set mount_without_watchdog: yes.");
+    }
+}

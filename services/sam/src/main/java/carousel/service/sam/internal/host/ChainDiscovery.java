@@ -1,0 +1,138 @@
+package carousel.service.sam.internal.host;
+
+import carousel.api.sam.Application;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Finds the mounts that the start of a singleton's units would activate. Use an object once. */
+final class ChainDiscovery {
+    static final String PROPERTIES =
+            "LoadState,ActiveState,Type,What,FragmentPath,Requires,Wants,BindsTo,Upholds,RequiredBy,WantedBy,After";
+
+    /** These services write to a mount's device, and systemd starts them even if it then skips the mount. */
+    private static final Pattern DEVICE_WRITER = Pattern.compile("systemd-(fsck|makefs)@.*\\.service");
+
+    /** Units of other types cannot lead to a mount of the application. */
+    private static final Pattern FOLLOWED = Pattern.compile(".*\\.(service|socket|mount|target)");
+
+    private static final Pattern NETWORK_SOURCE = Pattern.compile("//.*|[^/]*:/.*");
+    private static final Set<String> CLUSTER_FILE_SYSTEMS = Set.of("ceph", "gfs2", "glusterfs", "ocfs2");
+
+    /** Returns the {@link #PROPERTIES} of units, in the same order. */
+    @FunctionalInterface
+    interface Query {
+        List<Map<String, String>> show(List<String> units) throws IOException;
+    }
+
+    private final Application application;
+    private final Query query;
+    private final Function<String, Optional<String>> restrictedBy;
+
+    private final Set<String> seen = new HashSet<>();
+    private final List<String> parts = new ArrayList<>();
+    private final Map<String, String> restricted = new LinkedHashMap<>();
+    private final List<String> unmoved = new ArrayList<>();
+
+    /** {@code restrictedBy} returns the application for which a unit has a drop-in. */
+    ChainDiscovery(Application application, Query query, Function<String, Optional<String>> restrictedBy) {
+        this.application = application;
+        this.query = query;
+        this.restrictedBy = restrictedBy;
+    }
+
+    /** Returns the chain. Fails if systemd does not respond, or if a mount belongs to another application. */
+    UnitChain discover() throws IOException {
+        List<String> listed = application.units();
+        seen.addAll(listed);
+        List<Map<String, String>> all = query.show(listed);
+        List<String> stoppedBeforeNode = new ArrayList<>();
+        boolean hasOneshot = false;
+        for (int i = 0; i < listed.size(); i++) {
+            String unit = listed.get(i);
+            Map<String, String> properties = all.get(i);
+            requireUnclaimed(unit);
+            if (application.isSingleton()) {
+                addDependencies(properties, unit);
+            }
+            parts.add(unit);
+            restrict(unit, properties, unit);
+            hasOneshot |= "oneshot".equals(properties.get("Type"));
+            if (names(properties, "After").anyMatch(Set.of(Systemd.NODE_UNIT, "multi-user.target")::contains)) {
+                stoppedBeforeNode.add(unit);
+            }
+        }
+        boolean needsRelease = hasOneshot || parts.stream().anyMatch(MountPoints::isMount);
+        return new UnitChain(parts, restricted, needsRelease, unmoved, stoppedBeforeNode);
+    }
+
+    /** Adds the mounts that a unit needs directly or indirectly, each after those that it needs itself. */
+    private void addDependencies(Map<String, String> dependent, String listedUnit) throws IOException {
+        List<String> units = names(dependent, "Requires", "Wants", "BindsTo", "Upholds")
+                .filter(unit -> FOLLOWED.matcher(unit).matches())
+                .filter(unit -> !MountPoints.isMount(unit) || !MountPoints.belongsToHost(unit))
+                .filter(seen::add)
+                .toList();
+        List<Map<String, String>> all = units.isEmpty() ? List.of() : query.show(units);
+        for (int i = 0; i < units.size(); i++) {
+            String unit = units.get(i);
+            Map<String, String> properties = all.get(i);
+            if (!"loaded".equals(properties.get("LoadState"))) {
+                continue;
+            }
+            if (MountPoints.isMount(unit)) {
+                addMount(unit, properties, listedUnit);
+            } else if (!unit.endsWith(".target") || Systemd.isInactive(properties)) {
+                addDependencies(properties, listedUnit);
+            }
+        }
+    }
+
+    private void addMount(String unit, Map<String, String> properties, String listedUnit) throws IOException {
+        requireUnclaimed(unit);
+        // Other software may need a mount of the boot, or a file system that is made for several hosts.
+        boolean isExclusive = names(properties, "RequiredBy", "WantedBy").noneMatch(name -> name.endsWith(".target"))
+                && !NETWORK_SOURCE.matcher(properties.getOrDefault("What", "")).matches()
+                && !CLUSTER_FILE_SYSTEMS.contains(properties.getOrDefault("Type", ""));
+        // The drop-in remembers a mount that is active now because of an earlier start.
+        boolean isOwn = restrictedBy.apply(unit).isPresent();
+        if (isOwn || Systemd.isInactive(properties)) {
+            addDependencies(properties, listedUnit);
+            parts.add(UnitChain.IMPLIED + unit);
+            if (isOwn || isExclusive) {
+                restrict(unit, properties, listedUnit);
+            }
+        } else if (isExclusive && !properties.getOrDefault("FragmentPath", "").isEmpty()) {
+            unmoved.add(unit);
+        }
+    }
+
+    private void restrict(String unit, Map<String, String> properties, String listedUnit) {
+        restricted.put(unit, listedUnit);
+        if (MountPoints.isMount(unit)) {
+            names(properties, "Requires", "Wants")
+                    .filter(name -> DEVICE_WRITER.matcher(name).matches())
+                    .forEach(name -> restricted.putIfAbsent(name, listedUnit));
+        }
+    }
+
+    private void requireUnclaimed(String unit) throws IOException {
+        Optional<String> other = restrictedBy.apply(unit).filter(name -> !name.equals(application.name()));
+        if (other.isPresent()) {
+            throw new IOException("it needs " + unit + ", which moves with application " + other.get()
+                    + "; list the units of both in one application");
+        }
+    }
+
+    private static Stream<String> names(Map<String, String> properties, String... keys) {
+        return Stream.of(keys).flatMap(key -> Systemd.unitNames(properties.getOrDefault(key, "")).stream());
+    }
+}

@@ -1,0 +1,62 @@
+package carousel.service.sam.internal.host;
+
+import carousel.api.sam.Application;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The systemd units that an instance of an application occupies on this host.
+ *
+ * @param parts the arguments of {@code unit.sh}, in the order of their start: the listed units, and {@link #IMPLIED}
+ *     followed by each mount that systemd starts for the next listed unit
+ * @param restricted the units that only an instance may start, each with the listed unit whose start allows that
+ * @param needsRelease whether a part holds something that killing its processes does not free: a mount or a oneshot unit
+ * @param unmovedMounts required mounts that stay because they were active before, although the boot does not mount them
+ * @param stoppedBeforeNode the listed units that systemd stops before the node at a shutdown
+ */
+public record UnitChain(
+        List<String> parts,
+        Map<String, String> restricted,
+        boolean needsRelease,
+        List<String> unmovedMounts,
+        List<String> stoppedBeforeNode) {
+    static final String IMPLIED = "+";
+
+    /** Returns the chain as far as it is known without asking systemd. */
+    public static UnitChain listed(Application application) {
+        Map<String, String> restricted = new LinkedHashMap<>();
+        application.units().forEach(unit -> restricted.put(unit, unit));
+        return new UnitChain(application.units(), restricted, hasListedMount(application), List.of(), List.of());
+    }
+
+    /** Returns whether an application's units may run only while the node runs an instance. */
+    public static boolean isRestricted(Application application) {
+        return !application.unit().isEmpty() && (application.isSingleton() || application.needsQuorum());
+    }
+
+    /** Returns whether an instance must not start unless the watchdog is armed. */
+    public static boolean requiresWatchdog(Application application) {
+        return application.isSingleton() && hasListedMount(application) && !application.allowsMountWithoutWatchdog();
+    }
+
+    private static boolean hasListedMount(Application application) {
+        return application.units().stream().anyMatch(MountPoints::isMount);
+    }
+
+    /** Returns the names of all parts. */
+    public List<String> units() {
+        return parts.stream()
+                .map(part -> part.startsWith(IMPLIED) ? part.substring(IMPLIED.length()) : part)
+                .toList();
+    }
+
+    public List<String> mounts() {
+        return units().stream().filter(MountPoints::isMount).toList();
+    }
+
+    /** Returns the mounts that must not be active on a node without an instance. */
+    public List<String> exclusiveMounts() {
+        return mounts().stream().filter(restricted::containsKey).toList();
+    }
+}

@@ -1,0 +1,112 @@
+package carousel.service.sam.internal.host;
+
+import carousel.text.process.Program;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Writes the drop-ins with which systemd skips every start of a unit that no instance has allowed. They are in /etc, so
+ * that they also apply at the boot and while the node is down. The methods block.
+ *
+ * <p>A failed condition is no error. An assertion would fail package scripts, and the boot if fstab has the mount.
+ *
+ * @param stateDirectory identifies the node, which changes no drop-in of another node on this host
+ */
+record UnitDropIns(Path stateDirectory, UnitScript script) {
+    private static final Path UNITS = Path.of("/etc/systemd/system");
+
+    /** The name sorts last, because a later drop-in could reset the conditions. The packages' scripts delete it. */
+    static final String NAME = "zz-carousel.conf";
+
+    private static final String APPLICATION = "# Application: ";
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    static Path file(String unit) {
+        return UNITS.resolve(unit + ".d").resolve(NAME);
+    }
+
+    private String header() {
+        return "# Carousel lets this unit start only when the cluster runs it on this node.\n"
+                + "# The node rewrites this file, and deletes it when the application is removed.\n"
+                + "# Node: " + stateDirectory.toString().replaceAll("[\\p{Cntrl}\\\\]", "?") + "\n"
+                + APPLICATION;
+    }
+
+    /** Returns the application of each unit that has a drop-in of this node. */
+    Map<String, String> applications() throws IOException {
+        Map<String, String> applications = new TreeMap<>();
+        try (DirectoryStream<Path> directories = Files.newDirectoryStream(UNITS, "*.{service,mount}.d")) {
+            for (Path directory : directories) {
+                String unit = String.valueOf(directory.getFileName()).replaceFirst("\\.d$", "");
+                String content = read(unit);
+                if (content.startsWith(header())) {
+                    applications.put(unit, content.substring(header().length()).split("\n", 2)[0]);
+                }
+            }
+        }
+        return applications;
+    }
+
+    private static String read(String unit) throws IOException {
+        return Files.exists(file(unit)) ? new String(Files.readAllBytes(file(unit)), StandardCharsets.UTF_8) : "";
+    }
+
+    /** Lets a unit start only while {@code listedUnit} may. Returns whether that has changed the file. */
+    boolean write(String application, String unit, String listedUnit) throws IOException {
+        Path permit = script.directory().resolve(listedUnit);
+        String content = header() + application + "\n[Unit]\n"
+                + "ConditionPathExists=" + permit + ".env\n"
+                + "ConditionPathExists=!" + permit + ".stopping\n";
+        if (read(unit).equals(content)) {
+            return false;
+        }
+        script.createDirectory();
+        Path staged = Files.writeString(script.directory().resolve(NAME), content);
+        Path file = file(unit);
+        runOnHost("install", "-D", "--mode=0644", staged.toString(), file.toString());
+        run(List.of("sync", file.toString(), String.valueOf(file.getParent()), UNITS.toString()));
+        return true;
+    }
+
+    void delete(String unit) throws IOException {
+        runOnHost("rm", "-f", file(unit).toString());
+        runOnHost(
+                "rmdir", "--ignore-fail-on-non-empty", String.valueOf(file(unit).getParent()));
+    }
+
+    void reloadSystemd() throws IOException {
+        run(List.of("systemctl", "daemon-reload"));
+    }
+
+    /** Has systemd run a command, so that /etc can stay read-only for the node and its applications. */
+    private static void runOnHost(String... command) throws IOException {
+        List<String> line = new ArrayList<>(List.of(
+                "systemd-run",
+                "--quiet",
+                "--collect",
+                "--service-type=oneshot",
+                "--property=DefaultDependencies=no",
+                "--description=Carousel: update a drop-in"));
+        line.addAll(List.of(command));
+        run(line, String.join(" ", command));
+    }
+
+    private static void run(List<String> command) throws IOException {
+        run(command, String.join(" ", command));
+    }
+
+    private static void run(List<String> command, String shown) throws IOException {
+        Program.Result result = Programs.run(Program.of(command), TIMEOUT);
+        if (!result.succeeded()) {
+            throw new IOException("\"" + shown + "\" has failed (" + Programs.failure(result) + ")");
+        }
+    }
+}

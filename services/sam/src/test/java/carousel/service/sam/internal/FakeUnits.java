@@ -1,0 +1,74 @@
+package carousel.service.sam.internal;
+
+import carousel.api.sam.Application;
+import carousel.service.sam.internal.host.UnitChain;
+import carousel.service.sam.internal.host.Units;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** A fake systemd, whose operations complete immediately. */
+final class FakeUnits implements Units {
+    /** The applications that have drop-ins. */
+    final Set<String> restricted = new HashSet<>();
+
+    /** The applications whose units were started without the node. */
+    final Set<String> uncontrolled = new HashSet<>();
+
+    final Set<String> unreleased = new HashSet<>();
+    final Set<String> mounted = new HashSet<>();
+    final Map<String, UnitChain> chains = new HashMap<>();
+
+    /** The unit that cannot be released, or an empty string. */
+    String stuck = "";
+
+    String failure = "";
+    String fingerprint = "";
+    int restrictions;
+
+    /** The argument of the latest release. */
+    long graceMillis = -1;
+
+    @Override
+    public CompletableFuture<Map<String, Restriction>> restrict(
+            List<Application> applications, Set<String> running, Set<String> kept) {
+        restrictions++;
+        restricted.retainAll(kept);
+        Map<String, Restriction> results = new HashMap<>();
+        for (Application application : applications) {
+            String name = application.name();
+            restricted.add(name);
+            UnitChain chain = chains.getOrDefault(name, UnitChain.listed(application));
+            results.put(name, new Restriction(chain, uncontrolled.contains(name), failure));
+        }
+        return CompletableFuture.completedFuture(results);
+    }
+
+    @Override
+    public CompletableFuture<String> release(String name, List<String> parts, long newGraceMillis) {
+        graceMillis = newGraceMillis;
+        if (stuck.isEmpty()) {
+            uncontrolled.remove(name);
+            unreleased.remove(name);
+        }
+        return CompletableFuture.completedFuture(stuck);
+    }
+
+    @Override
+    public Set<String> unreleased() {
+        return unreleased;
+    }
+
+    @Override
+    public List<String> mounted(List<String> mountUnits) {
+        return mountUnits.stream().filter(mounted::contains).toList();
+    }
+
+    @Override
+    public String fingerprint() {
+        return fingerprint;
+    }
+}

@@ -1,0 +1,99 @@
+package carousel.service.sam.internal.host;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.api.sam.Application;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class ChainDiscoveryTest {
+    private final Map<String, Map<String, String>> units = new HashMap<>();
+    private final Map<String, String> dropIns = new HashMap<>();
+
+    private void unit(String name, String... properties) {
+        String defaults = "LoadState=loaded\nActiveState=inactive\nFragmentPath=/etc/unit\n";
+        units.put(name, Systemd.parse(defaults + String.join("\n", properties)).get(0));
+    }
+
+    private UnitChain discover(String listed) throws IOException {
+        return new ChainDiscovery(
+                        Application.ofUnit("db", listed).asSingleton(),
+                        names -> names.stream()
+                                .map(name -> units.getOrDefault(name, Map.of()))
+                                .toList(),
+                        name -> Optional.ofNullable(dropIns.get(name)))
+                .discover();
+    }
+
+    @Test
+    void placesEachMountBeforeTheUnitWhoseStartActivatesIt() throws IOException {
+        unit("lvm.service", "Type=oneshot");
+        unit("db.service", "Requires=prepare.service -.mount", "Wants=missing.mount");
+        unit("prepare.service", "ActiveState=active", "Requires=srv-db-wal.mount");
+        unit("srv-db-wal.mount", "Requires=srv-db.mount");
+        unit("srv-db.mount", "Requires=systemd-fsck@dev-sdb.service");
+        UnitChain chain = discover("lvm.service db.service");
+        assertEquals(List.of("lvm.service", "+srv-db.mount", "+srv-db-wal.mount", "db.service"), chain.parts());
+        assertEquals("db.service", chain.restricted().get("srv-db.mount"));
+        assertEquals("db.service", chain.restricted().get("systemd-fsck@dev-sdb.service"));
+        assertTrue(chain.needsRelease());
+    }
+
+    @Test
+    void leavesTheHostsMountsAlone() throws IOException {
+        unit("db.service", "Requires=var.mount data.mount sysinit.target", "Wants=tmp.mount proc-fs-nfsd.mount");
+        unit("data.mount", "ActiveState=active", "RequiredBy=local-fs.target");
+        unit("sysinit.target", "ActiveState=active", "Wants=other.mount");
+        List.of("var.mount", "tmp.mount", "proc-fs-nfsd.mount", "other.mount").forEach(this::unit);
+        UnitChain chain = discover("db.service");
+        assertEquals(List.of("db.service"), chain.parts());
+        assertEquals(List.of(), chain.unmovedMounts());
+        assertFalse(chain.needsRelease());
+    }
+
+    @Test
+    void activeMountMovesOnlyIfAnEarlierStartActivatedIt() throws IOException {
+        unit("db.service", "Requires=srv.mount");
+        unit("srv.mount", "ActiveState=active");
+        assertEquals(List.of(), discover("db.service").mounts());
+        assertEquals(List.of("srv.mount"), discover("db.service").unmovedMounts());
+        dropIns.put("srv.mount", "db");
+        assertEquals(List.of("srv.mount"), discover("db.service").exclusiveMounts());
+    }
+
+    @Test
+    void releasesButDoesNotRestrictMountsThatOthersMayUse() throws IOException {
+        unit("db.service", "Requires=nfs.mount boot2.mount gfs.mount");
+        unit("nfs.mount", "What=server:/export");
+        unit("boot2.mount", "WantedBy=local-fs.target");
+        unit("gfs.mount", "Type=gfs2");
+        UnitChain chain = discover("db.service");
+        assertEquals(3, chain.mounts().size());
+        assertEquals(Set.of("db.service"), chain.restricted().keySet());
+    }
+
+    @Test
+    void rejectsAMountThatMovesWithAnotherSingleton() {
+        unit("db.service", "Requires=srv.mount");
+        unit("srv.mount");
+        dropIns.put("srv.mount", "web");
+        String message =
+                assertThrows(IOException.class, () -> discover("db.service")).toString();
+        assertTrue(message.contains("srv.mount, which moves with application web"), message);
+    }
+
+    @Test
+    void matchesUnitNamesWithTheKernelsMountPoints() {
+        assertEquals(
+                Set.of(MountPoints.of("srv-my\\x2ddb\\x201.mount")),
+                MountPoints.parse("36 25 8:16 / /srv/my-db\\0401 rw shared:1 - ext4 /dev/sdb rw\n"));
+    }
+}
