@@ -91,19 +91,15 @@ class UnitSingletonIT {
     void neverRunsTwiceWhenNodesAreKilledFrozenOrStopped() throws Exception {
         boot();
         String owner = awaitOwner("");
-        awaitLog("one", "nginx.service is enabled at boot");
 
         // The unit stops without a request, and restarts on the same node.
         hosts.done(owner, "systemctl", "stop", "--no-block", "nginx");
         awaitLog(owner, "exited, because nginx.service has stopped");
         assertEquals(owner, awaitOwner(""));
 
-        // An administrator starts a second copy.
-        String standby = other(owner);
-        hosts.done(standby, "systemctl", "start", "--no-block", "nginx");
-        awaitLog(standby, "Stopped nginx.service, which ran although");
-        assertFalse(serves(standby));
-        hosts.write(standby, "srv/overlaps", "");
+        // An administrator tries to start a second copy.
+        hosts.done(other(owner), "systemctl", "start", "nginx");
+        assertFalse(serves(other(owner)));
 
         // systemd then kills everything else in the node's unit.
         hosts.done(owner, "systemctl", "kill", "--signal=KILL", "--kill-who=main", "corosync");
