@@ -66,14 +66,19 @@ const perform = (act, forecast) => waitFor(`${forecast.title}…`, 'The action f
     const body = await (await call('act', { act, forecast })).text();
     const progress = body ? JSON.parse(body) : { done: true };
     if (progress.done) reportDone(forecast.title);
-    else awaitInBackground(progress.id, forecast.title);
+    else awaitInBackground(progress.id, forecast.title, act);
   } catch (failure) {
-    if (act.subject || !failure.message.includes('use --force')) throw failure;
     tell();
-    open('The action failed', h('p', {}, badge('bad', failure.message)),
-      buttons(button('Close', close), button('Force', () => propose(act.kind, act.node, 'force', act.target))));
+    showFailure('The action failed', failure, act);
   }
 });
+
+/** Offers to force a change that ring members without a supervisor have prevented. */
+function showFailure(title, failure, { kind, node, subject, target }) {
+  const mayForce = !subject && failure.message.includes('use --force');
+  open(title, h('p', {}, badge('bad', failure.message)),
+    buttons(button('Close', close), mayForce && button('Force', () => propose(kind, node, 'force', target))));
+}
 
 function reportDone(title) {
   tell(badge('good', `Done: ${title}`));
@@ -81,7 +86,7 @@ function reportDone(title) {
 }
 
 /** Waits for an action that can take minutes. The user can run other actions meanwhile. */
-async function awaitInBackground(id, title) {
+async function awaitInBackground(id, title, act) {
   pending.set(id, title);
   tell();
   try {
@@ -97,7 +102,7 @@ async function awaitInBackground(id, title) {
       tell(badge('bad', `${heading}. ${failure.message}`));
     } else {
       tell();
-      refused(heading, failure);
+      showFailure(heading, failure, act);
     }
   }
 }

@@ -156,7 +156,10 @@ class NotificationsIT {
                 configure("dbus = unix:path=" + socket + "\ndbus.events = problem, singleton\n");
                 signals.awaitText("member=CarouselEvent");
                 signals.awaitText("Application shop has failed.");
-                awaitLog("runs singleton clock");
+                Await.untilAsserted(
+                        "the node owns the singleton",
+                        NamespaceRing.TIMEOUT,
+                        () -> assertTrue(node.shell("cmapctl runtime.sam.owner").contains("= 1"), node::log));
                 node.shell("sam stop clock");
                 signals.awaitText("string \"lost\"");
                 node.shell("sam start clock");
