@@ -31,7 +31,8 @@ export function standbyButton({ health: { maintenance, hasMaintenance } }, node)
 
 function moveButton({ nodes, health }, name, ownerNodeId) {
   const destinations = nodes.filter(node => node.member && !node.witness && node.id !== ownerNodeId
-    && !health.maintenance.standbyNodeIds.includes(node.id));
+    && !health.maintenance.standbyNodeIds.includes(node.id))
+    .sort((a, b) => Number(b.console) - Number(a.console)); // a node without a console may be a Corosync daemon
   const choose = () => askForValue(`Move ${name}`, 'Node',
     h('select', {}, destinations.map(node => h('option', { value: node.id }, node.name))),
     id => propose('MOVE_SINGLETON', Number(id), '', name));
