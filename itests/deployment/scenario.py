@@ -15,8 +15,10 @@ SERVER = ("owner", "owner", "spare")
 ANY = ("owner", "owner", "owner", "spare", "witness")
 CRITICAL = 2
 # After this time without a commit, every node must know that something is wrong.
-LASTING_OUTAGE_SECONDS = 12
+LASTING_OUTAGE_SECONDS = 14
 RECHECK_SECONDS = 5
+# The victim of these faults still commits rows until it notices them.
+FAILOVER_KINDS = ("partition", "pinned-partition", "pinned-pause")
 
 DEPENDENT_UNIT = f"""[Unit]
 Wants={UNIT}
@@ -121,11 +123,16 @@ class DatabaseScenario:
         """Lets a fault last. The service must survive a single fault, and so return before it ends."""
         self._tasks.sleep(fault.seconds)
         if fault.is_alone:
-            self._client.await_commit(f"the service works in spite of {fault.kind.name} on {fault.host}")
+            excluded = fault.host if fault.kind.name in FAILOVER_KINDS else ""
+            self._client.await_commit(f"the service works in spite of {fault.kind.name} on {fault.host}", excluded)
             self.counts["single faults that lasted until the service worked"] += 1
 
-    def _await_critical(self, host: str) -> None:
-        self._tasks.until(f"the check on {host} is CRITICAL", lambda: self._nodes.check(host).status == CRITICAL, 1)
+    def _expect_outage(self, spare: str) -> None:
+        """Checks that the service stays down for longer than a failover takes, and that the spare reports that."""
+        self._tasks.until("the service stays down", lambda: self._client.outage_seconds() > LASTING_OUTAGE_SECONDS)
+        self._tasks.until(f"the check on {spare} is CRITICAL", lambda: self._nodes.check(spare).status == CRITICAL, 1)
+        if self._database.disk.is_mounted(spare):
+            raise Failed(f"the singleton has moved to {spare}, but must stay where it is")
         self.counts["outages that had to be CRITICAL"] += 1
 
     def _planned(self, inject: Callable[[Fault], None]) -> Callable[[Fault], None]:
@@ -180,10 +187,7 @@ class DatabaseScenario:
         with self._hosts.powered_off(fault.host):
             self._tasks.sleep(fault.seconds)
             if fault.is_alone:
-                self._await_critical(spare)
-                self._tasks.sleep(max(0, LASTING_OUTAGE_SECONDS + 1 - self._client.outage_seconds()))
-                if self._database.disk.is_mounted(spare):
-                    raise Failed(f"the frozen singleton has failed over to {spare}")
+                self._expect_outage(spare)
         self._nodes.insist("unfreeze db")
 
     def _busy_mount(self, fault: Fault) -> None:
@@ -200,8 +204,7 @@ class DatabaseScenario:
             move = self._tasks.start(partial(self._command, fault, f"move db {spare}"))
             self._tasks.sleep(fault.seconds)
             if fault.is_alone:
-                self._tasks.until("the move has stopped the database", lambda: self._client.outage_seconds() > 2)
-                self._await_critical(spare)
+                self._expect_outage(spare)
         move.join()
 
     def _pinned(self, inject: Callable[[Fault], None], fault: Fault) -> None:
