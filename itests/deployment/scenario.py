@@ -1,5 +1,6 @@
 """The faults of the database's deployment test, and what must hold during and after them."""
 
+import re
 from collections import Counter
 from collections.abc import Callable, Mapping
 from functools import partial
@@ -13,7 +14,6 @@ from tasks import Failed
 OWNER = ("owner",)
 SERVER = ("owner", "owner", "spare")
 ANY = ("owner", "owner", "owner", "spare", "witness")
-CRITICAL = 2
 # After this time without a commit, every node must know that something is wrong.
 LASTING_OUTAGE_SECONDS = 14
 RECHECK_SECONDS = 5
@@ -127,13 +127,14 @@ class DatabaseScenario:
             self._client.await_commit(f"the service works in spite of {fault.kind.name} on {fault.host}", excluded)
             self.counts["single faults that lasted until the service worked"] += 1
 
-    def _expect_outage(self, spare: str) -> None:
+    def _expect_outage(self, spare: str, severity: str) -> None:
         """Checks that the service stays down for longer than a failover takes, and that the spare reports that."""
+        line = re.compile(rf"^({severity}): .*Singleton db", re.MULTILINE)
         self._tasks.until("the service stays down", lambda: self._client.outage_seconds() > LASTING_OUTAGE_SECONDS)
-        self._tasks.until(f"the check on {spare} is CRITICAL", lambda: self._nodes.check(spare).status == CRITICAL, 1)
+        self._tasks.until(f"{spare} reports {severity}", lambda: line.search(self._nodes.check(spare).output), 1)
         if self._database.disk.is_mounted(spare):
             raise Failed(f"the singleton has moved to {spare}, but must stay where it is")
-        self.counts["outages that had to be CRITICAL"] += 1
+        self.counts["outages that had to last and be reported"] += 1
 
     def _planned(self, inject: Callable[[Fault], None]) -> Callable[[Fault], None]:
         """Adds the check that planned work alone resets no host."""
@@ -187,7 +188,8 @@ class DatabaseScenario:
         with self._hosts.powered_off(fault.host):
             self._tasks.sleep(fault.seconds)
             if fault.is_alone:
-                self._expect_outage(spare)
+                # The outage of a frozen singleton counts as maintenance.
+                self._expect_outage(spare, "WARNING|CRITICAL")
         self._nodes.insist("unfreeze db")
 
     def _busy_mount(self, fault: Fault) -> None:
@@ -204,7 +206,7 @@ class DatabaseScenario:
             move = self._tasks.start(partial(self._command, fault, f"move db {spare}"))
             self._tasks.sleep(fault.seconds)
             if fault.is_alone:
-                self._expect_outage(spare)
+                self._expect_outage(spare, "CRITICAL")
         move.join()
 
     def _pinned(self, inject: Callable[[Fault], None], fault: Fault) -> None:
