@@ -164,7 +164,10 @@ public final class PlacementService {
     /** Kills the remaining instances and leaves the group. */
     public void close() {
         loop.tryExecute(() -> {
-            permits.values().forEach(Permit::expire);
+            for (Permit permit : permits.values()) {
+                permit.lease().stopRenewing(); // without a lease, only this stops the watchdog's keepalives
+                permit.expire();
+            }
             changes.close();
             group.use(null);
         });
