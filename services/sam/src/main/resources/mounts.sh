@@ -107,8 +107,10 @@ signal_users() {
         each_device users_of_device
     } | sort -u); do
         if [ "$user" != 1 ] && [ "$user" != "$node" ] && read -r name 2> /dev/null < "/proc/$user/comm"; then
-            printf 'Sent SIG%s to process %s (%s), which uses %s.\n' "$1" "$user" "$name" "$where"
             kill -s "$1" "$user" 2> /dev/null
+            # In the background, because the journal may be waiting for a disk.
+            logger --tag carousel --priority daemon.warning \
+                "Sent SIG$1 to process $user ($name), which keeps $where busy." > /dev/null 2>&1 9>&- &
         fi
     done
 }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -36,14 +37,23 @@ final class ChainDiscovery {
     private final Application application;
     private final Query query;
     private final Function<String, Optional<String>> restrictedBy;
+    private final Predicate<String> wasUsedByEarlierRelease;
 
     private final Set<String> seen = new HashSet<>();
     private final List<String> parts = new ArrayList<>();
     private final Map<String, String> restricted = new LinkedHashMap<>();
     private final List<String> unmoved = new ArrayList<>();
 
+    /** The listed units that have been started without a record of the mounts that this activated. */
+    private final Set<String> startedUnrecorded = new HashSet<>();
+
     /** {@code restrictedBy} returns the application for which a unit has a drop-in. */
-    ChainDiscovery(Application application, Query query, Function<String, Optional<String>> restrictedBy) {
+    ChainDiscovery(
+            Application application,
+            Query query,
+            Function<String, Optional<String>> restrictedBy,
+            Predicate<String> wasUsedByEarlierRelease) {
+        this.wasUsedByEarlierRelease = wasUsedByEarlierRelease;
         this.application = application;
         this.query = query;
         this.restrictedBy = restrictedBy;
@@ -60,6 +70,9 @@ final class ChainDiscovery {
             String unit = listed.get(i);
             Map<String, String> properties = all.get(i);
             requireUnclaimed(unit);
+            if (!Systemd.isInactive(properties) || wasUsedByEarlierRelease.test(unit)) {
+                startedUnrecorded.add(unit);
+            }
             if (application.isSingleton()) {
                 addDependencies(properties, unit);
             }
@@ -102,15 +115,18 @@ final class ChainDiscovery {
         boolean isExclusive = names(properties, "RequiredBy", "WantedBy").noneMatch(name -> name.endsWith(".target"))
                 && !NETWORK_SOURCE.matcher(properties.getOrDefault("What", "")).matches()
                 && !CLUSTER_FILE_SYSTEMS.contains(properties.getOrDefault("Type", ""));
-        // The drop-in remembers a mount that is active now because of an earlier start.
-        boolean isOwn = restrictedBy.apply(unit).isPresent();
+        boolean isOnDemand =
+                isExclusive && !properties.getOrDefault("FragmentPath", "").isEmpty();
+        // The drop-in remembers a mount that an earlier start has activated. Without one, the start of the unit is the
+        // only reason that the configuration gives for such a mount to be active.
+        boolean isOwn = restrictedBy.apply(unit).isPresent() || (isOnDemand && startedUnrecorded.contains(listedUnit));
         if (isOwn || Systemd.isInactive(properties)) {
             addDependencies(properties, listedUnit);
             parts.add(UnitChain.IMPLIED + unit);
             if (isOwn || isExclusive) {
                 restrict(unit, properties, listedUnit);
             }
-        } else if (isExclusive && !properties.getOrDefault("FragmentPath", "").isEmpty()) {
+        } else if (isOnDemand) {
             unmoved.add(unit);
         }
     }

@@ -63,11 +63,12 @@ final class SystemdUnits implements Units {
         return chain;
     }
 
-    private static UnitChain discover(Application application, Map<String, String> owners) throws IOException {
+    private UnitChain discover(Application application, Map<String, String> owners) throws IOException {
         return new ChainDiscovery(
                         application,
                         units -> Systemd.properties(units, ChainDiscovery.PROPERTIES),
-                        unit -> Optional.ofNullable(owners.get(unit)))
+                        unit -> Optional.ofNullable(owners.get(unit)),
+                        script::wasUsedByEarlierRelease)
                 .discover();
     }
 

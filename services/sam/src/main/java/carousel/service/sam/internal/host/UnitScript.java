@@ -1,7 +1,6 @@
 package carousel.service.sam.internal.host;
 
 import carousel.api.sam.Application;
-import carousel.text.Printable;
 import carousel.text.process.Program;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,8 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Calls {@code unit.sh}. Its process stands for an application's systemd units, so that the supervisor and the guard
@@ -24,11 +21,9 @@ import org.slf4j.LoggerFactory;
  * @param directory holds the files that {@code parts.sh} describes; only root may open the locks in it
  */
 record UnitScript(Path script, Path directory) {
-    private static final Logger LOG = LoggerFactory.getLogger("SAM");
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(60);
     private static final String PARTS = ".parts";
     private static final String NOT_RELEASED = "Not released: ";
-    private static final String SIGNAL_SENT = "Sent SIG";
     private static final long MILLIS_PER_TICK = 10;
 
     void createDirectory() throws IOException {
@@ -77,6 +72,11 @@ record UnitScript(Path script, Path directory) {
         }
     }
 
+    /** Returns whether release 0.4.0, which had a lock for each unit, has supervised this unit since the boot. */
+    boolean wasUsedByEarlierRelease(String unit) {
+        return Files.exists(directory.resolve(unit + ".lock"));
+    }
+
     /** Implements {@link Units#unreleased}. */
     Set<String> unreleased() {
         Set<String> names = new TreeSet<>();
@@ -96,9 +96,7 @@ record UnitScript(Path script, Path directory) {
         command.addAll(parts);
         Program.Result result = Programs.run(Program.of(command), RELEASE_TIMEOUT.plusMillis(graceMillis));
         for (String line : result.output().lines().toList()) {
-            if (line.startsWith(SIGNAL_SENT)) {
-                LOG.warn("Stopping application {}: {}", name, Printable.of(line));
-            } else if (line.startsWith(NOT_RELEASED)) {
+            if (line.startsWith(NOT_RELEASED)) {
                 return line.substring(NOT_RELEASED.length());
             }
         }

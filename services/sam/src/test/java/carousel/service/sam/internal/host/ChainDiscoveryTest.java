@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 class ChainDiscoveryTest {
     private final Map<String, Map<String, String>> units = new HashMap<>();
     private final Map<String, String> dropIns = new HashMap<>();
+    private boolean isAfterUpgrade;
 
     private void unit(String name, String... properties) {
         String defaults = "LoadState=loaded\nActiveState=inactive\nFragmentPath=/etc/unit\n";
@@ -29,7 +30,8 @@ class ChainDiscoveryTest {
                         names -> names.stream()
                                 .map(name -> units.getOrDefault(name, Map.of()))
                                 .toList(),
-                        name -> Optional.ofNullable(dropIns.get(name)))
+                        name -> Optional.ofNullable(dropIns.get(name)),
+                        name -> isAfterUpgrade)
                 .discover();
     }
 
@@ -66,6 +68,17 @@ class ChainDiscoveryTest {
         assertEquals(List.of(), discover("db.service").mounts());
         assertEquals(List.of("srv.mount"), discover("db.service").unmovedMounts());
         dropIns.put("srv.mount", "db");
+        assertEquals(List.of("srv.mount"), discover("db.service").exclusiveMounts());
+    }
+
+    @Test
+    void takesOverTheMountOfAUnitThatRanBeforeOrUnderRelease040() throws IOException {
+        unit("srv.mount", "ActiveState=active");
+        unit("data.mount", "ActiveState=active", "RequiredBy=local-fs.target");
+        unit("db.service", "Requires=srv.mount data.mount", "ActiveState=active");
+        assertEquals(List.of("srv.mount"), discover("db.service").mounts());
+        unit("db.service", "Requires=srv.mount data.mount");
+        isAfterUpgrade = true;
         assertEquals(List.of("srv.mount"), discover("db.service").exclusiveMounts());
     }
 
