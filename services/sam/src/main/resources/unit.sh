@@ -1,7 +1,8 @@
 #!/bin/sh
 # Controls the systemd units of an application for the supervisor. parts.sh describes RECORD and the files next to it.
 #   unit.sh run RECORD PART...            starts the parts in order, and runs for as long as they do. SIGTERM stops them.
-#                                         Status 0: a part has stopped; 3: it has failed. "release" must follow
+#                                         Status 0: a part has stopped; 64 + N: the listed unit with the index N has
+#                                         failed. "release" must follow
 #   unit.sh release RECORD TICKS PART...  stops the recorded parts, or else these, unless "run" holds them. It kills
 #                                         services after TICKS hundredths of a second. Status 0: all are released
 # A PART is a unit, or +UNIT for a mount that systemd starts for the next unit.
@@ -13,6 +14,7 @@ set -u
 
 # The supervisor ends a longer stop with SIGKILL.
 UNLIMITED_TICKS=100000000
+FIRST_FAILURE_STATUS=64
 
 write_parts() {
     lines=''
@@ -40,9 +42,11 @@ require_guard() {
     exit 1
 }
 
-fail() {
+# end_with RESULT TEXT: exits, because the part at "index" no longer runs.
+end_with() {
     printf '%s %s. See "journalctl -u %s".\n' "$unit" "$2" "$unit"
-    exit "$1"
+    [ "$1" = success ] || exit $((FIRST_FAILURE_STATUS + index))
+    exit 0
 }
 
 # Exits unless the part runs or is being restarted. A oneshot unit without RemainAfterExit is done after its start.
@@ -53,10 +57,10 @@ check_part() {
     elif [ "$type:$remains" = oneshot:no ]; then
         return
     elif is_inactive || [ "${sub#auto-restart}" != "$sub" ]; then
-        if [ "$result" = success ]; then status=0; else status=3; fi
-        fail $status "is $active with the result $result"
+        end_with "$result" "is $active with the result $result"
     elif [ "$sub" = exited ] && [ "$type" != oneshot ]; then
-        [ -n "$job" ] || ! has_no_processes || fail 3 "has no processes, and is active only because of RemainAfterExit"
+        [ -n "$job" ] || ! has_no_processes ||
+            end_with failure "has no processes, and is active only because of RemainAfterExit"
         is_steady=''
     fi
 }
@@ -75,7 +79,7 @@ start_part() {
         require_guard
         sleep 0.03
     done
-    wait $starter || fail 3 "has failed to start"
+    wait $starter || end_with failure "has failed to start"
     check_part
 }
 
@@ -97,9 +101,10 @@ watch_parts() {
         # One query is enough while nothing changes.
         states=$(systemctl show --property=ActiveState,SubState,Job -- "$@")
         if [ -z "$known" ] || [ "$states" != "$known" ]; then
-            is_steady=yes
+            is_steady=yes index=0
             for unit; do
                 check_part
+                index=$((index + 1))
             done
             known=${is_steady:+$states}
         fi
@@ -116,9 +121,12 @@ run_parts() {
     done
     write_parts "$@" || exit 1
     trap 'release_parts $UNLIMITED_TICKS; exit 0' TERM
-    for part; do
-        unit=$part
-        [ "$part" != "${part#+}" ] || start_part
+    index=0
+    for unit; do
+        if [ "$unit" = "${unit#+}" ]; then
+            start_part
+            index=$((index + 1))
+        fi
     done
     record_devices "$@"
     for part; do

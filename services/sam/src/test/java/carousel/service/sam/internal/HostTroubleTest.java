@@ -175,7 +175,7 @@ class HostTroubleTest {
         machine.units.stuck = "web.service";
         machine.loop.advanceMillis(100);
         assertEquals(State.RUNNING, status().state());
-        machine.exitLastInstance(3);
+        machine.exitLastInstance(64);
         machine.loop.advanceMillis(100_000);
         assertEquals(State.STOPPING, status().state());
         assertEquals(List.of("application_unkillable"), problemKinds());
@@ -190,12 +190,25 @@ class HostTroubleTest {
         machine.isHealthy = true;
         configure(Application.ofUnit("app", "srv.mount db.service"));
         machine.units.stuck = "srv.mount";
-        machine.exitLastInstance(3);
+        machine.exitLastInstance(65);
         assertEquals(Application.STOP_TIMEOUT_MILLIS, machine.units.graceMillis);
         machine.loop.advanceMillis(10_000);
         assertEquals(0, machine.units.graceMillis);
         assertEquals(State.STOPPING, status().state());
         assertEquals(List.of("mount_not_released"), problemKinds());
+        machine.units.stuck = "";
+        machine.loop.advanceMillis(2000);
+        assertEquals("exited, because db.service has failed", status().lastFailure());
+    }
+
+    @Test
+    void unitsAreKilledWhenTheirGuardExitsDuringACleanStop() {
+        configure(Application.ofUnit("app", "db.service web.service"));
+        machine.units.stuck = "web.service";
+        machine.exitLastInstance(64);
+        machine.process(machine.guards.iterator().next()).exit(137);
+        machine.loop.run();
+        assertEquals(0, machine.units.graceMillis);
     }
 
     @Test

@@ -28,7 +28,7 @@ final class Cleanup {
     private final Runnable done;
     private final LoopTimer timer;
     private final long beginNanos;
-    private final long graceMillis;
+    private long graceMillis;
     private boolean isOverdue;
     private @Nullable UnitRelease units;
 
@@ -58,6 +58,14 @@ final class Cleanup {
         } else {
             units = new UnitRelease(context.loop(), context.host().units(), settings.name(), settings.units(), done);
             units.start(graceMillis);
+        }
+    }
+
+    /** Kills the systemd services that are still stopping. */
+    void endGrace() {
+        graceMillis = 0;
+        if (units != null) {
+            units.endGrace();
         }
     }
 

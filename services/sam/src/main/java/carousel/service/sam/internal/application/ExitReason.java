@@ -2,6 +2,7 @@ package carousel.service.sam.internal.application;
 
 import carousel.api.sam.Application;
 import carousel.service.sam.internal.host.ExitReport;
+import java.util.List;
 import java.util.Set;
 
 /** Describes why an instance has exited, as the rest of a sentence that begins with the application's name. */
@@ -14,15 +15,19 @@ final class ExitReason {
     /** CHLD, CONT, STOP, TSTP, TTIN, TTOU, URG and WINCH never terminate a process. */
     private static final Set<Integer> HARMLESS_SIGNALS = Set.of(17, 18, 19, 20, 21, 22, 23, 28);
 
-    /** The status of {@code unit.sh} if the unit has failed. */
-    private static final int UNIT_FAILED_STATUS = 3;
+    /** The status of {@code unit.sh} if the first unit has failed. The following units have the following values. */
+    private static final int FIRST_UNIT_FAILED_STATUS = 64;
 
     private ExitReason() {}
 
     static String of(Application settings, int status, ExitReport report) {
-        if (!settings.unit().isEmpty() && (status == 0 || status == UNIT_FAILED_STATUS)) {
-            String subject = settings.units().size() == 1 ? settings.unit() : "one of its units";
-            return "exited, because " + subject + (status == 0 ? " has stopped" : " has failed");
+        List<String> units = settings.units();
+        if (!units.isEmpty() && status == 0) {
+            return "exited, because " + (units.size() == 1 ? units.get(0) : "one of its units") + " has stopped";
+        }
+        int index = status - FIRST_UNIT_FAILED_STATUS;
+        if (index >= 0 && index < units.size()) {
+            return "exited, because " + units.get(index) + " has failed";
         }
         if (isBackgrounded(status, report)) {
             return "went into the background, so its processes were killed";

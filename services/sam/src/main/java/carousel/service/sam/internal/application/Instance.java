@@ -124,12 +124,13 @@ public final class Instance {
             return;
         }
         boolean isUnrequested = !isStopping;
-        // When one unit of a chain fails, the others still stop cleanly.
-        long graceMillis = isUnrequested
+        // When one unit of a chain fails, the others still stop cleanly, unless no guard is left to enforce the lease.
+        long leftMillis = isUnrequested
                 ? settings.stopTimeoutMillis()
                 : Math.max(0, TimeUnit.NANOSECONDS.toMillis(killNanos - loop.nanoTime()));
+        long graceMillis = guard.process().isAlive() && !settings.unit().isEmpty() ? leftMillis : 0;
         isStopping = true;
-        killNanos = loop.nanoTime();
+        killNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(graceMillis);
         deadline.cancel();
         nextProbe.cancel();
         report = context.host().inspect(settings.name(), guard.pid(), number, process);
@@ -492,6 +493,8 @@ public final class Instance {
         killNanos = loop.nanoTime();
         if (cleanup == null) {
             guard.signal("KILL", process);
+        } else {
+            cleanup.endGrace();
         }
     }
 }

@@ -452,6 +452,9 @@ public final class SupervisedApplication implements Instance.Owner {
                     "The guard process of application {} exited unexpectedly. Killing the application.",
                     settings.name());
             present.process().destroyForcibly();
+            if (present.hasMainExited()) {
+                present.kill();
+            }
         }
     }
 

@@ -49,6 +49,13 @@ final class UnitRelease {
         attempt();
     }
 
+    /** Kills the services now. An attempt that still waits for them then ends by itself. */
+    void endGrace() {
+        if (killNanos - loop.nanoTime() > 0) {
+            start(0);
+        }
+    }
+
     private void attempt() {
         long graceMillis = Math.max(0, TimeUnit.NANOSECONDS.toMillis(killNanos - loop.nanoTime()));
         Futures.whenDone(
@@ -66,6 +73,7 @@ final class UnitRelease {
             if (!problems.isEmpty()) {
                 LOG.info("All units of application {} are now released.", name);
             }
+            cancel();
             done.run();
             return;
         }
