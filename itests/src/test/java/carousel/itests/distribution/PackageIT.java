@@ -159,8 +159,11 @@ class PackageIT {
         assertRuns(OLDER);
         awaitResourceOnAlpha();
 
+        Path dropIns = Files.createDirectories(hosts.file(ALPHA, "etc/systemd/system/db.service.d"));
+        Files.writeString(dropIns.resolve("zz-carousel.conf"), "[Unit]\nConditionPathExists=/nonexistent\n");
         hosts.done(ALPHA, "apt-get", "--yes", "remove", "carousel");
         assertTheDaemonRuns();
+        assertTrue(Files.notExists(dropIns), "the unit of a singleton is still restricted");
         assertTrue(Files.exists(hosts.file(ALPHA, "etc/carousel/jvm.options")), "settings stay until they are purged");
         // Files with secrets that the distribution "full" and its administrator leave.
         hosts.done(
