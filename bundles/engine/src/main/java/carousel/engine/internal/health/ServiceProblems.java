@@ -174,7 +174,9 @@ final class ServiceProblems {
     void addBalancer(BalancerStatus balancer) {
         for (String text : balancer.problems()) {
             String subject = text.substring(0, Math.max(0, text.indexOf(": ")));
-            own.add(new Problem(WARNING, "load_balancer", subject, "Load balancer: " + text, ""));
+            // Most services do not need this setting, and one that does is reported as down.
+            Problem.Severity severity = subject.equals("ip_nonlocal_bind") ? NOTE : WARNING;
+            own.add(new Problem(severity, "load_balancer", subject, "Load balancer: " + text, ""));
         }
         balancer.services().forEach(service -> (service.ready() ? served : unserved).add(service.address()));
         addFloating(balancer.floating());

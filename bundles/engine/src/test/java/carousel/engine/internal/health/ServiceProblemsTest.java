@@ -132,7 +132,7 @@ class ServiceProblemsTest {
     @Test
     void reportsFailedBackendsAndEmptyPoolsButNotIntendedStates() {
         BalancerStatus balancer = new BalancerStatus(
-                List.of("tun: Cannot open it."),
+                List.of("tun: Cannot open it.", "ip_nonlocal_bind: Cannot set it."),
                 Stream.of("a", "b", "empty")
                         .map(pool -> new BalancerStatus.Service(pool, "192.0.2.9", "tcp", 80, pool, true, 0))
                         .toList(),
@@ -147,7 +147,8 @@ class ServiceProblemsTest {
                         "CRITICAL pool_down b",
                         "WARNING backend_down b/b1",
                         "CRITICAL pool_down empty",
-                        "WARNING load_balancer tun"),
+                        "WARNING load_balancer tun",
+                        "NOTE load_balancer ip_nonlocal_bind"),
                 summary(problems(balancer)));
     }
 }
