@@ -42,6 +42,7 @@ nav:
   - Tutorials:
       - tutorials/README.md
       - tutorials/getting-started.md
+      - tutorials/database.md
       - tutorials/manual-setup.md
       - tutorials/first-application.md
   - Operating a cluster:

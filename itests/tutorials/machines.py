@@ -5,6 +5,7 @@ import re
 import shutil
 import subprocess
 import time
+from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from itertools import repeat
@@ -21,7 +22,7 @@ JOIN_TOKEN = re.compile(r"carousel cluster join \S+ (CRSL\S+)")
 # The machines have the packages of this host and no network, so apt must not know of newer versions, and host names are
 # not looked up in DNS. The firewall is on, which shows that the page names all ports.
 PREPARE_MACHINE = """
-rm -rf /var/lib/apt/lists/* /etc/corosync/authkey
+rm -rf /var/lib/apt/lists/* /etc/corosync/authkey /var/lib/man-db/auto-update
 echo 'APT::Get::Assume-Yes "true";' > /etc/apt/apt.conf.d/99tutorial
 sed -i 's/^hosts:.*/hosts: files/' /etc/nsswitch.conf
 ufw --force enable
@@ -38,10 +39,10 @@ ufw allow ssh
 
 
 class Machines:
-    def __init__(self, native: Path, work: Path) -> None:
-        """Takes the directory itests/native and an empty directory."""
+    def __init__(self, native: Path, work: Path, hardware: Sequence[str] = ()) -> None:
+        """Takes the directory itests/native, an empty directory, and variables for booted-hosts."""
         hosts = " ".join(f"{name}={address}" for name, address in ADDRESSES.items())
-        self.script = ["env", f"BOOTED_HOSTS={hosts}", str(native / "booted-hosts"), str(work / "hosts")]
+        self.script = ["env", f"BOOTED_HOSTS={hosts}", *hardware, str(native / "booted-hosts"), str(work / "hosts")]
         self.roots = {name: work / "hosts" / name for name in ADDRESSES}
         self.shells = {name: Shell(name, [*self.script, "exec", name], "/root") for name in ADDRESSES}
         self.traffic = Traffic(native / "cpgpeer.c")
@@ -92,12 +93,15 @@ class Machines:
                 "check that no message was lost": self.traffic.check_after_removal_of_last_node,
             }[step.name]()
         elif step.place in ("each machine", "another machine"):
-            with ThreadPoolExecutor(len(self.shells)) as pool:
-                list(pool.map(Shell.perform, self.running(), repeat(step)))
+            self.perform_on(self.running(), step)
         else:
             if isinstance(step, Commands) and "TOKEN" in step.script:
                 step = replace(step, script=step.script.replace("TOKEN", self.join_tokens.pop(0)))
             self.join_tokens += JOIN_TOKEN.findall(self.shells[step.place].perform(step))
+
+    def perform_on(self, shells: list[Shell], step: Step) -> None:
+        with ThreadPoolExecutor(len(shells)) as pool:
+            list(pool.map(Shell.perform, shells, repeat(step)))
 
     def only_machine(self, condition: str) -> Shell:
         found = [shell for shell in self.running() if shell.attempt(condition).returncode == 0]
@@ -120,7 +124,10 @@ class Machines:
 
     def power_off_owner(self) -> None:
         self.first_owner, self.first_fencing_token = self.owner()
-        self.powered_off = self.first_owner
+        self.power_off(self.first_owner)
+
+    def power_off(self, name: str) -> None:
+        self.powered_off = name
         self.power_off_time = time.monotonic()
         self.control("power-off", self.powered_off)
 
