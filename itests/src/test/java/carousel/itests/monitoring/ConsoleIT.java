@@ -281,7 +281,9 @@ class ConsoleIT {
         page.press("overview");
         ring.node(3).shell("sam start shop");
         Await.untilAsserted(
-                "node3 runs the singleton", NamespaceRing.TIMEOUT, () -> ring.node(3).shell("cluster move shop node3 --force"));
+                "node3 runs the singleton",
+                NamespaceRing.TIMEOUT,
+                () -> ring.node(3).shell("cluster move shop node3 --force"));
         page.press("Freeze shop");
         page.awaitText("neither restarted nor moved");
         page.press("Confirm");
@@ -322,7 +324,9 @@ class ConsoleIT {
             throws InterruptedException {
         page.run(
                 "return import('./dialogs.js').then(({propose}) => propose(arguments[0], arguments[1], 'force', arguments[2]))",
-                kind, node, target);
+                kind,
+                node,
+                target);
         page.awaitText(preview);
         page.press("Confirm");
         page.awaitText("Done: " + title);

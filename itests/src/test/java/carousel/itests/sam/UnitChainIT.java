@@ -150,7 +150,10 @@ class UnitChainIT {
 
     private void systemdRefusesASecondCopy(String... units) throws Exception {
         for (String unit : units) {
-            shell(spare(), "systemctl start '" + unit + "'; systemd-run --service-type=exec -p 'Wants=" + unit.replace("\\", "\\\\") + "' true");
+            shell(
+                    spare(),
+                    "systemctl start '" + unit + "'; systemd-run --service-type=exec -p 'Wants="
+                            + unit.replace("\\", "\\\\") + "' true");
             assertFalse(isActive(spare(), unit), unit);
         }
         assertFalse(isMounted(spare()));
@@ -237,7 +240,9 @@ class UnitChainIT {
         for (String host : HOSTS) {
             Await.untilAsserted("the drop-ins are gone", TIMEOUT, () -> {
                 assertEquals("", shell(host, "find /etc/systemd/system -name zz-carousel.conf"));
-                shell(host, "systemctl start single; systemctl is-active single; systemctl stop single '" + MOUNT + "'");
+                shell(
+                        host,
+                        "systemctl start single; systemctl is-active single; systemctl stop single '" + MOUNT + "'");
             });
         }
     }
@@ -283,7 +288,9 @@ class UnitChainIT {
     }
 
     private boolean isMounted(String host) throws Exception {
-        return hosts.run(host, "sh", "-c", "grep -qs ' /dev/shared ' /proc/[0-9]*/mountinfo").status() == 0;
+        return hosts.run(host, "sh", "-c", "grep -qs ' /dev/shared ' /proc/[0-9]*/mountinfo")
+                        .status()
+                == 0;
     }
 
     /** Returns the starts and stops on a host since the previous call. */
@@ -293,7 +300,8 @@ class UnitChainIT {
 
     private void awaitStatus(int status, String text) throws Exception {
         Await.untilAsserted("the status has: " + text, TIMEOUT, () -> {
-            ProgramRun check = hosts.run("one", "sh", "-c", CAROUSEL + "cluster --state /var/lib/corosync status --check");
+            ProgramRun check =
+                    hosts.run("one", "sh", "-c", CAROUSEL + "cluster --state /var/lib/corosync status --check");
             assertTrue(check.status() == status && check.output().contains(text), check::toString);
         });
     }

@@ -150,7 +150,8 @@ final class WatchdogDevice {
         int seconds = timeoutSeconds(device);
         long expiryMillis = TimeUnit.SECONDS.toMillis(seconds)
                 * WatchdogDrivers.timeoutsUntilReset(Path.of("/sys/class/watchdog"), Path.of(path));
-        // Linux sends one more keepalive when a process exits with the device open, which can be just before the expiry.
+        // Linux sends one more keepalive when a process exits with the device open, which can be just before the
+        // expiry.
         holds.armed(2 * expiryMillis);
         LOG.debug("The Watchdog timeout is {} seconds", seconds);
         LOG.info("Watchdog {} is now being tickled by corosync.", path);
