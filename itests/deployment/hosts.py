@@ -52,6 +52,8 @@ class Hosts:
             "BOOTED_HOSTS": " ".join(f"{name}={address}" for name, address in addresses.items()),
             "BOOTED_OPTIONS": NSPAWN_OPTIONS,
             "BOOTED_FRESH_NETWORK": "yes",
+            # A daemon may change the sysctls of its host's own network, as on a real host.
+            "SYSTEMD_NSPAWN_API_VFS_WRITABLE": "network",
             **hardware,
         }
         self._switch = ""
