@@ -53,6 +53,7 @@ final class FakeMachine implements ProcessHost, HealthProbes, ChildEndpoints {
     ExitReport exitReport = ExitReport.NONE;
 
     final FakeUnits units = new FakeUnits();
+    boolean areUnitsStarting;
     boolean lacksThreads;
 
     /** The duration of a health check. */
@@ -192,6 +193,9 @@ final class FakeMachine implements ProcessHost, HealthProbes, ChildEndpoints {
     }
 
     private String checkResult() {
+        if (areUnitsStarting) {
+            return UNITS_STARTING;
+        }
         return isHealthy ? "" : "HTTP status 503";
     }
 

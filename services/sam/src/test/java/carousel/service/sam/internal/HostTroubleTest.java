@@ -202,6 +202,18 @@ class HostTroubleTest {
     }
 
     @Test
+    void firstHealthCheckOfAUnitDoesNotWaitForTheInterval() {
+        machine.isHealthy = true;
+        machine.areUnitsStarting = true;
+        configure(Application.ofUnit("app", "db.service").withHealth(new Health.Command(List.of("check")), 60_000));
+        machine.loop.advanceMillis(1000);
+        assertEquals(State.STARTING, status().state());
+        machine.areUnitsStarting = false;
+        machine.loop.advanceMillis(100);
+        assertEquals(State.RUNNING, status().state());
+    }
+
+    @Test
     void unitsAreKilledWhenTheirGuardExitsDuringACleanStop() {
         configure(Application.ofUnit("app", "db.service web.service"));
         machine.units.stuck = "web.service";

@@ -1,5 +1,6 @@
 package carousel.service.sam.internal.application;
 
+import carousel.service.sam.internal.host.HealthProbes;
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.Problem.Severity;
 import carousel.api.loop.EventLoop;
@@ -30,7 +31,7 @@ public final class Instance {
 
     private static final int PROBES_PER_INTERVAL = 2;
 
-    /** The period of the checks that wait for a systemd unit without a health check to become active. */
+    /** The period of the checks that wait for systemd units to become active. They only read a file. */
     private static final long UNIT_PROBE_MILLIS = 100;
 
     /** After this time, an instance that has never passed a health check is reported. */
@@ -415,7 +416,7 @@ public final class Instance {
             return;
         }
         // The period is measured between the starts of two probes, so that a slow probe does not delay the next one.
-        long periodNanos = settings.intervalMillis() == 0
+        long periodNanos = settings.intervalMillis() == 0 || HealthProbes.UNITS_STARTING.equals(result)
                 ? TimeUnit.MILLISECONDS.toNanos(UNIT_PROBE_MILLIS)
                 : TimeUnit.MILLISECONDS.toNanos(settings.intervalMillis()) / PROBES_PER_INTERVAL;
         nextProbe.start(Math.max(0, probedNanos + periodNanos - loop.nanoTime()));

@@ -5,6 +5,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** Runs checks, which block, outside the supervisor's event loop. Futures complete on any thread. */
 public interface HealthProbes {
+    /** The result of {@link #check} until all systemd units of the application are active. */
+    String UNITS_STARTING = "systemd is still starting it";
+
     /**
      * Runs a health check. The result says why the check failed and contains no secret, or is empty if the application
      * is healthy. The future fails if the node could not run the check.

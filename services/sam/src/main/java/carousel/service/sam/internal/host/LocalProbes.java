@@ -34,9 +34,7 @@ public final class LocalProbes implements HealthProbes, AutoCloseable {
 
     private String failure(Application application, long guardId) throws IOException, InterruptedException {
         if (!application.unit().isEmpty() && !host.areUnitsReady(application, guardId)) {
-            return application.units().size() == 1
-                    ? "the unit " + application.unit() + " is not active yet"
-                    : "not all of its units are active yet";
+            return UNITS_STARTING;
         }
         if (application.health() instanceof Health.Command command) {
             return commandFailure(application, command.commandLine(), guardId);
