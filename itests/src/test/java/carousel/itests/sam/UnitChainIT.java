@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Soak.Slice4
 @Timeout(900)
 class UnitChainIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final List<String> HOSTS = List.of("one", "two");
     private static final String MOUNT = "srv-my\\x2ddb.mount";
     private static final String CAROUSEL = "/opt/carousel/bin/carousel ";
