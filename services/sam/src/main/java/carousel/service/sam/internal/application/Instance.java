@@ -1,6 +1,5 @@
 package carousel.service.sam.internal.application;
 
-import carousel.service.sam.internal.host.HealthProbes;
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.Problem.Severity;
 import carousel.api.loop.EventLoop;
@@ -11,6 +10,7 @@ import carousel.api.sam.Health;
 import carousel.api.sam.Recovery;
 import carousel.service.sam.internal.host.ExitReport;
 import carousel.service.sam.internal.host.Guard;
+import carousel.service.sam.internal.host.HealthProbes;
 import carousel.service.sam.internal.host.ReapedProcess;
 import carousel.text.log.Futures;
 import java.nio.ByteBuffer;
