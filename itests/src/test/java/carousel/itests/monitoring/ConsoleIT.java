@@ -151,7 +151,7 @@ class ConsoleIT {
 
     @Test
     void setsLogLevelOnAnotherNodeAndLogsTheUser() throws Exception {
-        page.awaitText("6 of 6 up normal debug trace Stop Ring messages");
+        page.awaitText("6 of 6 up normal debug trace Standby Stop Ring messages");
         perform("debug", "Quorum is not affected: 4 votes, 3 needed.", "Set the log level of node4 to debug");
         assertEquals("logging.debug (str) = on", ring.node(4).shell("cmapctl -g logging.debug"));
         awaitLog(4, "Set the log level of node4 to debug, by admin (shell) from 127.0.0.1 through node2");
@@ -279,6 +279,8 @@ class ConsoleIT {
     @Order(Order.DEFAULT + 1)
     void changesAndShowsTheMaintenanceModes() throws Exception {
         page.press("overview");
+        // An earlier test has stopped it on its owner.
+        ring.node(2).shell("sam start shop");
         ring.node(3).shell("sam start shop");
         Await.untilAsserted(
                 "node3 runs the singleton",
