@@ -55,7 +55,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: b, kind: quarantined, node: "3"}
             exp_annotations:
-              summary: "Node 3 is quarantined because it was flapping or slow"
+              summary: "Node 3 is quarantined because its connection is unreliable"
               description: "Run carousel doctor on b."
       - {eval_time: 40s, alertname: QuorumLost}
       - eval_time: 2m

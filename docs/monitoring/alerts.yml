@@ -64,7 +64,7 @@ groups:
         expr: carousel_fault{kind="quarantined"} > 0
         labels: {severity: warning}
         annotations:
-          summary: "Node {{ $labels.node }} is quarantined because it was flapping or slow"
+          summary: "Node {{ $labels.node }} is quarantined because its connection is unreliable"
           description: "Run carousel doctor on {{ $labels.instance }}."
   - name: problems
     rules:

@@ -27,7 +27,7 @@ public record Finding(Kind kind, int nodeId, List<Integer> peerNodeIds, int link
         KEY_MISMATCH("Use the same key, crypto_cipher and crypto_hash on all nodes."),
         /** No direct or relayed path works. */
         UNREACHABLE("Check that the nodes are running, and check their network and firewalls."),
-        /** A node stays out of the ring because it was flapping or slow. */
+        /** A node stays out of the ring because it was flapping, slow or losing messages. */
         QUARANTINED("Repair its network or reduce its load. \"carousel quarantine release\" readmits it earlier."),
         /** A configured node is not in the ring. It stopped cleanly, or no other finding explains why. */
         MISSING("Start the node. If it is running, read its log and check its network."),

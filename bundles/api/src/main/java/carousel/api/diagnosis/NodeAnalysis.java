@@ -51,12 +51,15 @@ final class NodeAnalysis {
         String reason = switch (node.reason()) {
             case FLAPPING -> "it repeatedly lost contact with the ring";
             case SLOW -> "its links are slow or lose many packets";
+            case LOSES_MESSAGES -> "messages to or from it are lost, although its links pass probes";
         };
+        String end = node.reason() == QuarantinedNode.Reason.LOSES_MESSAGES
+                ? "Check firewalls and offload settings on its paths. It tries to rejoin in "
+                : "It rejoins after its links have been healthy for another ";
         add(
                 Kind.QUARANTINED,
                 node.nodeId(),
-                "is quarantined because " + reason + ". It rejoins after its links have been healthy for another "
-                        + (node.remainingMillis() + 999) / 1000 + " s.");
+                "is quarantined because " + reason + ". " + end + (node.remainingMillis() + 999) / 1000 + " s.");
     }
 
     private void addMissingNodes(List<Finding> pathFindings) {

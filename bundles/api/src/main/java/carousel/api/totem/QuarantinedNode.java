@@ -13,6 +13,11 @@ public record QuarantinedNode(int nodeId, Reason reason, long remainingMillis) {
         /** The node lost contact with the majority repeatedly. */
         FLAPPING,
         /** The node's paths to the majority were so slow or lossy that they delayed the ring. */
-        SLOW
+        SLOW,
+        /**
+         * Messages to or from the node were lost despite retransmissions, although its links pass probes. The node
+         * tries to rejoin when the remaining time has passed, and each failed attempt doubles that time.
+         */
+        LOSES_MESSAGES
     }
 }

@@ -201,6 +201,9 @@ class DiagnosisTest {
         quarantined.add(new QuarantinedNode(4, QuarantinedNode.Reason.FLAPPING, 7200));
         assertMessages("n4 (id 4) is quarantined because it repeatedly lost contact with the ring."
                 + " It rejoins after its links have been healthy for another 8 s.");
+        quarantined.set(0, new QuarantinedNode(4, QuarantinedNode.Reason.LOSES_MESSAGES, 20_000));
+        assertMessages("n4 (id 4) is quarantined because messages to or from it are lost, although its links pass"
+                + " probes. Check firewalls and offload settings on its paths. It tries to rejoin in 20 s.");
     }
 
     @Test

@@ -210,7 +210,7 @@ public final class Usage {
               doctor --json""";
 
     public static final String QUARANTINE = """
-            Lists or releases the nodes that are kept out of the ring as flapping or slow.
+            Lists or releases the nodes that are kept out of the ring as unreliable.
 
             Usage:
               quarantine                   List the quarantined nodes.

@@ -11,6 +11,7 @@ record Departures(
         FaultLog faults,
         FailureDetector detector,
         Outages outages,
+        MessageGap gap,
         Readmission readmission) {
     /**
      * Records the nodes that are missing from the ring that was just installed.
@@ -29,9 +30,14 @@ record Departures(
                 peers.select(context.members, id -> !left.contains(id) && !outages.wasSilent(id)));
         NodeSet absent = peers.select(left, id -> !context.members.contains(id));
         absent.addAll(silent);
+        // A joining node that loses messages can block a recovery, and then leaves without ever having been a member.
+        absent.addAll(peers.select(gap.affected(), id -> !context.members.contains(id)));
         for (int i = 0; i < absent.size(); i++) {
             int nodeId = absent.get(i);
             readmission.separated(nodeId, stayedQuorate, silent.contains(nodeId) && !peers.hadPlannedOutage(nodeId));
+            if (gap.hasFailedToReceive(nodeId)) {
+                readmission.failedToReceive(nodeId);
+            }
         }
         if (!peers.isMajority(lost)) {
             for (int i = 0; i < silent.size(); i++) {

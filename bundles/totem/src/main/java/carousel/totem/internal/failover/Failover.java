@@ -54,6 +54,7 @@ public final class Failover {
     private final FaultLog faults;
     private final FailureDetector detector;
     private final PathQuality quality;
+    private final MessageGap gap;
     private final Quarantine quarantine;
     private final Readmission readmission;
     private final Outages outages;
@@ -103,12 +104,13 @@ public final class Failover {
         faults = new FaultLog(context);
         detector = new FailureDetector(context, peers);
         quality = new PathQuality(context, peers);
+        gap = new MessageGap(context, states, peers);
         quarantine = new Quarantine(context, peers, faults);
         mode = new DetectionMode(context, peers);
         mergeRules = new MergeRules(context, peers, mode, quarantine);
         readmission = new Readmission(context, peers);
         outages = new Outages(context, peers);
-        departures = new Departures(context, peers, faults, detector, outages, readmission);
+        departures = new Departures(context, peers, faults, detector, outages, gap, readmission);
         timer = context.newTimer(() -> peers.withCachedNotes(this::check));
         activity = new Activity(context.loop.nanoTime());
     }
@@ -194,12 +196,14 @@ public final class Failover {
      * path may pass the token but drop large packets, or drop so many packets that a fragmented message never arrives
      * whole.
      *
-     * @param visitsWithSameGap for how many visits a member has been missing the same message
+     * @param aru the token's sequence number up to which all members have all messages
+     * @param visitsWithSameGap for how many visits a member has been missing the next message
      */
-    public void visited(int visitsWithSameGap, long nowNanos) {
+    public void visited(int aru, int visitsWithSameGap, long nowNanos) {
         isMessageMissing = visitsWithSameGap > 0;
         isMessageStuck = visitsWithSameGap
                 > (context.isChangingRing() ? STUCK_VISITS_IN_RING_CHANGE : 2 * context.settings.missCountConst());
+        gap.visited(aru, visitsWithSameGap, isMessageStuck, nowNanos);
         activity.visited(context.ringWindow.highSeq(), nowNanos);
         visitsUntilSettled = Math.max(0, visitsUntilSettled - 1);
         if (isMessageStuck) {
@@ -208,6 +212,20 @@ public final class Failover {
         } else if (!isMessageMissing && states.is(RingState.OPERATIONAL) && !context.waitingForTransition) {
             quality.visited();
         }
+    }
+
+    /** Returns whether "failed to receive" must wait, because the message's sender may be at fault (protocol rule Q-7). */
+    public boolean delaysFailedToReceive() {
+        return mayLeaveByItself() && !gap.isOverdue();
+    }
+
+    /** Records that another node has declared "failed to receive" (protocol rule T-12). */
+    public void memberFailedToReceive(int nodeId) {
+        gap.failedToReceive(nodeId);
+    }
+
+    private boolean mayLeaveByItself() {
+        return mode.isFast() && peers.settings().quarantineMillis() > 0;
     }
 
     /** Probes the paths to all peers. The link layer limits the rate. */
@@ -310,8 +328,10 @@ public final class Failover {
             states.withdraw();
             return;
         }
-        if (mode.isFast() && peers.settings().quarantineMillis() > 0 && quality.isAtFault()) {
-            leaveForItsPaths();
+        // Paths that the probes show to be bad explain a lost message too, and the probes show when they have
+        // recovered.
+        if (mayLeaveByItself() && (quality.isAtFault() || (gap.isAtFault() && !quality.isBadNow()))) {
+            leaveForItsPaths(quality.isAtFault() ? quality.evidence() : gap.leave());
             return;
         }
         NodeSet failed = detector.withdrawn(ring, candidates);
@@ -335,8 +355,8 @@ public final class Failover {
                 && detector.isIsolated(candidates, hasLostLease, Math.min(overloadNanos, timing().tokenNanos()));
     }
 
-    private void leaveForItsPaths() {
-        faults.add(context.nodeId, Kind.ISOLATED, "leaves the ring: " + quality.evidence());
+    private void leaveForItsPaths(String evidence) {
+        faults.add(context.nodeId, Kind.ISOLATED, "leaves the ring: " + evidence);
         hasLeftForItsPaths = true;
         quality.reset();
         abandonedRingSequence = context.ringId.sequence();
@@ -356,6 +376,7 @@ public final class Failover {
                 quality.isBadNow(),
                 leaseKeeper.hasDiscarded(),
                 hasLeftForItsPaths,
+                gap.report(),
                 context.installedRingId.sequence(),
                 peers.settings().evictionMillis(),
                 leaseKeeper.processId(),
@@ -384,6 +405,7 @@ public final class Failover {
         isTokenHeartbeat = mode.hasNoLegacyMember();
         readmission.installed();
         departures.record(left, lost, hasLeftForItsPaths);
+        gap.installed();
         hasLeftForItsPaths &= !peers.isMajority(context.members);
         outages.clear();
         publish();

@@ -102,7 +102,10 @@ final class Quarantine {
                 faults.add(
                         node.nodeId(),
                         Kind.QUARANTINED,
-                        "is quarantined: " + cause(node) + ". It rejoins when its links have been healthy for "
+                        "is quarantined: " + cause(node)
+                                + (node.reason() == Reason.LOSES_MESSAGES
+                                        ? ". It tries to rejoin in "
+                                        : ". It rejoins when its links have been healthy for ")
                                 + TimeUnit.MILLISECONDS.toSeconds(node.remainingMillis()) + " s");
             }
         }
@@ -111,6 +114,9 @@ final class Quarantine {
     private String cause(QuarantinedNode node) {
         if (node.reason() == Reason.FLAPPING) {
             return "it lost contact with the majority repeatedly";
+        }
+        if (node.reason() == Reason.LOSES_MESSAGES) {
+            return "messages to or from it were lost despite retransmissions, although its links pass probes";
         }
         return "its slow, lossy or broken paths delayed the ring"
                 + (node.nodeId() == context.nodeId

@@ -13,10 +13,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Remembers the nodes that this node was separated from, and judges when each may be in its ring again. The path to
  * such a node must work in both directions (protocol rule U-5), and must have done so for {@code quarantine_time} if
- * this node has requested its quarantine (protocol rules Q-2, Q-3).
+ * this node has requested its quarantine (protocol rules Q-2, Q-3). No probe shows whether a node still loses
+ * messages, so its return is a trial, and each failed trial doubles the time until the next.
  */
 final class Readmission {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
+
+    /** Limits the wait between two trials to 16 times {@code quarantine_time}. */
+    private static final int MAX_DOUBLINGS = 4;
 
     private static final class History {
         /** The node's process at the time of the separation. Its restart ends the history. */
@@ -33,6 +37,11 @@ final class Readmission {
         @Nullable
         Reason reason;
 
+        /** How many times in a row the node was quarantined for lost messages. */
+        int messageLosses;
+
+        long separatedNanos;
+        long rejoinedNanos;
         long unreachableNanos;
         long reachableNanos;
         long unhealthyNanos;
@@ -62,7 +71,12 @@ final class Readmission {
             history.processId = processId;
             histories.put(nodeId, history);
         }
+        if (!history.isSeparated
+                && nowNanos - history.rejoinedNanos >= peers.timing().memoryNanos()) {
+            history.messageLosses = 0;
+        }
         history.isSeparated = true;
+        history.separatedNanos = nowNanos;
         history.isJudged = stayedQuorate;
         history.unreachableNanos = nowNanos;
         history.reachableNanos = nowNanos;
@@ -77,10 +91,28 @@ final class Readmission {
         }
     }
 
+    /** Records that a node which has just been {@linkplain #separated separated} had declared "failed to receive". */
+    void failedToReceive(int nodeId) {
+        History history = histories.get(nodeId);
+        if (history != null && history.isJudged && !peers.hadPlannedOutage(nodeId)) {
+            blameForLostMessages(history);
+        }
+    }
+
+    private static void blameForLostMessages(History history) {
+        history.reason = Reason.LOSES_MESSAGES;
+        history.messageLosses++;
+    }
+
+    private boolean hasLeftForLostMessages(int nodeId, History history) {
+        return history.isJudged && history.reason == null && peers.note(nodeId).gap() == MessageGap.Report.LEFT;
+    }
+
     /** Ends the separation from the members of the ring that was just installed. */
     void installed() {
         for (Map.Entry<Integer, History> entry : histories.entrySet()) {
-            if (context.members.contains(entry.getKey())) {
+            if (context.members.contains(entry.getKey()) && entry.getValue().isSeparated) {
+                entry.getValue().rejoinedNanos = context.loop.nanoTime();
                 entry.getValue().isSeparated = false;
                 entry.getValue().reason = null;
             }
@@ -123,6 +155,8 @@ final class Readmission {
             history.reason = null;
             history.isJudged = false;
             history.evictedNanos = nowNanos; // the time in quarantine does not count as time without a failure
+        } else if (hasLeftForLostMessages(nodeId, history)) {
+            blameForLostMessages(history);
         } else if (history.reason == null
                 && (peers.note(nodeId).hasLeftForItsPaths()
                         || (peers.isSlow(nodeId) && hasRespondedForLong(history)))) {
@@ -131,9 +165,15 @@ final class Readmission {
     }
 
     private long remainingNanos(History history) {
-        return history.unhealthyNanos
-                + TimeUnit.MILLISECONDS.toNanos(peers.settings().quarantineMillis())
-                - context.loop.nanoTime();
+        long quarantineNanos = TimeUnit.MILLISECONDS.toNanos(peers.settings().quarantineMillis());
+        long nowNanos = context.loop.nanoTime();
+        long remainingNanos = history.unhealthyNanos + quarantineNanos - nowNanos;
+        if (history.reason != Reason.LOSES_MESSAGES) {
+            return remainingNanos;
+        }
+        long trialNanos =
+                history.separatedNanos + (quarantineNanos << Math.min(history.messageLosses - 1, MAX_DOUBLINGS));
+        return Math.max(remainingNanos, trialNanos - nowNanos);
     }
 
     private boolean hasRespondedForLong(History history) {
@@ -147,6 +187,13 @@ final class Readmission {
      * decision to the quarantine.
      */
     boolean admits(int nodeId) {
+        History history = histories.get(nodeId);
+        // The paths of such a node look healthy, so it could return before a majority has requested its quarantine.
+        if (history != null
+                && history.isSeparated
+                && (history.reason == Reason.LOSES_MESSAGES || hasLeftForLostMessages(nodeId, history))) {
+            return false;
+        }
         // Under heavy loss, a path looks healthy now and then.
         boolean isUnsteady = peers.note(nodeId).hasLeftForItsPaths()
                 ? peers.links().isSuspect(nodeId)
@@ -154,7 +201,6 @@ final class Readmission {
         if (peers.isLegacy(nodeId) || (peers.isHealthy(nodeId) && !isUnsteady)) {
             return true;
         }
-        History history = histories.get(nodeId);
         if (history == null || !history.isSeparated) {
             separated(nodeId, false, false);
             return false;

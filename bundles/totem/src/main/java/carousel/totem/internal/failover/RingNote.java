@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param isDegraded whether the node has bad paths to a majority, so that its peers' bad paths are not their fault
  * @param hasDiscardedPromises whether the node discarded all promises when it installed its ring
  * @param hasLeftForItsPaths whether the node left its previous ring because its paths blocked delivery
+ * @param gap what the node reports about a message that its ring keeps retransmitting
  * @param ringSequence the sequence number of the node's installed ring
  * @param evictionMillis the node's own eviction time
  * @param processId a value that changes when the node restarts; 0 for a node of release 0.3.0
@@ -31,6 +32,7 @@ record RingNote(
         boolean isDegraded,
         boolean hasDiscardedPromises,
         boolean hasLeftForItsPaths,
+        MessageGap.Report gap,
         long ringSequence,
         long evictionMillis,
         long processId,
@@ -39,8 +41,8 @@ record RingNote(
         @Nullable Reason selfQuarantine,
         int selfQuarantineSeconds) {
     /** The placeholder for a node that has published no note. */
-    static final RingNote NONE =
-            new RingNote(false, false, false, false, false, 0, 0, 0, List.of(), List.of(), null, 0);
+    static final RingNote NONE = new RingNote(
+            false, false, false, false, false, MessageGap.Report.NONE, 0, 0, 0, List.of(), List.of(), null, 0);
 
     static final int MAX_RELEASES = 6;
     static final int MAX_REQUESTS = 8;
@@ -56,10 +58,16 @@ record RingNote(
     private static final int FLAPPING = 16;
     private static final int SLOW = 32;
 
+    /** Only in a request, and always with {@link #SLOW}: release 0.4.0 rejects a note that has no reason that it knows. */
+    private static final int LOSES_MESSAGES = 64;
+
     // The flags of the trailer, which release 0.3.0 neither writes nor reads.
     private static final int FAST = 1;
     private static final int DISCARDED_PROMISES = 2;
     private static final int LEFT_FOR_ITS_PATHS = 4;
+    private static final int GAP_RECEIVED = 8;
+    private static final int GAP_MISSING = 16;
+    private static final int GAP_LEFT = GAP_RECEIVED | GAP_MISSING;
 
     /** Returns the quarantine that the author of this note has imposed on itself, or null. */
     @Nullable
@@ -89,7 +97,8 @@ record RingNote(
         }
         int flags = (isFast ? FAST : 0)
                 | (hasDiscardedPromises ? DISCARDED_PROMISES : 0)
-                | (hasLeftForItsPaths ? LEFT_FOR_ITS_PATHS : 0);
+                | (hasLeftForItsPaths ? LEFT_FOR_ITS_PATHS : 0)
+                | gapFlags();
         return bytes.put((byte) flags).putLong(processId).flip();
     }
 
@@ -132,25 +141,51 @@ record RingNote(
                 (flags & DEGRADED) != 0,
                 (trailerFlags & DISCARDED_PROMISES) != 0,
                 (trailerFlags & LEFT_FOR_ITS_PATHS) != 0,
+                gap(trailerFlags),
                 ringSequence,
                 evictionMillis,
                 hasTrailer ? bytes.getLong() : 0,
                 releases,
                 requests,
-                reason(flags),
+                reason(flags & (FLAPPING | SLOW)),
                 selfQuarantineSeconds);
+    }
+
+    private int gapFlags() {
+        return switch (gap) {
+            case NONE -> 0;
+            case RECEIVED -> GAP_RECEIVED;
+            case MISSING -> GAP_MISSING;
+            case LEFT -> GAP_LEFT;
+        };
+    }
+
+    private static MessageGap.Report gap(int trailerFlags) {
+        return switch (trailerFlags & GAP_LEFT) {
+            case GAP_RECEIVED -> MessageGap.Report.RECEIVED;
+            case GAP_MISSING -> MessageGap.Report.MISSING;
+            case GAP_LEFT -> MessageGap.Report.LEFT;
+            default -> MessageGap.Report.NONE;
+        };
     }
 
     private static int flag(@Nullable Reason reason) {
         if (reason == null) {
             return 0;
         }
-        return reason == Reason.FLAPPING ? FLAPPING : SLOW;
+        return switch (reason) {
+            case FLAPPING -> FLAPPING;
+            case SLOW -> SLOW;
+            case LOSES_MESSAGES -> SLOW | LOSES_MESSAGES;
+        };
     }
 
     private static @Nullable Reason reason(int flags) {
         if ((flags & FLAPPING) != 0) {
             return Reason.FLAPPING;
+        }
+        if ((flags & LOSES_MESSAGES) != 0) {
+            return Reason.LOSES_MESSAGES;
         }
         return (flags & SLOW) != 0 ? Reason.SLOW : null;
     }

@@ -229,6 +229,8 @@ public final class Gathering {
         }
         if (isLeave && context.members.contains(sender)) {
             context.leavers.add(sender);
+        } else if (!isLeave && theirFailed.contains(sender)) {
+            failover.memberFailedToReceive(sender);
         }
         switch (states.current()) {
             case OPERATIONAL -> process(sender, isLeave, GatherReason.JOIN_IN_OPERATIONAL);

@@ -197,7 +197,7 @@ public final class TokenPassing {
         boolean isAruUnchanged = OrfToken.aru(token, 0) == previousAru && OrfToken.aruAddr(token, 0) != 0;
         aruCount = isAruUnchanged ? aruCount + 1 : 0;
         gate.visited(nowNanos);
-        failover.visited(aruCount, nowNanos);
+        failover.visited(OrfToken.aru(token, 0), aruCount, nowNanos);
         if (hasFailedToReceive(token)) { // this node must leave the ring (protocol rule T-12)
             RingContext.LOG.error("FAILED TO RECEIVE");
             states.failedToReceive();
@@ -384,7 +384,9 @@ public final class TokenPassing {
 
     /** Returns whether this node has lacked a message for more than fail_recv_const token visits (rule T-12). */
     private boolean hasFailedToReceive(ByteBuffer token) {
-        return aruCount > context.settings.failReceiveConst() && OrfToken.aruAddr(token, 0) == context.nodeId;
+        return aruCount > context.settings.failReceiveConst()
+                && OrfToken.aruAddr(token, 0) == context.nodeId
+                && !failover.delaysFailedToReceive();
     }
 
     /** Handles a member's request for the held token. If this node is the representative, it forwards the token. */

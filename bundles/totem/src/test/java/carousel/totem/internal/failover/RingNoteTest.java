@@ -18,11 +18,12 @@ class RingNoteTest {
             true,
             true,
             true,
+            MessageGap.Report.LEFT,
             -2,
             3000,
             -77,
             Collections.nCopies(RingNote.MAX_RELEASES, 7),
-            Collections.nCopies(RingNote.MAX_REQUESTS, new QuarantinedNode(9, Reason.FLAPPING, 10_000)),
+            Collections.nCopies(RingNote.MAX_REQUESTS, new QuarantinedNode(9, Reason.LOSES_MESSAGES, 10_000)),
             Reason.SLOW,
             320);
 
@@ -42,6 +43,15 @@ class RingNoteTest {
             assertEquals(RingNote.NONE, RingNote.decode(LONGEST.encode().limit(length)));
         }
         assertEquals(RingNote.NONE, RingNote.decode(LONGEST.encode().put(0, (byte) 2)));
+    }
+
+    /** Release 0.4.0 would reject the whole note if the reason had neither flag 16 nor flag 32. */
+    @Test
+    void earlierReleaseReadsLostMessagesAsSlow() {
+        ByteBuffer bytes = LONGEST.encode();
+        int reasonAt = 20 + Integer.BYTES * RingNote.MAX_RELEASES + Integer.BYTES;
+
+        assertEquals(32, bytes.get(reasonAt) & (16 | 32));
     }
 
     /** Release 0.3.0 sets the header's flags 1 and 2 for its own fast eviction, which has no lease. */
