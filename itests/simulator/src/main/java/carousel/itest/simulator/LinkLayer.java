@@ -25,9 +25,15 @@ public record LinkLayer(
     /** Release 0.3.0 doubles the quarantine time, up to this factor. */
     private static final int MAX_OLDER_BACKOFF = 32;
 
+    /** The quarantine of a node that loses messages doubles too, up to this factor. */
+    private static final int MAX_BACKOFF = 16;
+
     /** Returns the longest time for which a node with healthy links can stay in quarantine. */
-    public long maxHoldDownMillis() {
-        return olderNodes.isEmpty() ? quarantineMillis : MAX_OLDER_BACKOFF * quarantineMillis;
+    public long maxHoldDownMillis(boolean hadMessageFilter) {
+        if (!olderNodes.isEmpty()) {
+            return MAX_OLDER_BACKOFF * quarantineMillis;
+        }
+        return hadMessageFilter ? MAX_BACKOFF * quarantineMillis : quarantineMillis;
     }
 
     /** Returns whether a node runs this version with adaptive failure detection. */

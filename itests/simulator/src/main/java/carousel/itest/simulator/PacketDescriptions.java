@@ -5,6 +5,7 @@ import carousel.knet.internal.wire.Header;
 import carousel.knet.internal.wire.MtuProbe;
 import carousel.knet.internal.wire.Ping;
 import carousel.knet.internal.wire.Relay;
+import carousel.totem.internal.wire.MessageType;
 import java.nio.ByteBuffer;
 
 /** Describes knet packets for the log. They are valid, because the simulated network drops a corrupted packet. */
@@ -27,6 +28,23 @@ final class PacketDescriptions {
             case Header.TYPE_CLOSING -> "closing" + from + link(packet, at);
             default -> "packet of type " + type + from + " length " + length;
         };
+    }
+
+    /**
+     * Returns the length of the Totem message in a packet, or 0 if it has none. A fragment stands for a whole message,
+     * whose length is estimated.
+     */
+    static int messageBytes(ByteBuffer packet, int at) {
+        int type = Header.type(packet, at);
+        if (type != Header.TYPE_DATA) {
+            return type == Header.TYPE_RELAY ? messageBytes(packet, at + Relay.HEADER_BYTES) : 0;
+        }
+        int payloadAt = at + Data.HEADER_BYTES;
+        int payloadBytes = packet.limit() - payloadAt;
+        if (Data.fragmentCount(packet, at) > 1) {
+            return Data.isBroadcast(packet, at) ? payloadBytes * Data.fragmentCount(packet, at) : 0;
+        }
+        return carousel.totem.internal.wire.Header.type(packet, payloadAt) == MessageType.MCAST ? payloadBytes : 0;
     }
 
     private static String dataFields(ByteBuffer packet, int at, int length) {

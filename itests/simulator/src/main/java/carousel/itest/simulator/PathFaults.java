@@ -1,5 +1,6 @@
 package carousel.itest.simulator;
 
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -27,7 +28,10 @@ public final class PathFaults {
 
     private final Map<Long, Double> lossRates = new HashMap<>();
     private final Map<Long, Integer> maxPacketBytes = new HashMap<>();
+    private final Map<Long, Integer> maxMessageBytes = new HashMap<>();
     private final Map<Integer, Delay> slowNodes = new HashMap<>();
+
+    private boolean hadMessageFilter;
 
     PathFaults() {}
 
@@ -75,6 +79,23 @@ public final class PathFaults {
         maxPacketBytes.put(pair(from, to), bytes);
     }
 
+    /** Drops the ring's messages on a path that are longer than the limit. Tokens, joins and all probes pass. */
+    public void limitMessageSize(int from, int to, int bytes) {
+        maxMessageBytes.put(pair(from, to), bytes);
+        hadMessageFilter = true;
+    }
+
+    /** Returns whether {@link #limitMessageSize} was ever called. */
+    public boolean hadMessageFilter() {
+        return hadMessageFilter;
+    }
+
+    /** Returns whether a packet of knet is lost because of {@link #limitMessageSize}. */
+    boolean dropsMessage(int from, int to, byte[] packet) {
+        return !maxMessageBytes.isEmpty()
+                && PacketDescriptions.messageBytes(ByteBuffer.wrap(packet), 0) > limit(maxMessageBytes, from, to);
+    }
+
     /** Delays each packet to or from a node by a random time in the range, which also reorders them. */
     public void slowDown(int nodeId, long minNanos, long maxNanos) {
         slowNodes.put(nodeId, new Delay(minNanos, maxNanos));
@@ -92,6 +113,7 @@ public final class PathFaults {
         heal();
         lossRates.clear();
         maxPacketBytes.clear();
+        maxMessageBytes.clear();
         slowNodes.clear();
     }
 
@@ -103,6 +125,7 @@ public final class PathFaults {
                         + firewalls.size()
                         + lossRates.size()
                         + maxPacketBytes.size()
+                        + maxMessageBytes.size()
                         + slowNodes.size()
                 > 0;
     }
@@ -117,7 +140,8 @@ public final class PathFaults {
             return Quality.CUT;
         }
         boolean isSlow = slowNodes.containsKey(from) || slowNodes.containsKey(to);
-        boolean isLimited = maxPacketBytes(from, to) < Integer.MAX_VALUE;
+        boolean isLimited =
+                Math.min(limit(maxPacketBytes, from, to), limit(maxMessageBytes, from, to)) < Integer.MAX_VALUE;
         return isSlow || isLimited || lossRate(from, to) > 0 ? Quality.IMPAIRED : Quality.HEALTHY;
     }
 
@@ -127,7 +151,7 @@ public final class PathFaults {
                 || (!cuts.isEmpty() && cuts.contains(pair(from, to)))
                 || (!unplugged.isEmpty()
                         && (unplugged.contains(pair(from, link)) || unplugged.contains(pair(to, link))))
-                || (!maxPacketBytes.isEmpty() && bytes > maxPacketBytes(from, to));
+                || (!maxPacketBytes.isEmpty() && bytes > limit(maxPacketBytes, from, to));
     }
 
     boolean dropsAtRandom(int from, int to, Random random) {
@@ -149,10 +173,10 @@ public final class PathFaults {
         return Math.max(rate, lossRates.getOrDefault(pair(0, to), 0.0));
     }
 
-    private int maxPacketBytes(int from, int to) {
+    private static int limit(Map<Long, Integer> limits, int from, int to) {
         int bytes = Integer.MAX_VALUE;
         for (long path : new long[] {pair(from, to), pair(from, 0), pair(0, to), pair(0, 0)}) {
-            bytes = Math.min(bytes, maxPacketBytes.getOrDefault(path, bytes));
+            bytes = Math.min(bytes, limits.getOrDefault(path, bytes));
         }
         return bytes;
     }

@@ -226,6 +226,7 @@ public final class SimulatedNetwork {
 
     private boolean isLost(int from, int to, int link, byte[] bytes) {
         if (paths.blocks(from, to, link, bytes.length)
+                || (link != NO_LINK_LAYER && bytes.length > 0 && paths.dropsMessage(from, to, bytes))
                 || (loss > 0 && random.nextDouble() < loss)
                 || paths.dropsAtRandom(from, to, random)) {
             return true;

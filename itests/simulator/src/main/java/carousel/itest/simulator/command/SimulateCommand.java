@@ -61,7 +61,7 @@ import picocli.CommandLine.Spec;
             "duplicate 10%% x2, reorder 30%% 50 ms, delay ..., corrupt 1%% [anywhere], mend, tell WORDS,",
             "poweroff NODE, separate 1 2 | 4 5, slow NODE 1500..3000 ms, blackhole BYTES [from 1] [to 2],",
             "unplug|disable|enable NODE link 0, when NODE gather|commit|recovery|operational ACTION,",
-            "reject NODE [link 0] [drop-outgoing], drift NODE -1%%.",
+            "reject NODE [link 0] [drop-outgoing], drift NODE -1%%, filter BYTES [from 1] [to 2].",
             "See docs/internals/simulator.md for details."
         },
         mixinStandardHelpOptions = true,

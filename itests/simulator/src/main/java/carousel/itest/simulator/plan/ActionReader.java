@@ -39,6 +39,11 @@ final class ActionReader {
                         (int) words.integer("the packet size", 1, MAX_MESSAGE_BYTES),
                         end(words, "from"),
                         end(words, "to"));
+            case "filter" ->
+                new PathActions.MessageFilter(
+                        (int) words.integer("the message size", 0, MAX_MESSAGE_BYTES),
+                        end(words, "from"),
+                        end(words, "to"));
             case "unplug", "disable", "enable" -> changeLink(verb, words);
             case "reject" -> reject(words);
             case "drift" -> new PathActions.Drift(words.node(), words.percent(-MAX_DRIFT_PERCENT, MAX_DRIFT_PERCENT));

@@ -243,7 +243,7 @@ public final class Experiment {
         long round = settings.tokenMillis() + settings.consensusMillis();
         LinkLayer layer = plan.linkLayer();
         return SETTLE_MILLIS
-                + (layer == null ? 0 : layer.maxHoldDownMillis())
+                + (layer == null ? 0 : layer.maxHoldDownMillis(simulation.network.paths.hadMessageFilter()))
                 + 2 * (settings.mergeMillis() + settings.holdMillis())
                 + (4L + plan.nodes().size()) * round;
     }

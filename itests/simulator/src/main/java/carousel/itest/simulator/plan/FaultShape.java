@@ -21,6 +21,9 @@ public enum FaultShape {
     LOSSY_PAIR(2000, RingChanges.NONE),
     LARGE(4500, RingChanges.NONE),
     LARGE_NODE(4500, RingChanges.ANY),
+    NO_DATA_IN(4500, RingChanges.ANY),
+    NO_DATA_OUT(4500, RingChanges.ANY),
+    NO_BULK(4500, RingChanges.ANY),
     FLAP(4500, RingChanges.ANY),
     LOSSY(4500, RingChanges.ANY),
     LOSSY_BULK(4500, RingChanges.ANY),
@@ -95,7 +98,7 @@ public enum FaultShape {
     }
 
     boolean needsLargeMessages() {
-        return this == LARGE || this == LARGE_NODE;
+        return this == LARGE || this == LARGE_NODE || this == NO_BULK;
     }
 
     /**

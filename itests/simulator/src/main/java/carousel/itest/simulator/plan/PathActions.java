@@ -107,6 +107,24 @@ final class PathActions {
         }
     }
 
+    /** Silently drops the ring's messages that are longer than a limit, although probes of every size pass. */
+    record MessageFilter(int maxBytes, int from, int to) implements Action {
+        @Override
+        public List<Integer> nodes() {
+            return List.of(from, to);
+        }
+
+        @Override
+        public void apply(Simulation simulation) {
+            simulation.network.paths.limitMessageSize(from, to, maxBytes);
+        }
+
+        @Override
+        public String toString() {
+            return "filter " + maxBytes + ActionText.path(from, to);
+        }
+    }
+
     /** Pulls the cable of one link of a node, or disables or enables the link as an administrator would. */
     record ChangeLink(Change change, int node, int link) implements Action {
         enum Change {

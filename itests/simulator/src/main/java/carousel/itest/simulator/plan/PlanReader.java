@@ -227,6 +227,8 @@ public final class PlanReader {
         } else if (action instanceof PathActions.Reject reject && Math.max(0, reject.link()) >= links) {
             throw new PlanFormatException(
                     "\"" + action + "\" needs \"links " + Math.max(1, reject.link() + 1) + "\" or more");
+        } else if (links == 0 && action instanceof PathActions.MessageFilter) {
+            throw new PlanFormatException("\"" + action + "\" needs the link layer; add \"links 1\"");
         } else if (links > 0 && (action instanceof Action.Clock || action instanceof Action.Gone)) {
             throw new PlanFormatException("\"" + action + "\" cannot be used with the link layer");
         }

@@ -186,6 +186,15 @@ public final class ShapeWriter {
             case LOSSY_PAIR -> between(from, "loss " + vary(30, 10, 70) + "%", first, victim);
             case LARGE -> between(from, "blackhole " + vary(1000, 600, 1400), witness, victim);
             case LARGE_NODE -> around(from, "blackhole " + vary(1000, 600, 1400), victim);
+            case NO_DATA_IN -> {
+                at(from, "filter 0 to " + victim);
+                at(from, "restart " + victim); // No ring with the victim can then finish its synchronisation.
+            }
+            case NO_DATA_OUT -> {
+                at(from, "filter 0 from " + victim);
+                at(from, "send " + victim + " 100");
+            }
+            case NO_BULK -> around(from, "filter " + vary(1000, 200, 1400), victim);
             case FLAP -> flap(victim, from, to);
             case LOSSY -> around(from, "loss " + vary(30, 10, 70) + "%", victim);
             case LOSSY_BULK -> {

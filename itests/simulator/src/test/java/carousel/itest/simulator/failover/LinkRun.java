@@ -1,6 +1,7 @@
 package carousel.itest.simulator.failover;
 
 import carousel.api.totem.ConfigurationChange;
+import carousel.api.totem.QuarantinedNode.Reason;
 import carousel.itest.simulator.RunObserver;
 import carousel.itest.simulator.SimulatedNode;
 import carousel.itest.simulator.Simulation;
@@ -25,6 +26,7 @@ final class LinkRun implements RunObserver {
     private final Simulation simulation;
     private final List<Ring> rings = new ArrayList<>();
     private final Map<Integer, Long> firstLossMillis = new TreeMap<>();
+    private final Map<Integer, Reason> quarantined = new TreeMap<>();
 
     private LinkRun(Simulation simulation) {
         this.simulation = simulation;
@@ -37,6 +39,7 @@ final class LinkRun implements RunObserver {
         LinkRun run = new LinkRun(experiment.simulation());
         run.simulation.addRunObserver(run);
         run.simulation.afterMillis(FIRST_FAULT_MILLIS, run::queryQuorum);
+        run.simulation.afterMillis(FIRST_FAULT_MILLIS, run::queryQuarantine);
         experiment.run();
         return run;
     }
@@ -48,6 +51,23 @@ final class LinkRun implements RunObserver {
                 firstLossMillis.putIfAbsent(node.id(), simulation.nowMillis());
             }
         }
+    }
+
+    private void queryQuarantine() {
+        simulation.afterMillis(500, this::queryQuarantine);
+        if (simulation.node(1).isRunning()) {
+            simulation
+                    .node(1)
+                    .totem()
+                    .failoverStatus()
+                    .quarantined()
+                    .forEach(node -> quarantined.put(node.nodeId(), node.reason()));
+        }
+    }
+
+    /** Returns the last reason of each node that node 1 has listed as quarantined. */
+    Map<Integer, Reason> quarantined() {
+        return quarantined;
     }
 
     @Override
