@@ -42,6 +42,8 @@ my $exited;
 do { $exited = waitpid -1, 0 } until $exited == $main || $exited < 0;
 my $status = $? & 127 ? 128 + ($? & 127) : $? >> 8;
 undef $main;
+# Perl resets handlers while it exits, so a late SIGTERM from the guard would replace the status with its own.
+$SIG{TERM} = 'IGNORE';
 
 # Returns the pid and the process group of each child.
 sub children {

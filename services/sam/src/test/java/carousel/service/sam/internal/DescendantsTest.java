@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.sam.ApplicationStatus.State;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -99,6 +100,23 @@ class DescendantsTest {
             disk.complete(null);
         }
         blocked.join();
+    }
+
+    /** The guard kills the main process and then signals the subreaper, which may be exiting by then. */
+    @Test
+    void subreaperKeepsTheExitStatusIfItIsSignalledWhileItExits() throws Exception {
+        Path script = Path.of(DescendantsTest.class.getResource("/reaper.pl").toURI());
+        for (int attempt = 0; attempt < 100; attempt++) {
+            Process reaper =
+                    new ProcessBuilder("sh", "-c", "sleep 600 & exec perl $0 wait $!", script.toString()).start();
+            BufferedReader reports = reaper.errorReader();
+            ProcessHandle.of(Long.parseLong(reports.readLine())).orElseThrow().destroyForcibly();
+            reports.readLine();
+            while (reaper.isAlive()) {
+                reaper.toHandle().destroy();
+            }
+            assertEquals(137, reaper.waitFor());
+        }
     }
 
     @Test
