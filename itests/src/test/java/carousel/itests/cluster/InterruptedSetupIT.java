@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.ProgramRun;
+import carousel.itests.fixture.Soak;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills {@code carousel cluster init} and {@code join} just before they replace a file. Afterwards, either the node
  * starts or the command can be repeated.
  */
+@Soak.Slice9
 @Timeout(900)
 class InterruptedSetupIT {
     private static final Path STRACE = Path.of("/usr/bin/strace");

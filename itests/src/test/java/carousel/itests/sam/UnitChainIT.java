@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Moves a chain of units with a shared disk between two hosts. The deployment test covers the loss of a lease. */
-@Soak.Slice4
+@Soak.Slice10
 @Timeout(900)
 class UnitChainIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Follows docs/operating/upgrading.md with a managed, encrypted cluster that release 0.3.0 has created. The nodes have
  * a cluster-wide bundle and setting, applications, changed backends, and locks and maps in data directories.
  */
-@Soak.Slice4
+@Soak.Slice9
 @Timeout(600)
 class ManagedUpgradeIT {
     private static final EarlierDistribution RELEASE = EarlierDistribution.FULL_0_3;

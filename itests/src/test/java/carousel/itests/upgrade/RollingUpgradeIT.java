@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.EarlierDistribution;
 import carousel.itests.fixture.NodeProcess;
+import carousel.itests.fixture.Soak;
 import carousel.itests.fixture.traffic.LoadPeer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Upgrades a cluster node by node from each release, as docs/operating/upgrading.md describes, and rolls one node back.
  * The other nodes must stay quorate and lose no message.
  */
+@Soak.Slice10
 @Timeout(400)
 class RollingUpgradeIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
