@@ -23,8 +23,8 @@ final class PeerReports {
     /** An entry expires when this many complete reports should have repeated it: its node has been removed. */
     private static final int PERIODS_TO_EXPIRE = 6;
 
-    /** Each of two clocks may be 1 % off, which must not look like a delay. */
-    private static final int PERCENT_WITHOUT_DRIFT = 98;
+    /** Each of two clocks may be 10 % off, which must not look like a delay. */
+    private static final int PERCENT_WITHOUT_DRIFT = 81;
 
     /** @param reportingNanos the row's {@link Row#reportingNanos} when the entry arrived */
     private record Received(Report.Entry entry, long arrivalNanos, long reportingNanos) {}

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * leases have run out.
  */
 final class SessionLog {
-    /** The clocks of two nodes may run 1 % fast and 1 % slow, as for the ring's leases (totem-protocol 25). */
-    private static final int DRIFT_PERCENT = 2;
+    /** The clocks of two nodes may run 10 % fast and 10 % slow, as for the ring's leases (totem-protocol 25). */
+    private static final int DRIFT_PERCENT = 23;
 
     private final Consensus consensus;
     private final Consumer<Payload> appender;

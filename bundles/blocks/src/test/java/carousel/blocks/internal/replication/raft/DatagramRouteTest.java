@@ -149,6 +149,7 @@ class DatagramRouteTest {
                 assertEquals(events, cluster.run(follower).journal().events.size());
                 cluster.group.advance(1000);
                 assertFalse(period.getAsBoolean());
+                cluster.group.advance(800); // the leader allows for the drift of both clocks
                 assertEquals(events + 1, cluster.run(follower).journal().events.size(), "the session has ended");
             });
         }

@@ -35,8 +35,8 @@ final class TakeoverDelay {
     /** Allows for scheduling delays, and for the kernel to terminate the processes. */
     private static final long KILL_MARGIN_MILLIS = 250;
 
-    /** The clocks of two nodes may each be off by 1 %. */
-    private static final long DRIFT_PERCENT = 2;
+    /** The clocks of two nodes may each be off by 10 %, so one can run 11/9 times as fast as the other. */
+    private static final long DRIFT_PERCENT = 23;
 
     private final EventLoop loop;
     private final LoopTimer timer;

@@ -137,7 +137,7 @@ class PlacementTest {
         cluster.partition(0, 1, 1);
         cluster.millisUntilOwner("web", 2);
         long millis = cluster.millisUntilOwner("db", 2);
-        assertTrue(millis > 3500 && millis < 4500, millis + " ms");
+        assertTrue(millis > 4400 && millis < 5400, millis + " ms");
     }
 
     @Test
@@ -287,7 +287,7 @@ class PlacementTest {
             cluster.advance(SETTLE_MILLIS);
             cluster.partition(
                     IntStream.range(0, size).map(index -> Math.min(index, 1)).toArray());
-            assertStartsAfter(2, LEASE_MILLIS + 2290);
+            assertStartsAfter(2, LEASE_MILLIS + 2710);
         }
     }
 
