@@ -15,6 +15,8 @@ import java.util.stream.Collectors;
  *     two settings
  * @param expectedVotes the votes of the whole cluster, including a quorum device. More than half of them are a majority
  * @param hasTieBreaker whether a partition without a majority can be quorate, for example through a quorum device
+ * @param interruptionMillis the longest interruption of the network that the lease must outlast; from {@code
+ *     baseTokenMillis} to {@code evictionMillis}
  */
 public record FailoverSettings(
         boolean enabled,
@@ -23,7 +25,8 @@ public record FailoverSettings(
         long quarantineMillis,
         Map<Integer, Integer> votes,
         int expectedVotes,
-        boolean hasTieBreaker) {
+        boolean hasTieBreaker,
+        long interruptionMillis) {
 
     /** The default of {@code totem.quarantine_time}. */
     public static final long DEFAULT_QUARANTINE_MILLIS = 10_000;
@@ -37,14 +40,39 @@ public record FailoverSettings(
     /**
      * Validates the settings and makes an immutable copy of {@code votes}.
      *
-     * @throws IllegalArgumentException if the eviction time is shorter than the token timeout
+     * @throws IllegalArgumentException if the eviction time is shorter than the token timeout, or the interruption is
+     *     not between these two
      */
     public FailoverSettings {
         if (evictionMillis < baseTokenMillis) {
             throw new IllegalArgumentException("The eviction time is " + evictionMillis
                     + " ms, but must be at least the token timeout of " + baseTokenMillis + " ms");
         }
+        if (interruptionMillis < baseTokenMillis || interruptionMillis > evictionMillis) {
+            throw new IllegalArgumentException("The tolerated interruption is " + interruptionMillis + " ms, expected "
+                    + baseTokenMillis + " to " + evictionMillis + " ms");
+        }
         votes = Map.copyOf(votes);
+    }
+
+    /** Creates settings whose lease outlasts every interruption that is shorter than the eviction time. */
+    public FailoverSettings(
+            boolean enabled,
+            long baseTokenMillis,
+            long evictionMillis,
+            long quarantineMillis,
+            Map<Integer, Integer> votes,
+            int expectedVotes,
+            boolean hasTieBreaker) {
+        this(
+                enabled,
+                baseTokenMillis,
+                evictionMillis,
+                quarantineMillis,
+                votes,
+                expectedVotes,
+                hasTieBreaker,
+                evictionMillis);
     }
 
     /** Creates settings for a cluster in which only a majority is quorate. */
@@ -58,10 +86,32 @@ public record FailoverSettings(
         this(enabled, baseTokenMillis, evictionMillis, quarantineMillis, votes, expectedVotes, false);
     }
 
-    /** Returns the default settings for a cluster in which every node has one vote. */
+    /** Returns the settings of {@code failure_detection: adaptive} for a cluster in which every node has one vote. */
     public static FailoverSettings defaults(long baseTokenMillis, Collection<Integer> nodeIds) {
         Map<Integer, Integer> votes = nodeIds.stream().collect(Collectors.toMap(id -> id, id -> 1));
         return new FailoverSettings(
                 true, baseTokenMillis, baseTokenMillis, DEFAULT_QUARANTINE_MILLIS, votes, votes.size());
+    }
+
+    /**
+     * Returns a copy with the times of {@code failure_detection: tolerant}. A daemon evicts a member after its token and
+     * consensus timeouts. It survives only a shorter interruption of the network, if that makes its links time out,
+     * because a link then needs at least two pongs before it carries data again.
+     *
+     * @param pingIntervalMillis the shortest {@code knet_ping_interval}; by default, a quarter of the token timeout
+     * @param pingTimeoutMillis the longest {@code knet_ping_timeout}; by default, half the token timeout
+     */
+    public FailoverSettings tolerant(TotemSettings totem, long pingIntervalMillis, long pingTimeoutMillis) {
+        long daemonMillis = totem.tokenMillis() + totem.consensusMillis();
+        long survivedMillis = Math.max(daemonMillis - pingIntervalMillis, Math.max(pingTimeoutMillis, baseTokenMillis));
+        return new FailoverSettings(
+                enabled,
+                baseTokenMillis,
+                daemonMillis,
+                quarantineMillis,
+                votes,
+                expectedVotes,
+                hasTieBreaker,
+                Math.min(survivedMillis, daemonMillis));
     }
 }

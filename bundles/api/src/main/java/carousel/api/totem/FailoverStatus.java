@@ -7,7 +7,8 @@ import java.util.Map;
  * An immutable snapshot of a ring member's failure detection.
  *
  * @param mode how failed members of the current ring are evicted
- * @param evictionMillis how long a member must be unresponsive before it is evicted in this mode
+ * @param evictionMillis how long a member must be unresponsive before it is evicted in this mode. If the nodes have
+ *     different times, this is the shortest, after which a member can lose its lease
  * @param legacyMembers the members that cannot use fast eviction with this node, which make the mode {@link Mode#MIXED}
  * @param quarantined the nodes that are known to be quarantined, in ascending order of id
  * @param recentFaults the last 32 faults, oldest first
@@ -67,7 +68,7 @@ public record FailoverStatus(
 
     /** The ways in which failed members are evicted. */
     public enum Mode {
-        /** All members support fast eviction, so the time to evict a failed member does not grow with the ring. */
+        /** All members probe each other, and evict a failed member after the eviction time of their settings. */
         FAST,
         /** Some members are daemons, older nodes or use Corosync's timing, so all evictions wait for its timeouts. */
         MIXED,

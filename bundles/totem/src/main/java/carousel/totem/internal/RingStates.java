@@ -7,6 +7,7 @@ import carousel.api.totem.RingState;
 import carousel.totem.internal.failover.DetectionMode;
 import carousel.totem.internal.failover.Failover;
 import carousel.totem.internal.failover.FailoverTiming;
+import carousel.totem.internal.failover.PeerTimes;
 import carousel.totem.internal.lease.LeaseKeeper;
 import carousel.totem.internal.membership.CommitGate;
 import carousel.totem.internal.membership.Commitment;
@@ -261,6 +262,16 @@ final class RingStates implements RingTransitions {
         @Override
         public FailoverTiming timing() {
             return failover.timing();
+        }
+
+        @Override
+        public PeerTimes peerTimes() {
+            return failover.peerTimes();
+        }
+
+        @Override
+        public boolean isOperational() {
+            return current == RingState.OPERATIONAL;
         }
 
         @Override

@@ -33,6 +33,12 @@ public final class DetectionMode {
                 && !peers.links().equals(Connectivity.NONE);
     }
 
+    /** Returns the ring in which a peer uses the lease but has lost contact with a majority, or 0 (protocol rule O-21). */
+    public long ringWithoutMajority(int nodeId) {
+        RingNote note = peers.note(nodeId);
+        return note.isFast() && !note.hasMajority() && !note.hasDiscardedPromises() ? note.ringSequence() : 0;
+    }
+
     boolean areAllCurrent(NodeSet ring) {
         for (int i = 0; i < ring.size(); i++) {
             if (ring.get(i) != context.nodeId && !peers.isCurrent(ring.get(i))) {

@@ -50,6 +50,7 @@ public final class Failover {
     private final LeaseKeeper leaseKeeper;
     private final PeerMeasurements peers;
     private final DetectionMode mode;
+    private final PeerTimes peerTimes;
     private final MergeRules mergeRules;
     private final FaultLog faults;
     private final FailureDetector detector;
@@ -107,6 +108,7 @@ public final class Failover {
         gap = new MessageGap(context, states, peers);
         quarantine = new Quarantine(context, peers, faults);
         mode = new DetectionMode(context, peers);
+        peerTimes = new PeerTimes(context, peers);
         mergeRules = new MergeRules(context, peers, mode, quarantine);
         readmission = new Readmission(context, peers);
         outages = new Outages(context, peers);
@@ -137,6 +139,10 @@ public final class Failover {
 
     public DetectionMode mode() {
         return mode;
+    }
+
+    public PeerTimes peerTimes() {
+        return peerTimes;
     }
 
     public MergeRules mergeRules() {
@@ -262,6 +268,7 @@ public final class Failover {
         isTokenHeartbeat = mode.hasNoLegacyMember();
         quality.update(isStalled(), isMessageStuck, membership.expectedMembers());
         readReleases();
+        peerTimes.update();
         updateQuarantine();
         updateMembership(nowNanos);
         publish();
@@ -518,7 +525,9 @@ public final class Failover {
         long corosyncMillis = context.settings.tokenMillis() + context.settings.consensusMillis();
         return new FailoverStatus(
                 reported,
-                reported == Mode.FAST ? Math.min(peers.settings().evictionMillis(), corosyncMillis) : corosyncMillis,
+                reported == Mode.FAST
+                        ? Math.min(TimeUnit.NANOSECONDS.toMillis(peerTimes.shortestEvictionNanos()), corosyncMillis)
+                        : corosyncMillis,
                 older.toList(),
                 quarantine.list(),
                 faults.recent(),

@@ -6,13 +6,14 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The timeouts of failure detection. They derive from the token timeout, so that one setting scales them all. The
- * values in parentheses are for the default token timeout of 3 s.
+ * values in parentheses are for the default token timeout of 3 s and {@code failure_detection: adaptive}.
  *
  * @param tokenNanos the configured token timeout, without {@code token_coefficient}
  * @param evictionNanos how long a member must be unresponsive before it is evicted
+ * @param interruptionNanos the longest interruption that the lease must outlast
  * @param isActive whether these are the timeouts of a ring that has just carried messages (protocol rule U-9)
  */
-public record FailoverTiming(long tokenNanos, long evictionNanos, boolean isActive) {
+public record FailoverTiming(long tokenNanos, long evictionNanos, long interruptionNanos, boolean isActive) {
     private static final long MILLISECOND = 1_000_000;
 
     /**
@@ -21,18 +22,34 @@ public record FailoverTiming(long tokenNanos, long evictionNanos, boolean isActi
      */
     static final long REPAIR_HOLD_NANOS = 14 * MILLISECOND;
 
-    /** The share of a promise that its holder counts. Each of two clocks may be 1 % off, in opposite directions. */
-    private static final long COUNTED_PERCENT = 98;
+    /**
+     * Linux lets a time daemon change the clock's rate by 10 %, and chrony uses up to 8.3 % by default. While a fast clock
+     * advances by {@code FAST_CLOCK_STEPS}, a slow one advances by at least {@code SLOW_CLOCK_STEPS}.
+     */
+    private static final long FAST_CLOCK_STEPS = 11;
+
+    private static final long SLOW_CLOCK_STEPS = 9;
 
     static FailoverTiming of(FailoverSettings settings) {
         return new FailoverTiming(
                 TimeUnit.MILLISECONDS.toNanos(settings.baseTokenMillis()),
                 TimeUnit.MILLISECONDS.toNanos(settings.evictionMillis()),
+                TimeUnit.MILLISECONDS.toNanos(settings.interruptionMillis()),
                 false);
     }
 
     FailoverTiming whileActive() {
-        return new FailoverTiming(tokenNanos, evictionNanos, true);
+        return new FailoverTiming(tokenNanos, evictionNanos, interruptionNanos, true);
+    }
+
+    /** Returns timeouts that are at least as long as those of any node with this eviction time. */
+    static FailoverTiming longestFor(long evictionNanos) {
+        return new FailoverTiming(evictionNanos, evictionNanos, evictionNanos, false);
+    }
+
+    /** Returns timeouts whose lease is at most as long as that of any node with this eviction time. */
+    static FailoverTiming shortestFor(long evictionNanos) {
+        return new FailoverTiming(0, evictionNanos, evictionNanos, false);
     }
 
     /** Returns the interval between failure checks while a fault is suspected (50 ms by default). */
@@ -68,25 +85,41 @@ public record FailoverTiming(long tokenNanos, long evictionNanos, boolean isActi
      * answers only the next probe, which can be 100 ms later.
      */
     public long silenceNanos() {
-        return evictionNanos + Math.max(tokenNanos / 20, 120 * MILLISECOND);
+        return evictionNanos + probeMarginNanos();
     }
 
-    /** Returns the interval at which the lease is renewed (600 ms). It is a whole number of heartbeats. */
-    private long renewalNanos() {
-        return Math.max(1, tokenNanos / 5 / HeartbeatUser.HEARTBEAT_NANOS) * HeartbeatUser.HEARTBEAT_NANOS;
+    private long probeMarginNanos() {
+        return Math.max(tokenNanos / 20, 120 * MILLISECOND);
+    }
+
+    /** Returns how long the lease must last at any moment to outlast a tolerated interruption (3150 ms). */
+    public long leaseReserveNanos() {
+        return interruptionNanos + probeMarginNanos();
     }
 
     /**
-     * Returns the longest promise (3827 ms). Even just before its renewal, the lease then outlasts every interruption
-     * that does not lead to an eviction.
+     * Returns the interval at which the lease is renewed (600 ms). It is a whole number of heartbeats. If the tolerated
+     * interruption is shorter than the eviction time, the interval fits into the difference, which limits the failover.
      */
-    public long promiseNanos() {
-        return (silenceNanos() + renewalNanos()) / COUNTED_PERCENT * 100;
+    private long renewalNanos() {
+        long spareNanos = evictionNanos - interruptionNanos;
+        long nanos = spareNanos == 0 ? tokenNanos / 5 : Math.min(tokenNanos / 5, spareNanos);
+        return Math.max(1, nanos / HeartbeatUser.HEARTBEAT_NANOS) * HeartbeatUser.HEARTBEAT_NANOS;
     }
 
-    /** Returns how much of a promise its holder may count. */
+    /** Returns the longest lease (3750 ms). Even just before its renewal, it then has its reserve. */
+    public long leaseNanos() {
+        return leaseReserveNanos() + renewalNanos();
+    }
+
+    /** Returns the longest promise (4583 ms), which gives the longest lease. */
+    public long promiseNanos() {
+        return leaseNanos() / SLOW_CLOCK_STEPS * FAST_CLOCK_STEPS;
+    }
+
+    /** Returns how much of a promise its holder may count, although its clock may be slow and the giver's fast. */
     public static long withoutDrift(long promiseNanos) {
-        return promiseNanos / 100 * COUNTED_PERCENT;
+        return promiseNanos / FAST_CLOCK_STEPS * SLOW_CLOCK_STEPS;
     }
 
     /** Returns how long this node must run without a pause before it may declare a peer failed (300 ms). */

@@ -55,11 +55,12 @@ final class HeldPromises {
         }
     }
 
-    /** Stores a member's promise that answers a ping of {@code pingNanos} and lasts until {@code endNanos}. */
+    /** Stores a promise that answers a ping of {@code pingNanos} and lasts until {@code endNanos}. */
     void accept(int nodeId, long pingNanos, long endNanos) {
         int index = indexOf(nodeId);
         if (index < 0) {
-            return;
+            index = promises.size();
+            promises.add(new Promise(nodeId, neverNanos));
         }
         Promise promise = promises.get(index);
         if (pingNanos - promise.requestedNanos > 0) {

@@ -11,6 +11,7 @@ import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
 import carousel.totem.internal.failover.DetectionMode;
 import carousel.totem.internal.failover.FailoverTiming;
+import carousel.totem.internal.failover.PeerTimes;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 
@@ -28,6 +29,11 @@ public final class LeaseKeeper implements HeartbeatUser {
 
         /** Returns the timeouts that apply to the token that this node has last forwarded. */
         FailoverTiming timing();
+
+        PeerTimes peerTimes();
+
+        /** Returns whether this node is in an installed ring, and takes part in no ring change. */
+        boolean isOperational();
 
         /** Returns whether a node is a member or a candidate, and has not been marked as failed. */
         boolean isCandidate(int nodeId);
@@ -58,6 +64,8 @@ public final class LeaseKeeper implements HeartbeatUser {
 
     /** Whether the published times are those of fast eviction. */
     private boolean publishedFast;
+
+    private long publishedPromiseNanos;
 
     /** Set from a leave message until the next ring is installed. This node then has no lease and accepts no promise. */
     private boolean hasGivenUp;
@@ -146,7 +154,7 @@ public final class LeaseKeeper implements HeartbeatUser {
         if (!context.votes.isMajority(ring)) {
             return 0;
         }
-        long restartNanos = isEnabled() ? given.restartWaitNanos(ring, timing().promiseNanos()) : 0;
+        long restartNanos = isEnabled() ? given.restartWaitNanos(ring, timing().promiseNanos(), owner.peerTimes()) : 0;
         return Math.max(given.waitNanos(ring), restartNanos);
     }
 
@@ -160,7 +168,9 @@ public final class LeaseKeeper implements HeartbeatUser {
         // An idle node runs this code five times per second, so it does nothing until the lease needs renewing.
         boolean isDue = !isRequired || lease.endNanos() - context.loop.nanoTime() <= neededNanos();
         if (context.running && (isDue || ++idleHeartbeats % HEARTBEATS_PER_MODE_CHECK == 0)) {
-            isModeOutdated = isRequired != isWanted() || isFast() != publishedFast;
+            isModeOutdated = isRequired != isWanted()
+                    || isFast() != publishedFast
+                    || owner.peerTimes().longestPromiseNanos() != publishedPromiseNanos;
             renew();
         }
     }
@@ -173,16 +183,20 @@ public final class LeaseKeeper implements HeartbeatUser {
 
     /** The lease must outlast a tolerated interruption even if that begins just before the next heartbeat. */
     private long neededNanos() {
-        return timing().silenceNanos() + HEARTBEAT_NANOS / 2;
+        return timing().leaseReserveNanos() + HEARTBEAT_NANOS / 2;
     }
 
     @Override
     public void writePong(int hostId, ByteBuffer pong, int at) {
         // A peer's silence shortens the promise, so that a node which can send but not receive cannot prolong it.
         long longestNanos = timing().promiseNanos();
-        boolean isWelcome = context.running && owner.isCandidate(hostId);
+        long durationNanos = context.running ? longestNanos - links().unansweredNanos(hostId) : 0;
+        boolean isCandidate = owner.isCandidate(hostId);
         renewAfterPongs();
-        given.write(hostId, isWelcome ? longestNanos - links().unansweredNanos(hostId) : 0, longestNanos, pong, at);
+        if (!given.write(hostId, isCandidate ? durationNanos : 0, longestNanos, pong, at)
+                && (isCandidate || owner.isOperational())) {
+            given.writeFromOutside(hostId, owner.mode().ringWithoutMajority(hostId), durationNanos, pong, at);
+        }
     }
 
     /**
@@ -191,7 +205,7 @@ public final class LeaseKeeper implements HeartbeatUser {
      */
     private void renewAfterPongs() {
         long nowNanos = context.loop.nanoTime();
-        boolean isOverdue = lease.endNanos() - nowNanos < timing().evictionNanos();
+        boolean isOverdue = lease.endNanos() - nowNanos < timing().interruptionNanos();
         if (context.running && isRequired && isOverdue && nowNanos - renewedEarlyNanos >= HEARTBEAT_NANOS) {
             renewedEarlyNanos = nowNanos;
             context.start(earlyRenewal, 1);
@@ -205,12 +219,18 @@ public final class LeaseKeeper implements HeartbeatUser {
         }
         given.peerSettled(hostId, PromiseField.isSettled(pong, at));
         long durationNanos = PromiseField.durationNanos(pong, at);
+        // A promise from outside the ring only extends a lease, because its giver may have forgotten earlier rings
+        // (O-21).
+        boolean isAcceptable =
+                PromiseField.isFromOutside(pong, at) ? isRequired && isHeld() : context.members.contains(hostId);
         if (context.running
                 && durationNanos > 0
-                && context.members.contains(hostId)
+                && isAcceptable
                 && PromiseField.covers(pong, at, context.installedRingId.sequence())) {
             // The peer made the promise after the ping was sent, and its clock may run faster (protocol rule O-2).
-            long countedNanos = FailoverTiming.withoutDrift(Math.min(durationNanos, timing().promiseNanos()));
+            long countedNanos = Math.min(
+                    FailoverTiming.withoutDrift(durationNanos),
+                    owner.peerTimes().ownLeaseNanos());
             held.accept(hostId, pingNanos, pingNanos + countedNanos);
             if (isRequired) {
                 publish(lease.times());
@@ -239,6 +259,7 @@ public final class LeaseKeeper implements HeartbeatUser {
 
     private FailoverTimes times() {
         publishedFast = isFast();
+        publishedPromiseNanos = owner.peerTimes().longestPromiseNanos();
         long tokenMillis = context.settings.tokenMillis();
         long corosyncMillis = tokenMillis + context.settings.consensusMillis();
         long deviceMillis = context.votes.deviceWaitMillis();
@@ -251,7 +272,7 @@ public final class LeaseKeeper implements HeartbeatUser {
                 ? Math.min(toMillis(timing.idleNanos() + timing.silenceNanos()), corosyncMillis)
                 : corosyncMillis;
         if (isRequired) {
-            long leaseMillis = toMillis(timing.promiseNanos()) + 1;
+            long leaseMillis = toMillis(publishedPromiseNanos) + 1;
             return new FailoverTimes(
                     Guarantee.LEASE, pauseMillis, leaseMillis, Math.max(detectionMillis, leaseMillis), 0, 0);
         }

@@ -9,6 +9,8 @@ import java.util.concurrent.TimeUnit;
  * <pre>
  * 0 flags | 1 duration in ms (4) | 5 first ring (8) | 13 last ring (8)
  * </pre>
+ *
+ * <p>A promise from outside the ring has a negative duration, which release 0.4.0 takes for no promise.
  */
 final class PromiseField {
     private static final int DURATION_OFFSET = 1;
@@ -26,8 +28,20 @@ final class PromiseField {
      */
     static void put(ByteBuffer pong, int at, boolean isSettled, long durationNanos, long firstRing, long lastRing) {
         pong.put(at, (byte) (isSettled ? SETTLED : 0));
-        pong.putInt(
-                at + DURATION_OFFSET, (int) Math.min(TimeUnit.NANOSECONDS.toMillis(durationNanos), Integer.MAX_VALUE));
+        putRange(pong, at, toMillis(durationNanos), firstRing, lastRing);
+    }
+
+    /** Turns a field without a promise into a promise from outside the ring. */
+    static void putFromOutside(ByteBuffer pong, int at, long durationNanos, long firstRing, long lastRing) {
+        putRange(pong, at, -toMillis(durationNanos), firstRing, lastRing);
+    }
+
+    private static int toMillis(long nanos) {
+        return (int) Math.min(TimeUnit.NANOSECONDS.toMillis(nanos), Integer.MAX_VALUE);
+    }
+
+    private static void putRange(ByteBuffer pong, int at, int durationMillis, long firstRing, long lastRing) {
+        pong.putInt(at + DURATION_OFFSET, durationMillis);
         pong.putLong(at + FIRST_RING_OFFSET, firstRing);
         pong.putLong(at + LAST_RING_OFFSET, lastRing);
     }
@@ -36,12 +50,16 @@ final class PromiseField {
         return (pong.get(at) & SETTLED) != 0;
     }
 
-    /** Returns the duration, which is not positive if the pong has no promise. */
-    static long durationNanos(ByteBuffer pong, int at) {
-        return TimeUnit.MILLISECONDS.toNanos(pong.getInt(at + DURATION_OFFSET));
+    static boolean isFromOutside(ByteBuffer pong, int at) {
+        return pong.getInt(at + DURATION_OFFSET) < 0;
     }
 
-    /** Returns whether a ring sequence lies in the sender's unbroken run of rings with the receiver. */
+    /** Returns the duration, which is 0 if the pong has no promise. */
+    static long durationNanos(ByteBuffer pong, int at) {
+        return TimeUnit.MILLISECONDS.toNanos(Math.abs((long) pong.getInt(at + DURATION_OFFSET)));
+    }
+
+    /** Returns whether a ring sequence lies in the range of rings for which the promise is valid. */
     static boolean covers(ByteBuffer pong, int at, long ringSequence) {
         return Long.compareUnsigned(pong.getLong(at + FIRST_RING_OFFSET), ringSequence) <= 0
                 && Long.compareUnsigned(ringSequence, pong.getLong(at + LAST_RING_OFFSET)) <= 0;

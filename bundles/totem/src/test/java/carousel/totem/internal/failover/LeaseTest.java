@@ -72,7 +72,7 @@ class LeaseTest {
         cluster.node(3).isCut = true;
         cluster.node(1).totem.memberGone(3);
 
-        assertBetween(3000, 3900, cluster.millisUntilSize(1, 2));
+        assertBetween(3900, 4700, cluster.millisUntilSize(1, 2));
         assertFalse(cluster.node(1).hasLostQuorum);
     }
 
@@ -98,7 +98,7 @@ class LeaseTest {
         cluster.node(2).isCut = false;
         cluster.restart(1);
 
-        assertBetween(3800, 4200, cluster.millisUntilSize(2, 2));
+        assertBetween(4580, 5000, cluster.millisUntilSize(2, 2));
     }
 
     @Test
@@ -173,7 +173,7 @@ class LeaseTest {
 
     @ParameterizedTest
     @CsvSource({
-        "MAJORITY, LEASE, 3000, 3827, 3864, 0",
+        "MAJORITY, LEASE, 3000, 4584, 4584, 0",
         "TIE_BREAKER, TIMEOUTS, 3650, 0, 8030, 8030",
         "TWO_NODE, NONE, 3000, 0, 3864, 8030"
     })

@@ -31,7 +31,7 @@ class QuarantineTest {
     }
 
     /** Returns three nodes of which the third has just been quarantined, with healthy links. */
-    private static TestCluster withQuarantinedNode(Integer... daemons) {
+    static TestCluster withQuarantinedNode(Integer... daemons) {
         TestCluster cluster = new TestCluster(3, daemons);
         flap(cluster, 3);
         assertBetween(0, 1500, cluster.millisUntilSize(1, 3));

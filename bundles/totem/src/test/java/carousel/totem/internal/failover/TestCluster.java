@@ -58,7 +58,19 @@ final class TestCluster {
         members.forEach(member -> member.totem.setVotes(votes(rule)));
     }
 
-    /** Replaces a node by a new process that has only its stored ring sequence. */
+    /** Gives these nodes the times of a file without {@code failure_detection}, as a reload does. */
+    void makeTolerant(int... ids) {
+        long tokenMillis = 3000 + 650L * (members.size() - 2);
+        for (int id : ids) {
+            node(id).totem
+                    .setFailover(FailoverSettings.defaults(
+                                    3000,
+                                    members.stream().map(member -> member.id).toList())
+                            .tolerant(TotemSettings.defaults(id, tokenMillis), tokenMillis / 4, tokenMillis / 2));
+        }
+    }
+
+    /** Replaces a node by a new process that has only its stored ring sequence, and fast times. */
     void restart(int id) {
         Member old = node(id);
         old.totem.close();
