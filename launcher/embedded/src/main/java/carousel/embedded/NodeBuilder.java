@@ -74,6 +74,7 @@ public final class NodeBuilder {
         set("totem.transport", "knet");
         set("totem.crypto_cipher", "none");
         set("totem.crypto_hash", "none");
+        set("totem.failure_detection", "adaptive");
         set("quorum.provider", "corosync_votequorum");
     }
 

@@ -1,5 +1,7 @@
 package carousel.config.internal;
 
+import carousel.api.cmap.CmapValue;
+import carousel.api.config.FailureDetection;
 import carousel.api.os.FileErrors;
 import carousel.config.internal.grammar.ConfigurationKeys;
 import carousel.config.internal.grammar.GrammarParser;
@@ -12,6 +14,7 @@ import carousel.config.internal.grammar.UnsupportedEncoding;
 import carousel.config.internal.host.HostSystem;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -25,8 +28,16 @@ final class FileParser {
     /** Far larger than any real configuration. The limit keeps a device file from filling the memory. */
     static final int MAX_FILE_BYTES = 16 << 20;
 
+    /**
+     * The comment with which {@code carousel cluster init} of 0.3.0 and 0.4.0 began its file. Fast times were the default
+     * then, so these files have no key for them. Later releases write the key and another comment.
+     */
+    private static final String EARLIER_INIT_COMMENT =
+            "# To change this file on all nodes, run \"carousel cluster edit\".";
+
     private final ConfigurationKeys keys = new ConfigurationKeys();
     private final Problems problems;
+    private boolean isFromEarlierInit;
 
     private FileParser(Problems problems) {
         this.problems = problems;
@@ -41,6 +52,9 @@ final class FileParser {
         Problems problems = new Problems(file.toString());
         FileParser parser = new FileParser(problems);
         boolean structureIntact = parser.parse(file, keys -> new MainFileSections(keys, host).top());
+        if (parser.isFromEarlierInit && parser.keys.text(FailureDetection.KEY) == null) {
+            parser.keys.replace(FailureDetection.KEY, CmapValue.of(FailureDetection.ADAPTIVE.value()));
+        }
         for (Path extra : parser.uidGidFiles(file)) {
             parser.parse(extra, keys -> new UidGidFileTop(keys, host));
         }
@@ -78,6 +92,7 @@ final class FileParser {
                 content = form.normalise(content);
             }
         }
+        isFromEarlierInit = new String(content, StandardCharsets.ISO_8859_1).contains(EARLIER_INIT_COMMENT);
         return new GrammarParser(name, problems).parse(content, top.apply(keys));
     }
 

@@ -127,7 +127,7 @@ class KeyChangeTest {
                 ConfigurationException.class, () -> change("totem.quarantine_time", CmapValue.unsigned32(3_600_001)));
         assertEquals(
                 List.of(
-                        "parser error: corosync.conf:3: Invalid totem.failure_detection. Should be adaptive or corosync",
+                        "parser error: corosync.conf:3: Invalid totem.failure_detection. Should be tolerant, adaptive or corosync",
                         "parser error: corosync.conf:4: Value of key \"totem.quarantine_time\" is expected to be integer"
                                 + " in range (0..3600000), but \"3600001\" was given"),
                 fixture.problems(totem("failure_detection: fast", "quarantine_time: 3600001") + NODES));

@@ -12,7 +12,7 @@ import java.util.UUID;
 /** Creates the corosync.conf of a new cluster, and recognises the example that it may replace. */
 public final class InitialConfiguration {
     private static final String TEMPLATE = """
-            # To change this file on all nodes, run "carousel cluster edit".
+            # Run "carousel cluster edit" to change this file on all nodes.
 
             totem {
                 version: 2
@@ -22,6 +22,7 @@ public final class InitialConfiguration {
                 transport: knet
                 crypto_cipher: aes256
                 crypto_hash: sha256
+                failure_detection: adaptive
             }
 
             nodelist {

@@ -68,8 +68,8 @@ public final class KeyRules {
         allowedValues(
                 "totem",
                 "failure_detection",
-                "Invalid totem.failure_detection. Should be adaptive or corosync",
-                "adaptive corosync");
+                "Invalid totem.failure_detection. Should be tolerant, adaptive or corosync",
+                "tolerant adaptive corosync");
         allowedValues("totem", "token_parking", "Invalid totem.token_parking. Should be yes or no", "yes no");
         allowedValues("totem", "track_host_names", "Invalid totem.track_host_names. Should be yes or no", "yes no");
         allowedValues("system", "qb_ipc_type", "Invalid system.qb_ipc_type", "native shm socket");

@@ -9,10 +9,10 @@ final class EngineKeys {
     static final KeyTable FAILOVER = new KeyTable("totem-failover", "totem");
 
     /**
-     * {@code corosync} selects Corosync's exact timing. It turns off fast token retransmission, probing, relaying, fast
-     * eviction, quarantine and the lease.
+     * {@code tolerant} survives the same pauses as Corosync, and {@code adaptive} fails over faster. {@code corosync}
+     * selects Corosync's exact timing, without early retransmission, probing, relaying, quarantine and the lease.
      */
-    static final Key FAILURE_DETECTION = FAILOVER.add(Key.text("totem.failure_detection", "adaptive"));
+    static final Key FAILURE_DETECTION = FAILOVER.add(Key.text("totem.failure_detection", "tolerant"));
 
     /** The milliseconds of healthy links before a quarantined node rejoins, at most 3600000. 0 disables quarantine. */
     static final Key QUARANTINE_TIME =

@@ -2,72 +2,67 @@ package carousel.engine.internal.reload;
 
 import carousel.api.cmap.CmapValue;
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.config.FailureDetection;
+import carousel.api.config.InterfaceConfiguration;
 import carousel.api.config.NodeConfiguration;
 import carousel.api.config.QuorumConfiguration;
 import carousel.api.knet.ConnectivitySettings;
 import carousel.api.totem.FailoverSettings;
+import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Derives the settings of adaptive failure detection from the configuration. */
+/** Derives the settings of failure detection from the configuration. */
 final class FailoverConfiguration {
-    private static final long DEFAULT_TOKEN_MILLIS = 3000;
-
     /** The cap on one node's votes, which keeps the sum of all votes within an int. */
     private static final long MAX_VOTES = 1 << 20;
 
     private FailoverConfiguration() {}
 
     static FailoverSettings forRing(ClusterConfiguration configuration) {
-        if (!isAdaptive(configuration)) {
+        FailureDetection detection = FailureDetection.of(configuration);
+        if (detection == FailureDetection.COROSYNC) {
             return FailoverSettings.OFF;
         }
         // The quorum service reports the real votes. Without that service, all nodes count alike.
         Map<Integer, Integer> votes = new TreeMap<>();
         configuration.nodes().forEach(node -> votes.put(node.nodeId(), 1));
-        return new FailoverSettings(
+        FailoverSettings adaptive = new FailoverSettings(
                 true,
-                baseTokenMillis(configuration),
-                evictionMillis(configuration),
+                FailureDetection.baseTokenMillis(configuration),
+                FailureDetection.ADAPTIVE.evictionMillis(configuration),
                 number(configuration, EngineKeys.QUARANTINE_TIME.name(), EngineKeys.QUARANTINE_TIME.defaultNumber()),
                 votes,
                 votes.size());
+        if (detection == FailureDetection.ADAPTIVE) {
+            return adaptive;
+        }
+        Collection<InterfaceConfiguration> links = configuration.interfaces().values();
+        return adaptive.tolerant(
+                configuration.totem(),
+                links.stream()
+                        .mapToLong(InterfaceConfiguration::pingIntervalMillis)
+                        .min()
+                        .orElse(0),
+                links.stream()
+                        .mapToLong(InterfaceConfiguration::pingTimeoutMillis)
+                        .max()
+                        .orElse(0));
     }
 
     static ConnectivitySettings forLinks(ClusterConfiguration configuration) {
         return new ConnectivitySettings(
-                isAdaptive(configuration),
-                baseTokenMillis(configuration),
+                FailureDetection.of(configuration) != FailureDetection.COROSYNC,
+                FailureDetection.baseTokenMillis(configuration),
                 number(configuration, "totem.config_version", 0),
                 digest(configuration));
     }
 
     /** Returns the pause that every ring tolerates. A ring with Corosync nodes can tolerate a longer one. */
     static long toleratedPauseMillis(ClusterConfiguration configuration) {
-        long tokenMillis = configuration.totem().tokenMillis();
-        return isAdaptive(configuration) ? Math.min(evictionMillis(configuration), tokenMillis) : tokenMillis;
-    }
-
-    private static boolean isAdaptive(ClusterConfiguration configuration) {
-        return !"corosync".equals(EngineKeys.FAILURE_DETECTION.valueIn(configuration.keys()));
-    }
-
-    private static long baseTokenMillis(ClusterConfiguration configuration) {
-        long configured = number(configuration, "totem.token", 0);
         return Math.min(
-                configured == 0 ? DEFAULT_TOKEN_MILLIS : configured,
+                FailureDetection.of(configuration).evictionMillis(configuration),
                 configuration.totem().tokenMillis());
-    }
-
-    /**
-     * Returns how long a member must be silent before it is evicted. Includes {@code token_coefficient} and {@code
-     * consensus} only if they are set explicitly, because the administrator then relies on the added time.
-     */
-    private static long evictionMillis(ClusterConfiguration configuration) {
-        long tokenMillis = configuration.keys().containsKey("totem.token_coefficient")
-                ? configuration.totem().tokenMillis()
-                : baseTokenMillis(configuration);
-        return tokenMillis + number(configuration, "totem.consensus", 0);
     }
 
     private static Map<Integer, Integer> votes(ClusterConfiguration configuration) {

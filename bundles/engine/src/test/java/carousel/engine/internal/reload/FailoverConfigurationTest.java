@@ -17,9 +17,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class FailoverConfigurationTest {
-    /** Returns three nodes with this effective token timeout and these keys in their file. */
+    /** Returns three nodes with fast times, this effective token timeout and these keys in their file. */
     private static ClusterConfiguration with(long tokenMillis, Map<String, Integer> keys) {
         ClusterConfiguration base = Configurations.threeNodes(Path.of("state"));
+        base.keys().put("totem.failure_detection", "adaptive");
         keys.forEach((key, value) -> {
             base.keys().put(key, value.toString());
             base.map().put(key, new CmapValue.IntegerValue(CmapType.UINT32, value));
@@ -72,12 +73,22 @@ class FailoverConfigurationTest {
     }
 
     @Test
-    void adaptiveIsTheDefault() {
-        ClusterConfiguration explicit = with(3650, Map.of());
-        explicit.keys().put("totem.failure_detection", "adaptive");
+    void fileWithoutTheKeyWaitsAsLongAsADaemon() {
+        ClusterConfiguration migrated = with(3650, Map.of());
+        migrated.keys().remove("totem.failure_detection");
 
-        assertEquals(FailoverConfiguration.forRing(explicit), FailoverConfiguration.forRing(with(3650, Map.of())));
-        assertTrue(FailoverConfiguration.forLinks(with(3650, Map.of())).enabled());
+        assertEquals(3650 + 4380, FailoverConfiguration.forRing(migrated).evictionMillis());
+        assertTrue(FailoverConfiguration.forRing(migrated).enabled());
+        assertTrue(FailoverConfiguration.forLinks(migrated).enabled());
+    }
+
+    @Test
+    void tolerantLeaseCoversTheWholeEvictionTimeIfADaemonsLinksStayUp() {
+        FailoverSettings fast = FailoverSettings.defaults(3000, List.of(1, 2, 3));
+        TotemSettings totem = TotemSettings.defaults(1, 3650);
+
+        assertEquals(8030 - 912, fast.tolerant(totem, 912, 1825).interruptionMillis());
+        assertEquals(8030, fast.tolerant(totem, 912, 60_000).interruptionMillis());
     }
 
     @Test

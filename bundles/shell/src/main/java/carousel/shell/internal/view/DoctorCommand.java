@@ -3,6 +3,7 @@ package carousel.shell.internal.view;
 import carousel.api.diagnosis.ClusterHealth;
 import carousel.api.diagnosis.HealthReport;
 import carousel.api.diagnosis.Problem;
+import carousel.api.node.Node;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.Votequorum;
 import carousel.shell.internal.command.Responses;
@@ -35,6 +36,9 @@ public final class DoctorCommand {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Votequorum votequorum;
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+    volatile @Nullable Node node;
+
     @Descriptor(Usage.DOCTOR)
     public void doctor(@Descriptor("options") String[] arguments) throws CommandFailure, InterruptedException {
         run(arguments, ToolOutput.ofCommand());
@@ -48,7 +52,14 @@ public final class DoctorCommand {
         }
         HealthReport report = Responses.await(Responses.running(health).report(), Responses.NO_RESPONSE);
         QuorumView votes = QuorumView.of(quorum, votequorum);
-        output.line(options.isJson() ? DoctorJson.of(report, votes).text() : DoctorText.of(report, votes));
+        Node running = node;
+        FailoverView failover = new FailoverView(
+                report.diagnosis().failover(),
+                running == null ? null : Responses.await(running.configuration(), Responses.NO_RESPONSE));
+        output.line(
+                options.isJson()
+                        ? DoctorJson.of(report, votes, failover).text()
+                        : DoctorText.of(report, votes, failover));
         if (report.problems().stream().anyMatch(Problem::isFault)) {
             throw new CommandFailure(FAULTS_FOUND, "");
         }

@@ -1,5 +1,7 @@
 package carousel.shell.internal.view;
 
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.config.FailureDetection;
 import carousel.api.diagnosis.Diagnosis;
 import carousel.api.diagnosis.Finding;
 import carousel.api.diagnosis.HealthReport;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class DoctorJson {
     private DoctorJson() {}
 
-    static JsonObject of(HealthReport health, @Nullable QuorumView quorum) {
+    static JsonObject of(HealthReport health, @Nullable QuorumView quorum, FailoverView failover) {
         Diagnosis diagnosis = health.diagnosis();
         JsonObject json = new JsonObject()
                 .withNode("node_id", diagnosis.localNodeId())
@@ -29,7 +31,11 @@ final class DoctorJson {
                     .with("failover_ms", times.failoverMillis())
                     .with("device_wait_ms", times.deviceWaitMillis())
                     .with("overlap_ms", times.overlapMillis())
-                    .with("tolerated_pause_ms", times.toleratedPauseMillis());
+                    .with("tolerated_pause_ms", failover.toleratedPauseMillis());
+        }
+        ClusterConfiguration configuration = failover.configuration();
+        if (configuration != null) {
+            json.with("failure_detection", FailureDetection.of(configuration).value());
         }
         if (quorum != null) {
             json.with("quorum", quorum.json());

@@ -6,7 +6,6 @@ import carousel.api.knet.NodeReport;
 import carousel.api.knet.PathReport;
 import carousel.api.knet.PeerReport;
 import carousel.api.knet.Route;
-import carousel.api.totem.FailoverStatus;
 import carousel.api.totem.FailoverTimes;
 import carousel.text.Printable;
 import carousel.text.TextTable;
@@ -32,7 +31,7 @@ final class DoctorText {
 
     private DoctorText() {}
 
-    static String of(HealthReport health, @Nullable QuorumView quorum) {
+    static String of(HealthReport health, @Nullable QuorumView quorum, FailoverView failover) {
         Diagnosis diagnosis = health.diagnosis();
         List<String> lines = new ArrayList<>();
         lines.add(line("Node", health.names().describe(diagnosis.localNodeId())));
@@ -40,7 +39,8 @@ final class DoctorText {
         if (quorum != null) {
             lines.add(line("Quorum", quorum.text()));
         }
-        lines.add(line("Failover", failover(diagnosis.failover())));
+        lines.add(line("Failover", failover.text()));
+        failover.choice().ifPresent(choice -> lines.add(line("Choice", choice)));
         if (!diagnosis.failover().times().equals(FailoverTimes.UNKNOWN)) {
             lines.add(line("Guarantee", guarantee(diagnosis.failover().times())));
         }
@@ -61,26 +61,9 @@ final class DoctorText {
         return (Integer.toUnsignedString(nodeId) + " " + diagnosis.nodeNames().getOrDefault(nodeId, "")).strip();
     }
 
-    private static String failover(FailoverStatus status) {
-        String mode = switch (status.mode()) {
-            case FAST -> "fast";
-            case MIXED -> "Corosync's timing, because not all members support fast failover";
-            case COROSYNC -> "Corosync's timing";
-        };
-        FailoverTimes times = status.times();
-        if (times.equals(FailoverTimes.UNKNOWN)) {
-            return mode;
-        }
-        return mode + "; a failed node is removed in about " + times.failoverMillis() + " ms"
-                + (times.deviceWaitMillis() == 0
-                        ? ""
-                        : ", and the quorum device can take up to " + times.deviceWaitMillis() + " ms more")
-                + "; pauses of up to " + times.toleratedPauseMillis() + " ms are tolerated";
-    }
-
     private static String guarantee(FailoverTimes times) {
         return switch (times.guarantee()) {
-            case LEASE -> "lease; two partitions are never quorate at the same time";
+            case LEASE -> "lease; two partitions are never quorate at the same time, unless a hypervisor pauses a node";
             case TIMEOUTS -> "timeouts; two partitions can be quorate for up to " + times.overlapMillis() + " ms";
             case NONE -> "none; both sides of a partition stay quorate";
         };
