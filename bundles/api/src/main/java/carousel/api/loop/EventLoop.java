@@ -17,6 +17,14 @@ public interface EventLoop extends Executor {
     /** Returns the monotonic time in nanoseconds. Only differences between two values are meaningful. */
     long nanoTime();
 
+    /**
+     * Returns for how long the host has been suspended so far, which {@link #nanoTime} and timers do not count. The value
+     * changes only with a suspend. This method is thread-safe, and costs about as much as reading two clocks.
+     */
+    default long suspendedNanos() {
+        return 0;
+    }
+
     /** Returns whether the calling thread is the event loop. */
     boolean inEventLoop();
 

@@ -2,6 +2,7 @@ package carousel.api.quorum;
 
 import carousel.api.totem.Lease;
 import carousel.api.totem.LeaseListener;
+import java.util.concurrent.CompletableFuture;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -9,8 +10,12 @@ import org.osgi.annotation.versioning.ProviderType;
  * registers this service. All methods are thread-safe and do not block.
  *
  * <p>An application that must run in only one partition registers a {@link QuorumListener} and stops working when
- * quorum is lost. In a ring that uses a {@link Lease}, {@link #state} is never quorate in two partitions at once. A
- * process can still be paused between the query and its action, so protect shared resources with fencing.
+ * quorum is lost. In a ring that uses a {@link Lease}, {@link #state} is never quorate in two partitions at once,
+ * unless a hypervisor's pause stops a node's clocks. A process can also be paused between the query and its action, so
+ * protect shared resources with fencing.
+ *
+ * <p>If the lease ends during a pause of the node, the node tries to renew it for up to one second before it notifies
+ * listeners. If that succeeds, they are only notified that the node is quorate.
  */
 @ProviderType
 public interface Quorum {
@@ -19,6 +24,14 @@ public interface Quorum {
      * lease against the clock, so the result can show a loss of quorum before the listeners have been notified.
      */
     QuorumState state();
+
+    /**
+     * Returns the state like {@link #state}, but waits for a renewal that the node attempts after a pause. The future
+     * then completes within a second, on another thread. It never fails.
+     */
+    default CompletableFuture<QuorumState> settledState() {
+        return CompletableFuture.completedFuture(state());
+    }
 
     /** Reports the current state and every later change to a listener, until the returned handle is closed. */
     QuorumTrack track(QuorumListener listener);

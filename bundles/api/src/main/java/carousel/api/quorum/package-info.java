@@ -1,7 +1,7 @@
 /** Quorum and votes: whether this node's partition may provide service (votequorum(5), services reference 3 and 4). */
 @Export
 @NullMarked
-@Version("1.3.0")
+@Version("1.4.0")
 package carousel.api.quorum;
 
 import org.jspecify.annotations.NullMarked;

@@ -25,7 +25,10 @@ public record FailoverTimes(
 
     /** The mechanism that prevents two quorate partitions. */
     public enum Guarantee {
-        /** A node is quorate only while it holds a {@link Lease}, so two partitions are never quorate at once. */
+        /**
+         * A node is quorate only while it holds a {@link Lease}, so two partitions are never quorate at once, unless a
+         * hypervisor's pause stops a node's clocks.
+         */
         LEASE,
         /** Corosync's timeouts apply. Two partitions can be quorate for up to {@link #overlapMillis}. */
         TIMEOUTS,

@@ -2,6 +2,7 @@ package carousel.loop.internal;
 
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
+import carousel.api.os.SuspendClock;
 import carousel.loop.NettyEventLoop;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -68,6 +69,7 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
     private final ByteBufAllocator allocator = new PooledByteBufAllocator(
             true, 0, 1, PAGE_BYTES, CHUNK_ORDER, SMALL_CACHE_ENTRIES, NORMAL_CACHE_ENTRIES, false);
 
+    private final SuspendClock suspendClock = SuspendClock.system();
     private final boolean epoll;
     private final EventLoopGroup group;
     private final io.netty.channel.EventLoop netty;
@@ -143,6 +145,11 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
     @Override
     public long nanoTime() {
         return System.nanoTime();
+    }
+
+    @Override
+    public long suspendedNanos() {
+        return suspendClock.suspendedNanos();
     }
 
     @Override

@@ -14,6 +14,7 @@ public class ManualLoop implements EventLoop {
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
     private final long taskNanos;
     private long nowNanos = 1;
+    private long suspendedNanos;
 
     /** A loop whose tasks take no time. */
     public ManualLoop() {
@@ -60,6 +61,16 @@ public class ManualLoop implements EventLoop {
     /** Lets time pass while the process is not scheduled. */
     public void sleepMillis(long millis) {
         nowNanos += TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+
+    /** Suspends the host, which moves neither the clock nor the timers. */
+    public void suspendMillis(long millis) {
+        suspendedNanos += TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+
+    @Override
+    public long suspendedNanos() {
+        return suspendedNanos;
     }
 
     /** How many timers were started and have neither fired nor been cancelled. */
