@@ -269,6 +269,7 @@ public final class Failover {
         quality.update(isStalled(), isMessageStuck, membership.expectedMembers());
         readReleases();
         peerTimes.update();
+        readNewerRings();
         updateQuarantine();
         updateMembership(nowNanos);
         publish();
@@ -292,6 +293,16 @@ public final class Failover {
             if (peers.note(nodeId).hasDiscardedPromises()) {
                 // The node can hold promises from the members of its new ring.
                 leaseKeeper.released(nodeId, peers.note(nodeId).ringSequence() - 1);
+            }
+        }
+    }
+
+    /** Passes on that a member has continued in a majority without this node (protocol rule O-13). */
+    private void readNewerRings() {
+        for (int i = 0; i < context.members.size(); i++) {
+            int nodeId = context.members.get(i);
+            if (detector.hasLeft(nodeId) && peers.note(nodeId).hasMajority()) {
+                leaseKeeper.leftOutOf(peers.note(nodeId).ringSequence());
             }
         }
     }

@@ -49,6 +49,14 @@ public final class LeaseKeeper implements HeartbeatUser {
     private final Owner owner;
     private final GivenPromises given;
     private final HeldPromises held;
+    private final CoveredRings covered;
+    private final LeftOutPeers leftOutPeers;
+
+    /** How long the host had been suspended when the held promises were last checked. */
+    private long suspendedNanos;
+
+    /** When this node last found that its clock had stopped. The age of an earlier ping is unknown. */
+    private long clockValidSinceNanos;
 
     private final LoopTimer earlyRenewal;
     private long renewedEarlyNanos;
@@ -78,6 +86,10 @@ public final class LeaseKeeper implements HeartbeatUser {
         this.owner = owner;
         given = new GivenPromises(context);
         held = new HeldPromises(context);
+        covered = new CoveredRings(context);
+        leftOutPeers = new LeftOutPeers(context);
+        suspendedNanos = context.loop.suspendedNanos();
+        clockValidSinceNanos = given.startNanos() - 1;
         earlyRenewal = context.newTimer(this::renew);
         renewedEarlyNanos = given.startNanos();
     }
@@ -89,6 +101,10 @@ public final class LeaseKeeper implements HeartbeatUser {
 
     /** Applies a change of this node's settings or of the votes. */
     public void settingsChanged() {
+        checkSuspend();
+        if (lease.hasEnded(context.loop.nanoTime()) && isHeld()) {
+            covered.interrupt(); // other votes have made a lease of promises that were not enough
+        }
         // A ring that began without the lease gets it without a gap in its quorum.
         isRequired = isRequired ? isEnabled() : isWanted() && (context.members.size() <= 1 || isHeld());
         publish(times());
@@ -98,12 +114,56 @@ public final class LeaseKeeper implements HeartbeatUser {
     /** Records the ring that this node has just committed. Call it before the commit token is sent. */
     public void committed() {
         given.committed();
+        leftOutPeers.committed();
+    }
+
+    /** Checks in the filled commit token whether the other members have continued without this node (O-13). */
+    public void recovering(ByteBuffer commitToken, int at) {
+        leftOutOf(covered.recovering(commitToken, at));
+    }
+
+    /**
+     * Ends a lease that has outlasted a ring with a majority and without this node (protocol rule O-13).
+     *
+     * @param ringSequence the sequence of such a ring that a member has installed, or 0
+     */
+    public void leftOutOf(long ringSequence) {
+        if (ringSequence == 0 || !lease.isRequired() || !covered.leftOutOf(ringSequence)) {
+            return;
+        }
+        if (!lease.hasEnded(context.loop.nanoTime()) && suspendedNanos == context.loop.suspendedNanos()) {
+            RingContext.LOG.warn("The other nodes have continued without this node, although its lease had not ended."
+                    + " Its clock has stopped or is slow, for example because a hypervisor paused it.");
+        }
+        covered.interrupt();
+        distrustClock();
+    }
+
+    /** Ends the lease if the host has been suspended, because the clock did not count that time (O-12). */
+    private void checkSuspend() {
+        long currentNanos = context.loop.suspendedNanos();
+        if (currentNanos != suspendedNanos) {
+            suspendedNanos = currentNanos;
+            distrustClock();
+        }
+    }
+
+    private void distrustClock() {
+        clockValidSinceNanos = context.loop.nanoTime();
+        held.discard();
+        held.installed();
+        publish(lease.times());
+        context.start(earlyRenewal, 1);
     }
 
     /** Adapts the lease to the ring that was just installed. Call it before the ring is reported to the listener. */
     public void installed() {
+        checkSuspend();
+        covered.installed();
+        leftOutPeers.installed();
         hasDiscarded = isMajorityRule() && !context.votes.isMajority(context.members);
         if (hasDiscarded) {
+            covered.interrupt();
             held.discard();
         }
         held.installed();
@@ -128,6 +188,7 @@ public final class LeaseKeeper implements HeartbeatUser {
     /** Ends the lease. Call it before sending a leave message, which releases the other members (protocol rule O-6). */
     public void giveUp() {
         hasGivenUp = true;
+        covered.interrupt();
         held.discard();
         publish(lease.times());
     }
@@ -165,6 +226,7 @@ public final class LeaseKeeper implements HeartbeatUser {
 
     @Override
     public void heartbeat() {
+        checkSuspend();
         // An idle node runs this code five times per second, so it does nothing until the lease needs renewing.
         boolean isDue = !isRequired || lease.endNanos() - context.loop.nanoTime() <= neededNanos();
         if (context.running && (isDue || ++idleHeartbeats % HEARTBEATS_PER_MODE_CHECK == 0)) {
@@ -197,6 +259,7 @@ public final class LeaseKeeper implements HeartbeatUser {
                 && (isCandidate || owner.isOperational())) {
             given.writeFromOutside(hostId, owner.mode().ringWithoutMajority(hostId), durationNanos, pong, at);
         }
+        leftOutPeers.write(hostId, pong, at);
     }
 
     /**
@@ -218,6 +281,13 @@ public final class LeaseKeeper implements HeartbeatUser {
             return; // this process did not send the ping
         }
         given.peerSettled(hostId, PromiseField.isSettled(pong, at));
+        checkSuspend();
+        if (context.running && context.members.contains(hostId)) {
+            leftOutOf(PromiseField.leftOutOf(pong, at));
+        }
+        if (pingNanos - clockValidSinceNanos <= 0) {
+            return;
+        }
         long durationNanos = PromiseField.durationNanos(pong, at);
         // A promise from outside the ring only extends a lease, because its giver may have forgotten earlier rings
         // (O-21).
@@ -231,6 +301,7 @@ public final class LeaseKeeper implements HeartbeatUser {
             long countedNanos = Math.min(
                     FailoverTiming.withoutDrift(durationNanos),
                     owner.peerTimes().ownLeaseNanos());
+            covered.accepted(lease, pong, at);
             held.accept(hostId, pingNanos, pingNanos + countedNanos);
             if (isRequired) {
                 publish(lease.times());
@@ -247,12 +318,12 @@ public final class LeaseKeeper implements HeartbeatUser {
     private void publish(FailoverTimes times) {
         long nowNanos = context.loop.nanoTime();
         long endNanos = hasGivenUp ? given.startNanos() : held.leaseEndNanos();
+        long firstRing = covered.next(lease, times.guarantee() == Guarantee.LEASE, endNanos, nowNanos);
         // Identity is enough here, and the first call of a record's equals would delay a ring change by milliseconds.
         @SuppressWarnings("ReferenceEquality")
         boolean isUnchanged = times == lease.times() && endNanos == lease.endNanos();
-        if (!isUnchanged) {
-            long firstRing = lease.hasEnded(nowNanos) ? context.installedRingId.sequence() : lease.firstRingSequence();
-            lease = new Lease(times, endNanos, firstRing);
+        if (!isUnchanged || firstRing != lease.firstRingSequence() || suspendedNanos != lease.suspendedNanos()) {
+            lease = new Lease(times, endNanos, firstRing, suspendedNanos);
             context.listener.leaseChanged(lease);
         }
     }

@@ -17,6 +17,7 @@ final class PromiseField {
     private static final int FIRST_RING_OFFSET = 5;
     private static final int LAST_RING_OFFSET = 13;
     private static final int SETTLED = 1;
+    private static final int LEFT_OUT = 2;
 
     private PromiseField() {}
 
@@ -44,6 +45,17 @@ final class PromiseField {
         pong.putInt(at + DURATION_OFFSET, durationMillis);
         pong.putLong(at + FIRST_RING_OFFSET, firstRing);
         pong.putLong(at + LAST_RING_OFFSET, lastRing);
+    }
+
+    /** Starts the range after the last ring that had a majority and lacked the receiver, and flags that (O-13). */
+    static void putLeftOut(ByteBuffer pong, int at, long ringSequence) {
+        pong.put(at, (byte) (pong.get(at) | LEFT_OUT));
+        pong.putLong(at + FIRST_RING_OFFSET, ringSequence + 1);
+    }
+
+    /** Returns the sequence of the sender's last ring with a majority that lacked the receiver, or 0 if it names none. */
+    static long leftOutOf(ByteBuffer pong, int at) {
+        return (pong.get(at) & LEFT_OUT) == 0 ? 0 : pong.getLong(at + FIRST_RING_OFFSET) - 1;
     }
 
     static boolean isSettled(ByteBuffer pong, int at) {

@@ -96,6 +96,7 @@ final class TestCluster {
         for (Member older : members) {
             for (Member newer : members) {
                 if (older.isLeased()
+                        && !older.hasMissedTime
                         && older.isQuorate()
                         && newer.ringId.sequence() > older.ringId.sequence()
                         && newer.ring.size() > members.size() / 2
@@ -141,6 +142,16 @@ final class TestCluster {
         boolean isCut;
         boolean isCutPlanned;
         boolean isPaused;
+
+        /** Whether the node's pauses are suspends of its host. */
+        boolean isSuspended;
+
+        /** Whether the node's pauses stop all its clocks, as a hypervisor does. The invariant then does not hold. */
+        boolean hasMissedTime;
+
+        /** Whether pongs to this node are lost. Its link layer still finds its peers responsive. */
+        boolean arePongsLost;
+
         boolean areReportsLost;
         boolean areDatagramsLost;
 
@@ -152,6 +163,9 @@ final class TestCluster {
 
         long roundTripMillis;
         int lossPercent;
+
+        /** Whether datagrams to this node are lost. Pongs and reports still arrive. */
+        boolean isDeafToDatagrams;
 
         private final int id;
         private final boolean isCapable;
@@ -188,7 +202,8 @@ final class TestCluster {
         }
 
         boolean isQuorate() {
-            return ring.size() > members.size() / 2 && lease.covers(ringId, loop.nanoTime());
+            return ring.size() > members.size() / 2
+                    && lease.afterSuspend(loop.suspendedNanos()).covers(ringId, loop.nanoTime());
         }
 
         private void step() {
@@ -196,8 +211,12 @@ final class TestCluster {
                 plannedOutageAtMillis = nowMillis;
             }
             if (isPaused) {
-                loop.sleepMillis(STEP_MILLIS);
-                resumedAtMillis = nowMillis;
+                if (isSuspended) {
+                    loop.suspendMillis(STEP_MILLIS);
+                } else if (!hasMissedTime) {
+                    loop.sleepMillis(STEP_MILLIS);
+                    resumedAtMillis = nowMillis;
+                }
                 return;
             }
             for (Member peer : members) {
@@ -229,7 +248,12 @@ final class TestCluster {
         @Override
         public void unicast(int nodeId, ByteBuffer datagram) {
             Member target = node(nodeId);
-            if (target == this || (!isCut && !target.isCut && !areDatagramsLost && target.deafTo != id)) {
+            if (target == this
+                    || (!isCut
+                            && !target.isCut
+                            && !areDatagramsLost
+                            && !target.isDeafToDatagrams
+                            && target.deafTo != id)) {
                 ByteBuffer copy = copy(datagram);
                 target.inbox.add(() -> target.totem.received(id, copy));
             }
@@ -279,7 +303,7 @@ final class TestCluster {
             peer.inbox.add(() -> {
                 ByteBuffer pong = ByteBuffer.allocate(HeartbeatUser.DATA_BYTES);
                 requireNonNull(peer.user).writePong(id, pong, 0);
-                if (peer.reaches(this)) {
+                if (peer.reaches(this) && !arePongsLost) {
                     inbox.add(() -> requireNonNull(user).readPong(hostId, pingNanos, pong, 0));
                 }
             });
