@@ -1,5 +1,6 @@
 package carousel.itests.quorum;
 
+import java.util.ArrayList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -28,6 +29,8 @@ class LeaseIT {
     /** With this many nodes, {@code token_coefficient} makes the token timeout four times the tolerated pause. */
     private static final int LISTED_NODES = 16;
 
+    private static final long LONGER_THAN_A_LEASE_MILLIS = 5000;
+
     @TempDir
     Path directory;
 
@@ -53,6 +56,7 @@ class LeaseIT {
         ring = NamespaceRing.prepared(directory, 0, 3, LeaseIT::listNodesWithoutVotes, "--token", "3000");
         awaitLeases();
         reloadOnAStalledDiskKeepsTheRing();
+        pauseOfAllNodesCostsNoQuorum();
         RejectingFirewall.assertQuorumsDoNotOverlap(ring.cluster(), 3, quorumPeer);
         awaitLeases();
         evictedNodeIsNotQuorateWhenItResumes();
@@ -118,6 +122,36 @@ class LeaseIT {
                 .filter(line -> line.startsWith("Ring "))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    /** The watches query all the time, so each node finds a query when it resumes without a lease. */
+    private void pauseOfAllNodesCostsNoQuorum() throws IOException, InterruptedException {
+        try (QuorumWatch first = new QuorumWatch(ring.cluster(), 1, quorumPeer);
+                QuorumWatch second = new QuorumWatch(ring.cluster(), 2, quorumPeer);
+                QuorumWatch third = new QuorumWatch(ring.cluster(), 3, quorumPeer)) {
+            signalAll("-STOP");
+            Thread.sleep(LONGER_THAN_A_LEASE_MILLIS);
+            signalAll("-CONT");
+
+            for (int id = 1; id <= 3; id++) {
+                int node = id;
+                Await.until(
+                        "node " + node + " decides about its lease",
+                        NamespaceRing.TIMEOUT,
+                        () -> ring.log(node).contains("The quorum lease "));
+            }
+            for (QuorumWatch watch : List.of(first, second, third)) {
+                watch.assertAlwaysQuorate();
+            }
+        }
+    }
+
+    private void signalAll(String signal) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of("kill", signal));
+        for (int id = 1; id <= 3; id++) {
+            command.add(Long.toString(ring.node(id).pid()));
+        }
+        run(command.toArray(String[]::new));
     }
 
     /** The queries are sent while the node is stopped, so they are among the first events that it handles. */

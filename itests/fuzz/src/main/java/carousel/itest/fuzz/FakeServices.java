@@ -158,6 +158,7 @@ final class FakeServices {
             case "Cfg.reload" -> new ReloadResult(List.of(), List.of(), List.of());
             case "Cpg.groups" -> new TreeMap<>(Map.of(GroupName.of("g"), List.of(new GroupMember(NODE, 1))));
             case "Cpg.members" -> List.of(new GroupMember(NODE, 1));
+            case "Quorum.settledState" -> new QuorumState(true, true, RING, List.of(NODE));
             case "Votequorum.info" -> new VotequorumInfo(votes, 1, 1, 1, Set.of(), 0, "d".repeat(300));
             case "Votequorum.nodes" -> List.of(votes);
             case "Votequorum.extraInformation" -> new byte[300];

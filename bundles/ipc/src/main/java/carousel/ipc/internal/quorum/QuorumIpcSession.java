@@ -33,11 +33,7 @@ final class QuorumIpcSession implements IpcSession {
     @Override
     public Progress request(int requestId, ByteBuffer request) {
         return switch (requestId) {
-            case QuorumMessages.QUORATE ->
-                replies.now(QuorumMessages.response(
-                        QuorumMessages.QUORATE_RESPONSE,
-                        IpcMessages.OK,
-                        quorum.state().quorate() ? 1 : 0));
+            case QuorumMessages.QUORATE -> quorate();
             case QuorumMessages.TRACK ->
                 tracking.begin(QuorumMessages.number(request), subscriber -> quorum.track(listener(subscriber)));
             case QuorumMessages.TRACK_STOP -> {
@@ -48,6 +44,20 @@ final class QuorumIpcSession implements IpcSession {
                 replies.now(QuorumMessages.response(QuorumMessages.TYPE_RESPONSE, IpcMessages.OK, type()));
             default -> selectModel(QuorumMessages.number(request));
         };
+    }
+
+    /**
+     * Responds after a renewal of the lease that is in progress, because Pacemaker takes "try again" for a failure. The
+     * state is read again for the response, since the lease can end while the result is passed between threads.
+     */
+    private Progress quorate() {
+        return replies.when(
+                quorum.settledState(),
+                settled -> QuorumMessages.response(
+                        QuorumMessages.QUORATE_RESPONSE,
+                        IpcMessages.OK,
+                        quorum.state().quorate() ? 1 : 0),
+                status -> QuorumMessages.response(QuorumMessages.QUORATE_RESPONSE, status.number(), 0));
     }
 
     private int type() {

@@ -16,6 +16,7 @@ import carousel.ipc.internal.message.Tracking;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Tests a quorum session (ipc-wire 10) with recorded requests and a fake quorum service. */
@@ -31,9 +32,17 @@ class QuorumIpcSessionTest {
     private static final class FakeQuorum implements Quorum {
         private final List<QuorumListener> listeners = new ArrayList<>();
 
+        QuorumState state = QUORATE;
+        CompletableFuture<QuorumState> settled = CompletableFuture.completedFuture(QUORATE);
+
         @Override
         public QuorumState state() {
-            return QUORATE;
+            return state;
+        }
+
+        @Override
+        public CompletableFuture<QuorumState> settledState() {
+            return settled;
         }
 
         @Override
@@ -56,6 +65,19 @@ class QuorumIpcSessionTest {
 
     private Progress track(int flags) {
         return sendRequest(FakeClient.request(QuorumMessages.TRACK, 24).putInt(16, flags));
+    }
+
+    @Test
+    void respondsAfterARenewalWithTheStateAtThatTime() {
+        quorum.settled = new CompletableFuture<>();
+        assertEquals(Progress.RESPONSE_PENDING, sendRequest(FakeClient.request(QuorumMessages.QUORATE, 16)));
+
+        quorum.settled.complete(QUORATE);
+        quorum.state = QuorumState.UNDECIDED;
+        client.runLoop();
+
+        assertEquals(0, client.last().getInt(24));
+        assertEquals(List.of("0 1"), client.taken());
     }
 
     @Test

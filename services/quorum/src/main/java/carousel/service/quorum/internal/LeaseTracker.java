@@ -1,7 +1,6 @@
 package carousel.service.quorum.internal;
 
 import carousel.api.loop.EventLoop;
-import carousel.api.loop.LoopTimer;
 import carousel.api.totem.Lease;
 import carousel.api.totem.LeaseListener;
 import carousel.api.totem.RingId;
@@ -25,16 +24,16 @@ final class LeaseTracker {
 
     private volatile Lease lease = Lease.NOT_REQUIRED;
     private volatile @Nullable EventLoop loop;
-    private @Nullable LoopTimer expiry;
+    private @Nullable LeaseTimer timer;
 
-    /** Creates a tracker that runs {@code changed} on the event loop when the result of {@link #covers} may change. */
+    /** Creates a tracker that runs {@code changed} on the event loop when one of its results may change. */
     LeaseTracker(Runnable changed) {
         this.changed = changed;
     }
 
     void attach(EventLoop nodeLoop, Lease current) {
         loop = nodeLoop;
-        expiry = nodeLoop.newTimer(this::expired);
+        timer = new LeaseTimer(nodeLoop, changed);
         set(current);
     }
 
@@ -42,10 +41,10 @@ final class LeaseTracker {
     void detach() {
         EventLoop clock = loop;
         if (clock != null && !lease.hasEnded(clock.nanoTime())) {
-            set(new Lease(lease.times(), clock.nanoTime(), lease.firstRingSequence()));
+            set(new Lease(lease.times(), clock.nanoTime(), lease.firstRingSequence(), lease.suspendedNanos()));
         }
-        if (expiry != null) {
-            expiry.cancel();
+        if (timer != null) {
+            timer.stop();
         }
     }
 
@@ -58,34 +57,25 @@ final class LeaseTracker {
 
     private synchronized void set(Lease next) {
         lease = next;
-        startTimer();
+        if (timer != null) {
+            timer.set(next);
+        }
         for (int i = 0; i < listeners.size(); i++) {
             call(listeners.get(i));
         }
     }
 
-    private void startTimer() {
-        EventLoop clock = loop;
-        if (clock == null || expiry == null) {
-            return;
-        }
-        long remainingNanos = lease.endNanos() - clock.nanoTime();
-        if (lease.isRequired() && remainingNanos > 0) {
-            expiry.start(remainingNanos);
-        } else {
-            expiry.cancel();
-        }
-    }
-
-    private void expired() {
-        startTimer(); // in case the timer was early by the clock
-        changed.run();
-    }
-
     /** Returns whether a node that has enough votes in this ring may report quorum now. Thread-safe. */
     boolean covers(RingId ring) {
         EventLoop clock = loop;
-        return clock != null && lease.covers(ring, clock.nanoTime());
+        return clock != null && lease.afterSuspend(clock.suspendedNanos()).covers(ring, clock.nanoTime());
+    }
+
+    /** Returns whether the node has just resumed from a pause, and may still renew its lease for this ring (O-10). */
+    boolean isRenewing(RingId ring) {
+        return timer != null
+                && timer.isRenewing()
+                && Long.compareUnsigned(ring.sequence(), lease.firstRingSequence()) >= 0;
     }
 
     synchronized void addListener(LeaseListener listener) {

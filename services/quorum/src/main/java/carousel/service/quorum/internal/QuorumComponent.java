@@ -170,6 +170,11 @@ public final class QuorumComponent implements Quorum, Votequorum {
     }
 
     @Override
+    public CompletableFuture<QuorumState> settledState() {
+        return quorum.settledState();
+    }
+
+    @Override
     public QuorumTrack track(QuorumListener listener) {
         quorum.addListener(listener);
         return () -> quorum.removeListener(listener);

@@ -4,6 +4,7 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.QuorumConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.log.Priority;
+import carousel.api.loop.EventLoop;
 import carousel.api.quorum.MembershipChange;
 import carousel.api.quorum.QuorumListener;
 import carousel.api.quorum.QuorumState;
@@ -18,7 +19,9 @@ import carousel.api.totem.MessageGroup;
 import carousel.api.totem.RingId;
 import carousel.text.listeners.OrderedListeners;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +31,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Service 3: notifies applications of membership and quorum changes. The quorum provider makes the decision; without a
  * provider every partition is quorate (services reference 3). The only messages sent are those of {@link Ykd}.
- * In a ring that uses a lease, the node is quorate only while its lease covers the provider's decision.
+ * In a ring that uses a lease, the node is quorate only while its lease covers the provider's decision. While a
+ * node that was paused tries to renew its lease, notifications and the responses to clients wait (protocol rule O-10).
  */
 final class QuorumService extends AbstractClusterService implements NodeFailureListener, GroupService, LeaseListener {
     private static final Logger LOG = LoggerFactory.getLogger("QUORUM");
@@ -45,6 +49,14 @@ final class QuorumService extends AbstractClusterService implements NodeFailureL
     /** The state that the listeners were last notified of. */
     private QuorumState state = QuorumState.UNDECIDED;
 
+    /** Whether the listeners' state is quorate, and the lease has ended but may still be renewed in time. */
+    private boolean isUnsettled;
+
+    /** The responses that wait while {@link #isUnsettled}. */
+    private final List<Runnable> waiting = new ArrayList<>();
+
+    private final Executor threads;
+    private volatile @Nullable EventLoop loop;
     private Runnable whenLeaseDecides = () -> {};
     private MembershipChange membership = new MembershipChange(RingId.NONE, List.of(), List.of(), List.of());
     private boolean provided = true;
@@ -55,6 +67,7 @@ final class QuorumService extends AbstractClusterService implements NodeFailureL
 
     QuorumService(Executor threads) {
         super(SERVICE_ID, "quorum", "corosync cluster quorum service v0.1");
+        this.threads = threads;
         listeners = new OrderedListeners<>(threads, LOG);
     }
 
@@ -68,15 +81,44 @@ final class QuorumService extends AbstractClusterService implements NodeFailureL
                 : counted;
     }
 
+    /** Returns the state after a renewal that is in progress has succeeded or failed. */
+    CompletableFuture<QuorumState> settledState() {
+        QuorumState present = state();
+        if (present.quorate() || !decision.quorate()) {
+            return CompletableFuture.completedFuture(present);
+        }
+        CompletableFuture<QuorumState> result = new CompletableFuture<>();
+        onLoopWhenSettled(() -> threads.execute(() -> result.complete(state())));
+        return result;
+    }
+
+    private void onLoopWhenSettled(Runnable action) {
+        EventLoop nodeLoop = loop;
+        if (nodeLoop == null || !nodeLoop.tryExecute(() -> whenSettled(action))) {
+            action.run();
+        }
+    }
+
     LeaseTracker lease() {
         return lease;
     }
 
     void addListener(QuorumListener listener) {
         synchronized (listeners) {
+            listeners.expect(listener);
+            if (!state.quorate() || lease.covers(state.ring())) {
+                begin(listener);
+                return;
+            }
+        }
+        onLoopWhenSettled(() -> begin(listener));
+    }
+
+    private void begin(QuorumListener listener) {
+        synchronized (listeners) {
             QuorumState present = state;
             MembershipChange ring = new MembershipChange(membership.ring(), membership.members(), List.of(), List.of());
-            listeners.add(listener, added -> {
+            listeners.begin(listener, added -> {
                 if (!ring.ring().equals(RingId.NONE)) {
                     added.membershipChanged(ring);
                 }
@@ -96,10 +138,36 @@ final class QuorumService extends AbstractClusterService implements NodeFailureL
         whenLeaseDecides = action;
     }
 
+    /** Runs an action now, or after a renewal that is in progress has succeeded or failed. */
+    void whenSettled(Runnable action) {
+        applyLease();
+        if (isUnsettled) {
+            waiting.add(action);
+        } else {
+            action.run();
+        }
+    }
+
+    /** Returns whether notifications wait for a renewal. The action of {@link #whenLeaseDecides} runs afterwards. */
+    boolean isUnsettled() {
+        return isUnsettled;
+    }
+
+    /** Returns whether the last notification was "quorate". */
+    boolean isReportedQuorate() {
+        return state.quorate();
+    }
+
     /** Reports the provider's quorum decision for a ring to the listeners, and to the ring's failure detection. */
     void decided(boolean quorate, RingId ring, List<Integer> members) {
         decision = new QuorumState(provided, quorate, ring, members);
-        logAndPublish(state());
+        QuorumState next = state();
+        if (awaitsRenewal(next)) {
+            isUnsettled = true;
+        } else {
+            logAndPublish(next);
+            settle();
+        }
         if (node != null) {
             node.reportQuorum(quorate);
         }
@@ -112,14 +180,36 @@ final class QuorumService extends AbstractClusterService implements NodeFailureL
 
     private void applyLease() {
         QuorumState next = state();
-        if (next.quorate() == state.quorate()) {
+        if (awaitsRenewal(next)) {
+            isUnsettled = true;
+            return;
+        }
+        // A renewal in time is reported too, because a query may have seen the gap.
+        if (next.quorate() == state.quorate() && !isUnsettled) {
             return;
         }
         if (!next.quorate()) {
             LOG.warn("The quorum lease has ended: this node has no current promises from a majority of the votes.");
+        } else if (isUnsettled) {
+            LOG.info("The quorum lease ended during a pause of this node, and has been renewed in time.");
         }
         logAndPublish(next);
+        isUnsettled = false;
         whenLeaseDecides.run();
+        settle();
+    }
+
+    private boolean awaitsRenewal(QuorumState next) {
+        return state.quorate() && !next.quorate() && decision.quorate() && lease.isRenewing(state.ring());
+    }
+
+    private void settle() {
+        isUnsettled = false;
+        if (!waiting.isEmpty()) {
+            List<Runnable> actions = List.copyOf(waiting);
+            waiting.clear();
+            actions.forEach(Runnable::run);
+        }
     }
 
     private void logAndPublish(QuorumState next) {
@@ -166,6 +256,7 @@ final class QuorumService extends AbstractClusterService implements NodeFailureL
     @Override
     public void attach(ServiceContext context) {
         node = context.control();
+        loop = context.loop();
         QuorumConfiguration.Provider provider =
                 context.control().configuration().quorum().provider();
         provided = provider != QuorumConfiguration.Provider.NONE;
@@ -203,6 +294,7 @@ final class QuorumService extends AbstractClusterService implements NodeFailureL
                 publish(QuorumState.UNDECIDED);
             }
         }
+        settle();
     }
 
     @Override
@@ -218,6 +310,7 @@ final class QuorumService extends AbstractClusterService implements NodeFailureL
                 publish(QuorumState.UNDECIDED);
             }
         }
+        settle();
     }
 
     @Override

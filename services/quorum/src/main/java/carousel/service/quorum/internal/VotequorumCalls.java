@@ -45,18 +45,25 @@ final class VotequorumCalls implements QuorumDevice {
 
     /** Runs a query on the event loop. A {@link CorosyncException} from it fails the future. */
     private <T> CompletableFuture<T> query(Function<VotequorumService.Session, T> query) {
-        return calls.call((ring, result) -> {
-            VotequorumService.Session session = service.session();
-            if (session == null) {
-                calls.fail(result, CorosyncStatus.LIBRARY, NOT_RUNNING);
-                return;
-            }
-            try {
-                calls.complete(result, query.apply(session));
-            } catch (CorosyncException e) {
-                calls.fail(result, e.status(), String.valueOf(e.getMessage()));
-            }
-        });
+        return calls.call((ring, result) -> answer(query, result));
+    }
+
+    /** Runs a query that reads the quorum. After a pause, it waits for the renewal of the lease (protocol rule O-10). */
+    private <T> CompletableFuture<T> settledQuery(Function<VotequorumService.Session, T> query) {
+        return calls.call((ring, result) -> service.whenSettled(() -> answer(query, result)));
+    }
+
+    private <T> void answer(Function<VotequorumService.Session, T> query, CompletableFuture<T> result) {
+        VotequorumService.Session session = service.session();
+        if (session == null) {
+            calls.fail(result, CorosyncStatus.LIBRARY, NOT_RUNNING);
+            return;
+        }
+        try {
+            calls.complete(result, query.apply(session));
+        } catch (CorosyncException e) {
+            calls.fail(result, e.status(), String.valueOf(e.getMessage()));
+        }
     }
 
     private CompletableFuture<@Nullable Void> execute(Consumer<VotequorumService.Session> order) {
@@ -67,7 +74,7 @@ final class VotequorumCalls implements QuorumDevice {
     }
 
     CompletableFuture<VotequorumInfo> info(int nodeId) {
-        return query(session -> {
+        return settledQuery(session -> {
             VoteCount count = session.count();
             return new VotequorumInfo(
                     voter(count, nodeId).snapshot(),
@@ -247,7 +254,7 @@ final class VotequorumCalls implements QuorumDevice {
      */
     void addListener(VotequorumListener listener) {
         listeners.expect(listener);
-        CompletableFuture<@Nullable Void> added = execute(session -> {
+        CompletableFuture<@Nullable Void> added = settledQuery(session -> {
             RingId ring = session.count().ring();
             List<Integer> members = List.copyOf(session.count().partition().members());
             boolean quorate = service.isQuorate(session.count());
@@ -265,6 +272,7 @@ final class VotequorumCalls implements QuorumDevice {
                 extras.forEach(target::extraInformationChanged);
                 target.quorumChanged(quorate, nodes);
             });
+            return null;
         });
         Futures.logFailure(
                 added.exceptionally(absent -> {

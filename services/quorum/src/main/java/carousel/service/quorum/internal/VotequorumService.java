@@ -366,11 +366,16 @@ final class VotequorumService extends AbstractClusterService implements VoteCoun
     }
 
     private void notifyListeners() {
-        if (session != null) {
+        if (session != null && !quorum.isUnsettled()) {
             List<NodeVotes> nodes = nodesAndDevice(session);
-            boolean quorate = quorum.state().quorate();
+            boolean quorate = quorum.isReportedQuorate();
             listeners.notifyEach(listener -> listener.quorumChanged(quorate, nodes));
         }
+    }
+
+    /** Runs an action now, or after the renewal that a paused node attempts (protocol rule O-10). */
+    void whenSettled(Runnable action) {
+        quorum.whenSettled(action);
     }
 
     /** Returns whether the count has enough votes, and the lease covers its ring now. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.quorum.NodeVotes;
+import carousel.api.quorum.QuorumState;
 import carousel.api.quorum.VotequorumInfo;
 import carousel.api.quorum.VotequorumListener;
 import carousel.api.totem.FailoverTimes;
@@ -16,9 +17,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how the lease limits the answers of both services, and which votes the ring gets. */
 class LeaseTest {
@@ -30,8 +34,8 @@ class LeaseTest {
     private final List<Boolean> notifiedByVotequorum = new ArrayList<>();
 
     private void grant(long millis, long firstRingSequence) {
-        node.quorum.leaseChanged(
-                new Lease(LEASED, cluster.loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis), firstRingSequence));
+        long endNanos = cluster.loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+        node.quorum.leaseChanged(new Lease(LEASED, endNanos, firstRingSequence, cluster.loop.suspendedNanos()));
     }
 
     private boolean hasQuorateFlag() {
@@ -52,7 +56,8 @@ class LeaseTest {
 
     @Test
     void queriesSeeTheEndOfTheLeaseBeforeAnyTimerHasRun() {
-        cluster.loop.sleepMillis(2999);
+        cluster.advance(2900);
+        cluster.loop.sleepMillis(99);
         assertTrue(node.quorum.state().quorate() && hasQuorateFlag());
 
         cluster.loop.sleepMillis(1);
@@ -78,11 +83,155 @@ class LeaseTest {
 
     @Test
     void reportsAGapThatEndsBeforeTheTimerRuns() {
-        cluster.loop.sleepMillis(3500);
+        cluster.advance(2900);
+        cluster.loop.sleepMillis(150);
 
         grant(3000, 0);
 
         assertEquals(List.of(true, false, true), notified);
+    }
+
+    private void assertNotified(Boolean... expected) {
+        assertEquals(List.of(expected), notified);
+        assertEquals(List.of(expected), notifiedByVotequorum);
+    }
+
+    /** Lets the lease end while the event loop does not run, and then runs the overdue timers. */
+    private void pause(long millis) {
+        cluster.loop.sleepMillis(millis);
+        cluster.advance(0);
+    }
+
+    @Test
+    void O10_renewalAfterAPauseReportsNoLoss() {
+        pause(25_000);
+        cluster.advance(999);
+        assertFalse(node.quorum.state().quorate());
+        assertNotified(true);
+
+        grant(3000, 0);
+        cluster.advance(2000);
+
+        assertNotified(true, true);
+    }
+
+    @Test
+    void O10_renewalThatArrivesBeforeTheTimerRunsReportsNoLoss() {
+        cluster.loop.sleepMillis(4000);
+
+        grant(3000, 0);
+
+        assertNotified(true, true);
+    }
+
+    @Test
+    void O10_pauseThatEndsJustBeforeTheLeaseGetsTheSameTime() {
+        pause(2950);
+        cluster.advance(999);
+        assertNotified(true);
+
+        cluster.advance(1);
+
+        assertNotified(true, false);
+    }
+
+    @Test
+    void O10_furtherPausesAndOutdatedPromisesDoNotPostponeTheLoss() {
+        pause(4000);
+        grant(-500, 0);
+        pause(600);
+        assertNotified(true);
+
+        pause(600);
+
+        assertNotified(true, false);
+    }
+
+    @Test
+    void O10_newRingDuringTheRenewalIsReportedAfterIt() {
+        pause(4000);
+        cluster.ring(List.of(1, 2, 3));
+        assertNotified(true);
+
+        grant(3000, 0);
+
+        assertNotified(true, true);
+    }
+
+    @Test
+    void O10_ringWithoutQuorumIsReportedImmediately() {
+        pause(4000);
+
+        cluster.ring(List.of(1));
+
+        assertNotified(true, false);
+    }
+
+    @Test
+    void O10_leaseThatDoesNotReachBackReportsTheLoss() {
+        pause(4000);
+
+        grant(3000, node.ringId().sequence() + 1);
+        cluster.ring(List.of(1, 2, 3));
+
+        assertNotified(true, false, true);
+    }
+
+    @Test
+    void O10_leaseThatIsGivenUpIsReportedImmediately() {
+        pause(4000);
+
+        grant(-60_000, 0);
+
+        assertNotified(true, false);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void O10_queriesAndNewListenersWaitForTheRenewal(boolean isRenewed) {
+        cluster.loop.sleepMillis(4000);
+        List<Boolean> answers = new ArrayList<>();
+        var unused = node.quorum.settledState().thenAccept(state -> answers.add(state.quorate()));
+        unused = node.calls.info(1).thenAccept(info -> answers.add(info.flags().contains(VotequorumInfo.Flag.QUORATE)));
+        node.quorum.addListener(state -> answers.add(state.quorate()));
+        node.calls.addListener(new VotequorumListener() {
+            @Override
+            public void quorumChanged(boolean quorate, List<NodeVotes> nodes) {
+                answers.add(quorate);
+            }
+        });
+        cluster.advance(999);
+        assertEquals(List.of(), answers);
+
+        if (isRenewed) {
+            grant(3000, 0);
+        }
+        cluster.advance(1);
+
+        assertEquals(List.of(isRenewed, isRenewed, isRenewed, isRenewed), answers);
+    }
+
+    @Test
+    void O10_waitingQueryIsAnsweredWhenTheNodeStops() {
+        pause(4000);
+        CompletableFuture<QuorumState> answer = node.quorum.settledState();
+
+        node.quorum.detach();
+
+        assertEquals(QuorumState.UNDECIDED, answer.getNow(null));
+    }
+
+    @Test
+    void O12_suspendEndsTheLeaseAndCountsAsAPause() {
+        cluster.loop.suspendMillis(3000);
+        assertFalse(node.quorum.state().quorate());
+
+        grant(-60_000, 0); // the ring discards its promises
+        cluster.advance(999);
+        assertNotified(true);
+
+        cluster.advance(1);
+        assertNotified(true, false);
     }
 
     @Test
