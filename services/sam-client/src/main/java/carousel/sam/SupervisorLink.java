@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -37,8 +36,8 @@ final class SupervisorLink implements Runnable {
     private boolean abandoned;
     private boolean quorate;
 
-    /** When the node's lease ends; empty if its ring uses no leases. */
-    private OptionalLong leaseEndNanos = OptionalLong.empty();
+    /** When the node's lease ends; null if its ring uses no leases. */
+    private @Nullable LeaseEnd leaseEnd;
 
     /** Whether the current connection has delivered a QUORUM frame. */
     private boolean isLeaseCurrent;
@@ -159,7 +158,7 @@ final class SupervisorLink implements Runnable {
                 publishesKeys = content.get() != 0;
                 quorate = content.get() != 0;
                 if (!isLeaseCurrent) {
-                    leaseEndNanos = OptionalLong.empty();
+                    leaseEnd = null;
                 }
                 byte[] stored = new byte[content.remaining()];
                 content.get(stored);
@@ -181,8 +180,9 @@ final class SupervisorLink implements Runnable {
             }
             case QUORUM -> {
                 quorate = content.get() != 0;
-                leaseEndNanos =
-                        content.remaining() < Long.BYTES ? OptionalLong.empty() : OptionalLong.of(content.getLong());
+                leaseEnd = content.remaining() < Long.BYTES
+                        ? null
+                        : LeaseEnd.at(content.getLong(), LeaseEnd.Clocks.SYSTEM);
                 isLeaseCurrent = true;
             }
             default -> throw new IOException("the supervisor sent an unexpected frame: " + frame.kind());
@@ -261,7 +261,7 @@ final class SupervisorLink implements Runnable {
     }
 
     synchronized boolean isQuorate() {
-        return quorate && (leaseEndNanos.isEmpty() || System.nanoTime() - leaseEndNanos.getAsLong() < 0);
+        return quorate && (leaseEnd == null || !leaseEnd.hasPassed(LeaseEnd.Clocks.SYSTEM));
     }
 
     synchronized boolean publishesKeys() {

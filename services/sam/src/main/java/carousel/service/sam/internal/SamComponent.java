@@ -13,6 +13,7 @@ import carousel.api.diagnosis.ProblemSource;
 import carousel.api.maintenance.Maintenance;
 import carousel.api.node.Node;
 import carousel.api.os.HostWatchdog;
+import carousel.api.os.SuspendClock;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.QuorumState;
 import carousel.api.quorum.QuorumTrack;
@@ -115,7 +116,7 @@ public final class SamComponent implements Sam, ProblemSource {
     @Reference(target = "(carousel.sam.before-start=true)", policy = ReferencePolicy.DYNAMIC)
     private volatile List<Runnable> startHooks = List.of();
 
-    private final NodeLease lease = new NodeLease(System::nanoTime);
+    private final NodeLease lease = new NodeLease(System::nanoTime, SuspendClock.system()::suspendedNanos);
 
     /** The tracker that is open on each bound service. */
     private final Map<Object, AutoCloseable> tracks = new ConcurrentHashMap<>();
@@ -421,8 +422,9 @@ public final class SamComponent implements Sam, ProblemSource {
             notifyPlacement();
         }
         ifStarted(started -> onLoop(() -> {
-            if (!isNodeStopping()) {
-                started.supervisor().quorumChanged(currentQuorum().quorate());
+            // A loss arrives as a notification. After a pause, the node first tries to renew its lease.
+            if (!isNodeStopping() && currentQuorum().quorate()) {
+                started.supervisor().quorumChanged(true);
             }
         }));
     }

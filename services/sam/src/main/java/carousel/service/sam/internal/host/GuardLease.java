@@ -1,5 +1,6 @@
 package carousel.service.sam.internal.host;
 
+import carousel.api.os.SuspendClock;
 import carousel.service.sam.internal.singleton.InstanceLease;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -21,16 +22,13 @@ import org.slf4j.LoggerFactory;
 public final class GuardLease {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
-    /** The unit of {@code /proc/uptime}. */
-    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long TICK_NANOS = SuspendClock.UPTIME_TICK_NANOS;
 
     /** The guard begins to kill this long before the stop time ends, because it must search for the processes. */
     private static final long KILL_MILLIS = 100;
 
     /** A guard with more unread input has not run for many leases. The limit is far below the capacity of a pipe. */
     private static final int MAX_UNREAD_BYTES = 2048;
-
-    private static final int CLOCK_SAMPLES = 3;
 
     private final Process guard;
 
@@ -52,7 +50,7 @@ public final class GuardLease {
 
     /** Makes the guard forget the lease of the previous instance, and returns the holder for that of the next one. */
     public InstanceLease.Holder begin(long token, String warningSignal) throws IOException {
-        long offsetNanos = uptimeOffsetNanos();
+        long offsetNanos = SuspendClock.uptimeOffsetNanos(); // a later suspend ends the lease early
         readOutput();
         if (!write("permit " + token + " " + warningSignal)) {
             throw new IOException("its guard process " + guard.pid() + " does not read its commands");
@@ -67,24 +65,6 @@ public final class GuardLease {
         long uptimeNanos = endNanos.getAsLong() + offsetNanos;
         long killNanos = uptimeNanos + TimeUnit.MILLISECONDS.toNanos(InstanceLease.STOP_MILLIS - KILL_MILLIS);
         return "lease " + uptimeNanos / TICK_NANOS + " " + killNanos / TICK_NANOS;
-    }
-
-    /**
-     * Returns a lower bound for the uptime minus {@link System#nanoTime}. A pause during a sample only lowers it. A later
-     * suspend of the machine raises the true value, which ends the lease early.
-     */
-    private static long uptimeOffsetNanos() throws IOException {
-        long offsetNanos = Long.MIN_VALUE;
-        for (int sample = 0; sample < CLOCK_SAMPLES; sample++) {
-            try (InputStream in = new FileInputStream("/proc/uptime")) {
-                String line = new String(in.readNBytes(64), StandardCharsets.US_ASCII);
-                long ticks = Long.parseLong(line.split(" ", 2)[0].replace(".", ""));
-                offsetNanos = Math.max(offsetNanos, ticks * TICK_NANOS - System.nanoTime());
-            } catch (NumberFormatException e) {
-                throw new IOException("/proc/uptime does not begin with a number", e);
-            }
-        }
-        return offsetNanos;
     }
 
     private synchronized boolean write(String line) {

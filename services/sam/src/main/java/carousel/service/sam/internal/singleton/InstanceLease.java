@@ -29,13 +29,15 @@ public final class InstanceLease {
     }
 
     private final LongSupplier clockNanos;
+    private final LongSupplier suspendedNanos;
     private Lease lease;
     private OptionalLong endNanos;
     private @Nullable Holder holder;
     private boolean isRenewable = true;
 
-    InstanceLease(Lease initial, LongSupplier clockNanos) {
+    InstanceLease(Lease initial, LongSupplier clockNanos, LongSupplier suspendedNanos) {
         this.clockNanos = clockNanos;
+        this.suspendedNanos = suspendedNanos;
         lease = initial;
         endNanos = initial.isRequired() ? OptionalLong.of(initial.endNanos()) : OptionalLong.empty();
     }
@@ -50,12 +52,26 @@ public final class InstanceLease {
 
     /** Passes the current end and all later ones to a holder. The lease ends if the holder cannot take one. */
     public synchronized void passTo(Holder next) {
+        endAfterSuspend();
         holder = next;
         setEnd(endNanos);
     }
 
     public synchronized boolean hasEnded() {
+        endAfterSuspend();
+        return hasRunOut();
+    }
+
+    private boolean hasRunOut() {
         return endNanos.isPresent() && clockNanos.getAsLong() - endNanos.getAsLong() >= 0;
+    }
+
+    /** Ends the lease if it has run out while the host was suspended (protocol rule O-12). The call also wakes the guard. */
+    private void endAfterSuspend() {
+        long nowNanos = clockNanos.getAsLong();
+        if (lease.afterSuspend(suspendedNanos.getAsLong()).hasEnded(nowNanos) && !hasRunOut()) {
+            setEnd(OptionalLong.of(nowNanos));
+        }
     }
 
     /**

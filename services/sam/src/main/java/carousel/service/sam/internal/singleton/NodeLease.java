@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Holds the node's current lease, and passes each change to the running instances. Thread-safe, and never blocks. */
 public final class NodeLease {
     private final LongSupplier clockNanos;
+    private final LongSupplier suspendedNanos;
 
     /** The leases of the instances, by fencing token. */
     private final Map<Long, InstanceLease> instances = new HashMap<>();
@@ -19,13 +20,19 @@ public final class NodeLease {
     /** Enforces the end of a lease for instances that hold more than processes. */
     private volatile @Nullable HostWatchdog watchdog;
 
-    /** Creates a holder that reads the clock of the node's event loop from {@code clockNanos}. */
+    /** Creates a holder for a host that is never suspended. */
     public NodeLease(LongSupplier clockNanos) {
+        this(clockNanos, () -> 0);
+    }
+
+    /** Creates a holder that reads the two clocks of the node's event loop from these suppliers. */
+    public NodeLease(LongSupplier clockNanos, LongSupplier suspendedNanos) {
         this.clockNanos = clockNanos;
+        this.suspendedNanos = suspendedNanos;
     }
 
     public Lease current() {
-        return current;
+        return current.afterSuspend(suspendedNanos.getAsLong());
     }
 
     /** Sets the watchdog for the instances that start from now on. */
@@ -57,12 +64,13 @@ public final class NodeLease {
 
     /** Ends the lease, because its changes are no longer reported. */
     public synchronized void end() {
-        update(new Lease(current.times(), clockNanos.getAsLong(), current.firstRingSequence()));
+        update(new Lease(
+                current.times(), clockNanos.getAsLong(), current.firstRingSequence(), current.suspendedNanos()));
     }
 
     /** Creates the permit for an instance whose start was decided under this lease. */
     synchronized Permit grant(long token, Lease decided) {
-        InstanceLease instance = new InstanceLease(decided, clockNanos);
+        InstanceLease instance = new InstanceLease(decided, clockNanos, suspendedNanos);
         instance.update(current);
         instances.put(token, instance);
         return new Permit(token, instance, watchdog);

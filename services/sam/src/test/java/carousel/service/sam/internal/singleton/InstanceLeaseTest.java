@@ -20,7 +20,8 @@ class InstanceLeaseTest {
     private static final long NO_END = -1;
 
     private long nowNanos = 10;
-    private final NodeLease node = new NodeLease(() -> nowNanos);
+    private long suspendedNanos;
+    private final NodeLease node = new NodeLease(() -> nowNanos, () -> suspendedNanos);
     private final List<Long> ends = new ArrayList<>();
     private final Permit permit = grant();
 
@@ -49,6 +50,22 @@ class InstanceLeaseTest {
         node.update(UNLEASED);
         assertEquals(List.of(100L, 200L, NO_END, 300L), ends);
         assertTrue(permit.isExpired());
+    }
+
+    @Test
+    void endsInASuspendBeforeTheNodeReportsThat() {
+        suspendedNanos = 90;
+        assertTrue(permit.isExpired());
+        assertTrue(node.current().hasEnded(nowNanos));
+        assertEquals(List.of(100L, 10L), ends);
+    }
+
+    @Test
+    void guardThatStartsAfterASuspendGetsNoTime() {
+        suspendedNanos = 90;
+        List<Long> later = new ArrayList<>();
+        permit.lease().passTo(endNanos -> later.add(endNanos.orElse(NO_END)));
+        assertEquals(List.of(10L), later);
     }
 
     @Test
