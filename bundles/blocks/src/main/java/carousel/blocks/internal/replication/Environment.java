@@ -18,7 +18,7 @@ public interface Environment {
     /** Runs a task after a delay. The task must not block. */
     void schedule(long delayMillis, Runnable task);
 
-    /** Returns a monotonic time. */
+    /** Returns a monotonic time. It counts a suspend of the host, because leases are measured with it. */
     long monotonicMillis();
 
     /** Returns the time since 1970. */

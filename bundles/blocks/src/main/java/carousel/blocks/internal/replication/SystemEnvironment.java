@@ -1,5 +1,6 @@
 package carousel.blocks.internal.replication;
 
+import carousel.api.os.SuspendClock;
 import carousel.api.process.ThreadPools;
 import carousel.text.log.Futures;
 import java.security.SecureRandom;
@@ -43,7 +44,7 @@ public final class SystemEnvironment implements Environment {
 
     @Override
     public long monotonicMillis() {
-        return Math.floorDiv(System.nanoTime(), 1_000_000);
+        return Math.floorDiv(System.nanoTime() + SuspendClock.system().suspendedNanos(), 1_000_000);
     }
 
     @Override
