@@ -1,0 +1,91 @@
+package carousel.itests.upgrade;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import carousel.itests.fixture.CorosyncCluster;
+import carousel.itests.fixture.Doctor;
+import carousel.itests.fixture.EarlierDistribution;
+import carousel.itests.fixture.NamespaceRing;
+import carousel.itests.fixture.NodeProcess;
+import carousel.itests.fixture.RejectingFirewall;
+import carousel.itests.fixture.Soak;
+import carousel.itests.fixture.traffic.LoadPeer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Upgrades three nodes under load from release 0.4.0, and rolls all of them back. Their file has no {@code
+ * failure_detection}, so the two releases derive different times from it. Quorums must never overlap meanwhile.
+ */
+@Soak.Slice4
+@Timeout(600)
+class ToleranceUpgradeIT {
+    private static final EarlierDistribution RELEASE = EarlierDistribution.FULL_0_4;
+    private static final long FAST_MILLIS = 3000;
+    private static final long DAEMON_MILLIS = 3650 + 4380;
+
+    @TempDir
+    Path directory;
+
+    private CorosyncCluster network;
+    private RollingCluster cluster;
+    private Path quorumPeer;
+
+    @BeforeEach
+    void startRelease() throws Exception {
+        Optional<String> missing = NamespaceRing.missing(1).or(CorosyncCluster::missingLibraries);
+        assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
+        quorumPeer = CorosyncCluster.buildQuorumPeer(directory);
+        Path earlier = directory.resolve("earlier");
+        RELEASE.unpack(earlier);
+        network = new CorosyncCluster(
+                "tol" + ProcessHandle.current().pid(),
+                "--nodes",
+                "3",
+                "--no-start",
+                CorosyncCluster.WITHOUT_FAST_TIMES);
+        cluster = new RollingCluster(directory, LoadPeer::lightTraffic);
+        cluster.start(
+                (id, home) -> new NodeProcess(earlier, home, network.inside(id), "-c", "/etc/corosync/corosync.conf"));
+    }
+
+    @AfterEach
+    void stopNodes() throws IOException, InterruptedException {
+        if (network != null) {
+            cluster.close();
+            network.close();
+        }
+    }
+
+    @Test
+    void toleranceBeginsWithTheLastUpgradeAndEndsWithTheFirstRollback() throws Exception {
+        cluster.upgrade(1, RELEASE);
+        Doctor.awaitToleratedPause(cluster.node(1), FAST_MILLIS);
+        isolate(1);
+        cluster.upgrade(2, RELEASE);
+        isolate(3);
+        cluster.upgrade(3, RELEASE);
+        Doctor.awaitToleratedPause(cluster.node(1), DAEMON_MILLIS);
+
+        cluster.rollBack(1, RELEASE);
+        Doctor.awaitToleratedPause(cluster.node(2), FAST_MILLIS);
+        isolate(2);
+        cluster.rollBack(2, RELEASE);
+        cluster.rollBack(3, RELEASE);
+        cluster.stopAll();
+    }
+
+    private void isolate(int id) throws IOException, InterruptedException {
+        for (NodeProcess node : cluster.nodes()) {
+            Doctor.awaitGuarantee(node, "lease");
+        }
+        RejectingFirewall.assertQuorumsDoNotOverlap(network, id, quorumPeer);
+        cluster.awaitAllMembers();
+    }
+}
