@@ -50,7 +50,8 @@ public record Finding(Kind kind, int nodeId, List<Integer> peerNodeIds, int link
         /** A node was recently removed from the ring by the failure detector. */
         EVICTED("If this was unexpected, read that node's log."),
         /** Fast failover is off because not all members support it. */
-        MIXED_RING("Fast failover starts when all members run a current Carousel with adaptive failure detection.");
+        MIXED_RING(
+                "Fast failover starts when all members run a current Carousel without \"failure_detection: corosync\".");
 
         private final String advice;
 

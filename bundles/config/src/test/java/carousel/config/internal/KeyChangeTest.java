@@ -15,6 +15,7 @@ import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ConfigurationException;
+import carousel.api.config.FailureDetection;
 import carousel.api.config.LogSettings;
 import carousel.api.config.ReloadPlan;
 import java.nio.file.Files;
@@ -118,6 +119,17 @@ class KeyChangeTest {
                         .next()
                         .keys()
                         .get("totem.quarantine_time"));
+    }
+
+    @Test
+    void fileOfAnEarlierClusterInitKeepsFastTimesUnlessItHasTheKey() throws Exception {
+        String comment = "# To change this file on all nodes, run \"carousel cluster edit\".\n\n";
+
+        assertEquals(FailureDetection.TOLERANT, FailureDetection.of(running));
+        assertEquals(FailureDetection.ADAPTIVE, FailureDetection.of(fixture.read(comment + totem() + NODES)));
+        assertEquals(
+                FailureDetection.TOLERANT,
+                FailureDetection.of(fixture.read(comment + totem("failure_detection: tolerant") + NODES)));
     }
 
     @Test
