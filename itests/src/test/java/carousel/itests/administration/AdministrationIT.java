@@ -44,6 +44,7 @@ class AdministrationIT {
               version: 2
               cluster_name: administered
               token: 3000
+              failure_detection: adaptive
               token_coefficient: 0
             }
             """;

@@ -55,6 +55,7 @@ public class SwapIT {
               cluster_name: swap
               transport: knet
               token: 5000
+              failure_detection: adaptive
               crypto_model: openssl
               crypto_cipher: aes256
               crypto_hash: sha256

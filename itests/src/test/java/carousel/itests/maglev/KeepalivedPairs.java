@@ -48,6 +48,7 @@ final class KeepalivedPairs {
                 version: 2
                 cluster_name: pair
                 token: 5000
+                failure_detection: adaptive
             }
             nodelist {
                 node {

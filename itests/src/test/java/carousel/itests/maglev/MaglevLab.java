@@ -70,7 +70,8 @@ final class MaglevLab {
                 .collect(Collectors.joining());
         return Files.writeString(
                 directory.resolve("corosync.conf"),
-                "totem {\nversion: 2\ncluster_name: maglev\ntransport: knet\ntoken: 3000\n}\nnodelist {\n" + nodes
+                "totem {\nversion: 2\ncluster_name: maglev\ntransport: knet\ntoken: 3000\nfailure_detection: adaptive\n}\nnodelist {\n"
+                        + nodes
                         + "}\nquorum {\nprovider: corosync_votequorum\n}\nlogging {\nto_stderr: yes\n}\n"
                         + "maglev {\ntunnel {\n" + tunnels + "}\n" + maglev + "}\n");
     }

@@ -146,8 +146,8 @@ class NamedNodesIT {
     }
 
     private void configure(String transport, String linkTransport) throws IOException {
-        List<String> lines =
-                new ArrayList<>(List.of("totem {", "version: 2", "token: 2000", "transport: " + transport));
+        List<String> lines = new ArrayList<>(List.of(
+                "totem {", "version: 2", "token: 2000", "failure_detection: adaptive", "transport: " + transport));
         lines.addAll(List.of("interface {", "knet_transport: " + linkTransport, "}", "}"));
         lines.addAll(List.of(
                 "system {", "sched_rr: no", "}", "logging {", "to_stderr: yes", "to_syslog: no", "}", "nodelist {"));

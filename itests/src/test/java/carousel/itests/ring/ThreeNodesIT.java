@@ -77,6 +77,7 @@ class ThreeNodesIT {
                   cluster_name: three
                   transport: knet
                   token: 2000
+                  failure_detection: adaptive
                   token_coefficient: 0
                   interface {
                     linknumber: 0

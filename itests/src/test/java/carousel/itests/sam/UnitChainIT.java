@@ -36,6 +36,7 @@ class UnitChainIT {
                 version: 2
                 cluster_name: chain
                 token: 10000
+                failure_detection: adaptive
             }
             system {
                 sched_rr: no

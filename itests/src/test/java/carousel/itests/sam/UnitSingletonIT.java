@@ -31,6 +31,7 @@ class UnitSingletonIT {
                 version: 2
                 cluster_name: units
                 token: 4000
+                failure_detection: adaptive
                 crypto_cipher: none
                 crypto_hash: none
             }

@@ -144,6 +144,7 @@ final class DemoRing {
                 .append(state)
                 .append(
                         "\n    sched_rr: no\n}\n\ntotem {\n    version: 2\n    cluster_name: demo\n    transport: knet\n    token: 2000\n")
+                .append("    failure_detection: adaptive\n")
                 .append("    quarantine_time: 0\n") // A node rejoins promptly, however often the user isolates it.
                 .append("    crypto_cipher: none\n    crypto_hash: none\n");
         for (int link = 0; link < LINKS; link++) {

@@ -21,7 +21,7 @@ final class Translation {
 
     private static final List<String> GENERAL = List.of(
             "The ring replaces VRRP. A server that still runs keepalived is no peer, and totem.token takes the place of"
-                    + " advert_int.",
+                    + " advert_int. Set totem.failure_detection to adaptive, or a takeover needs about twice that time.",
             "A node without quorum gives up its addresses. For two servers, set quorum.two_node; both must then run for"
                     + " the first start.",
             "A further node, such as one that only votes, has the priority 100 and can own the addresses. Give it the"
