@@ -167,7 +167,9 @@ public final class HealthComponent implements ClusterHealth {
                 configuration.local().nodeId(),
                 NodeNames.of(configuration),
                 configuration.keys(),
-                configuration.witnessIds());
+                configuration.witnessIds(),
+                new ExpectedVotes(
+                        configuration.quorum(), await(node.status()).ring().members()));
     }
 
     @Override

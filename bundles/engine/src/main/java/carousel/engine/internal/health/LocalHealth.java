@@ -11,6 +11,8 @@ import carousel.api.maintenance.Maintenance;
 import carousel.api.maintenance.MaintenanceState;
 import carousel.api.node.NodeNames;
 import carousel.api.quorum.Quorum;
+import carousel.api.quorum.Votequorum;
+import carousel.api.quorum.VotequorumInfo;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.Sam;
 import carousel.engine.internal.health.NodeServices.BundleState;
@@ -88,6 +90,7 @@ final class LocalHealth {
     private final Duration timeout;
     private final Calls<Sam, List<ApplicationStatus>> supervisors = new Calls<>(Sam.class, Sam::applications);
     private final Calls<LoadBalancer, BalancerStatus> balancers = new Calls<>(LoadBalancer.class, LoadBalancer::status);
+    private final Calls<Votequorum, VotequorumInfo> counters = new Calls<>(Votequorum.class, votes -> votes.info(0));
     private final Calls<ProblemSource, List<Problem>> sources =
             new Calls<>(ProblemSource.class, source -> source.problems().thenApply(List::copyOf));
 
@@ -99,18 +102,22 @@ final class LocalHealth {
     }
 
     /** Blocks until all services have responded, or until the timeout. {@code keys} are those of corosync.conf. */
-    Snapshot collect(int localId, NodeNames names, SortedMap<String, String> keys, Set<Integer> witnessIds)
+    Snapshot collect(
+            int localId, NodeNames names, SortedMap<String, String> keys, Set<Integer> witnessIds, ExpectedVotes votes)
             throws InterruptedException {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         List<Call<List<ApplicationStatus>>> samCalls = supervisors.start();
         List<Call<BalancerStatus>> balancerCalls = balancers.start();
         List<Call<List<Problem>>> sourceCalls = sources.start();
+        boolean isSatellite = services.stateOf(SATELLITE) != BundleState.ABSENT;
+        List<Call<VotequorumInfo>> voteCalls = votes.areCounted() && !isSatellite ? counters.start() : List.of();
         MaintenanceState maintenance = services.first(Maintenance.class)
                 .map(service -> withoutStandby(service.state(), witnessIds))
                 .orElse(MaintenanceState.NONE);
         ServiceProblems problems = new ServiceProblems(localId, names, keys, maintenance);
         Optional<Quorum> quorum = services.first(Quorum.class);
-        if (quorum.isPresent() && !quorum.get().state().quorate()) {
+        boolean lacksQuorum = quorum.isPresent() && !quorum.get().state().quorate();
+        if (lacksQuorum) {
             problems.addShared(new Problem(
                     CRITICAL,
                     "no_quorum",
@@ -118,7 +125,13 @@ final class LocalHealth {
                     "This partition has no quorum.",
                     "Start or reconnect the missing nodes. \"carousel quorumtool\" shows the votes."));
         }
-        if (services.stateOf(SATELLITE) == BundleState.ABSENT) {
+        for (VotequorumInfo info : await(voteCalls, deadlineNanos, problems)) {
+            votes.deviceProblem(info).ifPresent(problems::addOwn);
+            if (!lacksQuorum) {
+                votes.otherProblem(info).ifPresent(problems::addShared);
+            }
+        }
+        if (!isSatellite) {
             Sections sections = new Sections(keys, problems);
             sections.require("quorum.provider", "carousel.service.quorum", quorum.isPresent());
             sections.require("sam.", SAM, !samCalls.isEmpty());

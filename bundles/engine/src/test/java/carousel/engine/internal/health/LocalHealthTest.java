@@ -2,6 +2,7 @@ package carousel.engine.internal.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import carousel.api.config.QuorumConfiguration;
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.ProblemSource;
 import carousel.api.node.NodeNames;
@@ -43,8 +44,9 @@ class LocalHealthTest implements NodeServices {
     }
 
     private List<String> collect() throws InterruptedException {
-        return ServiceProblemsTest.summary(ServiceProblemsTest.all(
-                health.collect(1, NodeNames.NONE, keys, Set.of()).health()));
+        return ServiceProblemsTest.summary(ServiceProblemsTest.all(health.collect(
+                        1, NodeNames.NONE, keys, Set.of(), new ExpectedVotes(QuorumConfiguration.none(), List.of()))
+                .health()));
     }
 
     @Test
