@@ -92,8 +92,11 @@ public record Diagnosis(
         return List.copyOf(findings);
     }
 
-    /** Returns whether a node is absent because it announced its exit, and not because of a quarantine. */
-    boolean hasStoppedCleanly(int nodeId) {
+    /**
+     * Returns whether a node is absent because it announced its exit, and not because of a quarantine. The local node
+     * knows this only if both were in one ring at that time.
+     */
+    public boolean hasStoppedCleanly(int nodeId) {
         boolean wasAnnounced = failover.recentDepartures().stream()
                 .filter(departure -> departure.nodeId() == nodeId)
                 .reduce((earlier, later) -> later)

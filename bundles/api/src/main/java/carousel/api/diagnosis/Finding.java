@@ -30,7 +30,7 @@ public record Finding(Kind kind, int nodeId, List<Integer> peerNodeIds, int link
         /** A node stays out of the ring because it was flapping, slow or losing messages. */
         QUARANTINED("Repair its network or reduce its load. \"carousel quarantine release\" readmits it earlier."),
         /** A configured node is not in the ring. It stopped cleanly, or no other finding explains why. */
-        MISSING("Start the node. If it is running, read its log and check its network."),
+        MISSING("Start the node. If it is running, read its log."),
         /** A link works in one direction only. */
         ONE_WAY("Check the receiver's firewall and the sender's routes."),
         /** A link carries nothing, but another path between its nodes works. */

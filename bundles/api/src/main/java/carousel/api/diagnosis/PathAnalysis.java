@@ -76,9 +76,7 @@ final class PathAnalysis {
         if (!receives && peer.keyMismatch()) {
             add(Kind.KEY_MISMATCH, Finding.NO_LINK, path, 0);
         } else if (!receives && !isRelayed && !reverseIs(PathState.RECEIVE_ONLY, path, Finding.NO_LINK)) {
-            if (!diagnosis.hasStoppedCleanly(path.to())) {
-                add(Kind.UNREACHABLE, Finding.NO_LINK, path, 0);
-            }
+            add(Kind.UNREACHABLE, Finding.NO_LINK, path, 0);
         } else {
             peer.links().forEach(link -> examine(path, link));
         }
@@ -119,6 +117,11 @@ final class PathAnalysis {
     }
 
     private void add(Kind kind, int linkNumber, Path path, long value) {
+        // The paths to a stopped node fail one after the other. Only packets from it show that it runs again.
+        boolean showsPackets = kind == Kind.KEY_MISMATCH || kind == Kind.ONE_WAY;
+        if (!showsPackets && (diagnosis.hasStoppedCleanly(path.from()) || diagnosis.hasStoppedCleanly(path.to()))) {
+            return;
+        }
         boolean keepsOrder = kind == Kind.ONE_WAY || Integer.compareUnsigned(path.from(), path.to()) < 0;
         symptoms.computeIfAbsent(new Category(kind, linkNumber), category -> new LinkedHashMap<>())
                 .merge(keepsOrder ? path : new Path(path.to(), path.from()), value, Math::max);

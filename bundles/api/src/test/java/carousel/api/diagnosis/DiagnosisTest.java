@@ -125,6 +125,17 @@ class DiagnosisTest {
     }
 
     @Test
+    void ignoresTheFailingLinksOfAStoppedNodeButNotItsWrongKey() {
+        members.remove(Integer.valueOf(3));
+        departures.add(new Departure(3, new RingId(1, 8), true, 500));
+        between(1, 3, 2, SILENT);
+        between(2, 3, 0, link(0, PathState.UP, 20), link(1, PathState.SILENT, 100));
+        assertMessages("n3 (id 3) stopped cleanly, and has not rejoined the ring.");
+        leaves(3, true, SILENT);
+        assertMessages("Packets between n3 (id 3) and n1, n2, n4, n5 arrive but cannot be decrypted.");
+    }
+
+    @Test
     void namesTheDeadNodesEvenIfTheyAreTheMajority() {
         List.of(3, 4, 5).forEach(id -> leaves(id, false, SILENT));
         assertEquals(List.of(3, 4, 5), findings().stream().map(Finding::nodeId).toList());

@@ -57,10 +57,15 @@ public record ClusterStatus(
                 .map(reply -> reply.progress().version());
     }
 
-    /** Returns the problems of all members. */
+    /** Returns the problems of all members, except that one outside the ring is unreachable, which is a finding. */
     public List<String> messages() {
-        List<String> messages =
-                new ArrayList<>(replies.messages(replies.byNode().keySet()));
+        List<Integer> reported = new ArrayList<>(replies.byNode().keySet());
+        if (!ring.members().isEmpty()) {
+            replies.where(reply -> reply.result() == MemberReply.Result.UNREACHABLE).stream()
+                    .filter(id -> !ring.members().contains(id))
+                    .forEach(reported::remove);
+        }
+        List<String> messages = new ArrayList<>(replies.messages(reported));
         for (ClusterMember member : replies.revision().members()) {
             if (member.role() == ClusterMember.Role.JOINING) {
                 messages.add(replies.revision().name(member.id())

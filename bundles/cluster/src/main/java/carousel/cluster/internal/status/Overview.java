@@ -58,6 +58,10 @@ record Overview(
         return health == null ? MaintenanceState.NONE : health.maintenance();
     }
 
+    boolean hasStoppedCleanly(int nodeId) {
+        return health != null && health.diagnosis().hasStoppedCleanly(nodeId);
+    }
+
     List<LinkStatus> linksTo(int nodeId) {
         return links.stream()
                 .filter(link -> link.hostId() == nodeId && nodeId != localId)

@@ -87,7 +87,7 @@ final class StatusText {
                     node.name(),
                     String.join(",", node.addresses()),
                     node.votes(),
-                    (node.isInRing() ? "yes" : "no")
+                    (node.isInRing() ? "yes" : overview.hasStoppedCleanly(node.id()) ? "no, stopped" : "no")
                             + (node.isWitness() ? ", witness" : "")
                             + (overview.maintenance().isStandby(node.id()) ? ", standby" : ""),
                     links(node.id())));

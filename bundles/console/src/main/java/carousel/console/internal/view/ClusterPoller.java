@@ -114,7 +114,10 @@ public final class ClusterPoller implements QuorumListener, AutoCloseable {
     }
 
     private void tick() {
-        sampler.sample(services.status(), clock.millis());
+        sampler.sample(
+                services.status(),
+                clock.millis(),
+                nodeId -> Blocking.result(Diagnosis.of(services.node())).hasStoppedCleanly(nodeId));
         if (feed.isWatched()
                 && pendingPoll.isDone()
                 && peers.nodes().size() > 1

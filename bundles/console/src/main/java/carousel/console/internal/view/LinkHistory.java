@@ -3,6 +3,7 @@ package carousel.console.internal.view;
 import carousel.api.knet.LinkStatus;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks one link over its recent samples: its heartbeat loss and its state changes. */
@@ -14,8 +15,22 @@ final class LinkHistory {
     private final Deque<Heartbeats> heartbeats = new ArrayDeque<>();
     private @Nullable LinkStatus last;
 
-    ConsoleReport.Link sample(LinkStatus link, Timeline timeline) {
-        if (last != null) {
+    /** Whether the link went down because its peer stopped cleanly. */
+    private boolean isPeerStopped;
+
+    /** @param hasStoppedCleanly tests a node id. It is called only when the link goes down */
+    ConsoleReport.Link sample(LinkStatus link, Timeline timeline, IntPredicate hasStoppedCleanly) {
+        if (isPeerStopped) {
+            heartbeats.clear(); // A stopped node's missing responses are no packet loss.
+            isPeerStopped = !link.connected();
+        }
+        if (last != null && last.connected() && state(link).equals("down") && hasStoppedCleanly.test(link.hostId())) {
+            isPeerStopped = true;
+            timeline.add(
+                    Timeline.Kind.LINK,
+                    false,
+                    "Link " + link.linkNumber() + " to " + link.hostName() + " is down, because that node has stopped");
+        } else if (last != null) {
             recordChange(last, link, timeline);
         }
         last = link;

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +41,7 @@ public final class Sampler {
         this.version = version;
     }
 
-    synchronized void sample(NodeStatus status, long epochMillis) {
+    synchronized void sample(NodeStatus status, long epochMillis, IntPredicate hasStoppedCleanly) {
         Map<LinkId, LinkHistory> present = new HashMap<>();
         links = new ArrayList<>();
         long bytes = 0;
@@ -49,7 +50,7 @@ public final class Sampler {
                 LinkId id = new LinkId(link.hostId(), link.linkNumber());
                 LinkHistory history = Objects.requireNonNullElseGet(histories.get(id), LinkHistory::new);
                 present.put(id, history);
-                links.add(history.sample(link, timeline));
+                links.add(history.sample(link, timeline, hasStoppedCleanly));
                 bytes += link.statistics().data().txBytes();
             }
         }

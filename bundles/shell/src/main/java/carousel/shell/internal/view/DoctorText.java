@@ -77,7 +77,7 @@ final class DoctorText {
                     links.computeIfAbsent(link.linkNumber(), number -> new HashMap<>())
                             .put(
                                     new Position(report.nodeId(), peer.nodeId()),
-                                    cell(peer, link)
+                                    cell(peer, link, diagnosis.hasStoppedCleanly(peer.nodeId()))
                                             + (peer.route() == Route.RELAYED
                                                     ? ", via " + Integer.toUnsignedString(peer.relayNodeId())
                                                     : ""));
@@ -87,10 +87,10 @@ final class DoctorText {
         return links;
     }
 
-    private static String cell(PeerReport peer, PathReport link) {
+    private static String cell(PeerReport peer, PathReport link, boolean hasStopped) {
         return switch (link.state()) {
             case DISABLED -> "off";
-            case SILENT -> peer.keyMismatch() ? "key" : "down";
+            case SILENT -> peer.keyMismatch() ? "key" : hasStopped ? "stopped" : "down";
             case RECEIVE_ONLY -> "one-way";
             case UP -> {
                 if (link.dropsLargePackets()) {
