@@ -132,6 +132,11 @@ public final class ActionPlanner {
 
     private Plan reload() {
         ReloadPlan change = services.use(ConfigurationReader.class, this::reread);
+        boolean changesVotes = change.quorumChanged() || differsFromFile();
+        if (!votes.allowsReload(changesVotes)) {
+            throw new ConsoleException("This partition has no quorum, and a reload could change its votes. If the"
+                    + " missing nodes are powered off, run \"corosync-cfgtool -R\" on a node instead.");
+        }
         List<String> keys = new ArrayList<>(change.keys().keySet());
         keys.removeIf(key -> key.startsWith("runtime."));
         if (change.cryptoChanged()) {
@@ -144,9 +149,7 @@ public final class ActionPlanner {
                 "Reload corosync.conf on all nodes",
                 "Each node reads its own file. On " + status.nodeName() + ", the reload changes "
                         + (keys.isEmpty() ? "nothing" : named) + ".",
-                change.quorumChanged() || differsFromFile()
-                        ? votes.under(change.next().quorum())
-                        : votes.unchanged(),
+                changesVotes ? votes.under(change.next().quorum()) : votes.unchanged(),
                 () -> {
                     ReloadResult result = services.query(Cfg.class, Cfg::reload);
                     if (!result.isApplied()) {

@@ -145,6 +145,16 @@ public record QuorumStatus(
                         + tally + ".");
     }
 
+    /**
+     * Returns false for a reload that could change the votes of a partition without quorum. The files of other members
+     * are unknown, so they may always do that.
+     *
+     * @param changesVotes whether this node's file has other votes than those in effect
+     */
+    public boolean allowsReload(boolean changesVotes) {
+        return basis != Basis.VOTES || quorate || (!changesVotes && members.size() <= 1);
+    }
+
     /** Predicts the quorum of the current members under another configuration. */
     public Outcome under(QuorumConfiguration next) {
         if (basis != Basis.VOTES) {

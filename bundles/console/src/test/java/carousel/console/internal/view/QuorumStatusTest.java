@@ -20,6 +20,18 @@ class QuorumStatusTest {
                 QuorumStatus.Basis.VOTES, true, members, device, needed, expected, false, tieBreaker, false);
     }
 
+    private static QuorumStatus ofFive(boolean isQuorate, Map<Integer, Long> members) {
+        return new QuorumStatus(QuorumStatus.Basis.VOTES, isQuorate, members, 0, 3, 5, false, 0, false);
+    }
+
+    @Test
+    void allowsAReloadWithoutQuorumOnlyIfItCannotChangeVotes() {
+        assertTrue(ofFive(true, Map.of(1, 3L)).allowsReload(true));
+        assertTrue(ofFive(false, Map.of(2, 1L)).allowsReload(false));
+        assertFalse(ofFive(false, Map.of(2, 1L)).allowsReload(true));
+        assertFalse(ofFive(false, Map.of(2, 1L, 3, 1L)).allowsReload(false));
+    }
+
     @Test
     void predictionUsesEachNodesVotes() {
         QuorumStatus votes = quorate(Map.of(1, 3L, 2, 1L, 3, 1L), 0, 3, 5, 0);
