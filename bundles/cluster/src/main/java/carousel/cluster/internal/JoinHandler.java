@@ -49,11 +49,13 @@ record JoinHandler(ManagedNode node, NodeStore store, NodeRuntime host) implemen
                     : request.kind().isReplacement()
                             ? "join --replace "
                             : request.kind().isWitness() ? "join --witness " : "join ";
+            // A new node could not get its vote without quorum, so only a replacement can be forced.
+            boolean isForced = request.isForced() && request.kind().isReplacement();
             Change change = Change.of(
                     base -> edit(base, request, fingerprint),
-                    ChangeOptions.NONE,
+                    new ChangeOptions(false, isForced, false),
                     request.user(),
-                    action + request.name());
+                    action + request.name() + (isForced ? " --force" : ""));
             Revision revision = node.change(
                             request.kind().isReplacement() ? change.with(Change.Condition.NO_OLDER_NODES) : change,
                             line -> {},

@@ -210,8 +210,9 @@ public final class ManagedNode implements AutoCloseable {
                     && waitingWitnesses().isEmpty()
                     && participant.state().vote().accepted() == null
                     && status.where(reply -> !reply.isUpToDate(current)).isEmpty();
-            boolean isAlone = current.voterIds().stream().anyMatch(id -> id != participant.nodeId())
-                    && status.succeeded().size() <= 1;
+            boolean isAlone = status.succeeded().size() <= 1
+                    && current.voterIds().stream()
+                            .anyMatch(id -> id != participant.nodeId() && !host.hasStoppedCleanly(id));
             report(
                     isAlone
                             ? "This node reaches no other member on TCP port " + current.port()

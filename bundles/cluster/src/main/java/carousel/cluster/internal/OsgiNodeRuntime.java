@@ -9,11 +9,13 @@ import carousel.api.config.ConfigurationReader;
 import carousel.api.config.NodeConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.crypto.ClusterSecret;
+import carousel.api.diagnosis.Diagnosis;
 import carousel.api.maintenance.Maintenance;
 import carousel.api.maintenance.MaintenanceRequest;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
 import carousel.api.quorum.NodeVotes;
+import carousel.api.quorum.Quorum;
 import carousel.api.quorum.Votequorum;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.Sam;
@@ -43,6 +45,7 @@ import org.slf4j.LoggerFactory;
 record OsgiNodeRuntime(NodeServices services, NodeStore store) implements NodeRuntime {
     private static final Logger LOG = LoggerFactory.getLogger("CFG");
     private static final Duration RING_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration QUORUM_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
     @Override
@@ -56,6 +59,23 @@ record OsgiNodeRuntime(NodeServices services, NodeStore store) implements NodeRu
                                     && node.device().castsVote()));
         } catch (ClusterException e) {
             return new Ring(Set.of(), false);
+        }
+    }
+
+    @Override
+    public boolean hasQuorum() {
+        return services.find(Quorum.class, null)
+                .filter(quorum -> NodeServices.poll(
+                        QUORUM_TIMEOUT, POLL_INTERVAL, () -> quorum.state().quorate()))
+                .isPresent();
+    }
+
+    @Override
+    public boolean hasStoppedCleanly(int nodeId) {
+        try {
+            return NodeServices.await(Diagnosis.of(services.get(Node.class))).hasStoppedCleanly(nodeId);
+        } catch (ClusterException e) {
+            return false; // This node is starting or stopping.
         }
     }
 

@@ -12,8 +12,10 @@ import java.io.IOException;
  * @param addresses the new node's address on each link, separated by commas
  * @param filesDigest for an adoption, the result of {@link Edits#filesDigest} on the node
  * @param user the user who runs the command, for the history
+ * @param isForced whether the command has {@code --force}. Release 0.4.0 neither sends nor reads this
  */
-public record AdmissionRequest(Kind kind, Bytes secret, String name, String addresses, String filesDigest, String user)
+public record AdmissionRequest(
+        Kind kind, Bytes secret, String name, String addresses, String filesDigest, String user, boolean isForced)
         implements ClusterCodec.Writer {
     public static final int MAX_BYTES = 4096;
 
@@ -46,7 +48,7 @@ public record AdmissionRequest(Kind kind, Bytes secret, String name, String addr
 
     /** Creates a request of an unknown user, as release 0.3.0 sends it. */
     public AdmissionRequest(Kind kind, Bytes secret, String name, String addresses, String filesDigest) {
-        this(kind, secret, name, addresses, filesDigest, UNKNOWN_USER);
+        this(kind, secret, name, addresses, filesDigest, UNKNOWN_USER, false);
     }
 
     @Override
@@ -57,6 +59,7 @@ public record AdmissionRequest(Kind kind, Bytes secret, String name, String addr
         out.writeUTF(addresses);
         out.writeUTF(filesDigest);
         out.writeUTF(user);
+        out.writeBoolean(isForced);
     }
 
     public static AdmissionRequest read(DataInputStream in) throws IOException {
@@ -66,6 +69,7 @@ public record AdmissionRequest(Kind kind, Bytes secret, String name, String addr
                 in.readUTF(),
                 in.readUTF(),
                 in.readUTF(),
-                ClusterCodec.hasExtension(in) ? in.readUTF() : UNKNOWN_USER);
+                ClusterCodec.hasExtension(in) ? in.readUTF() : UNKNOWN_USER,
+                ClusterCodec.hasExtension(in) && in.readBoolean());
     }
 }

@@ -45,9 +45,21 @@ public final class JoinClient implements AutoCloseable {
     public AdmissionReply request(
             AdmissionRequest.Kind kind, String name, List<String> addresses, String filesDigest, String user)
             throws ClusterException {
+        return request(kind, name, addresses, filesDigest, user, false);
+    }
+
+    public AdmissionReply request(
+            AdmissionRequest.Kind kind,
+            String name,
+            List<String> addresses,
+            String filesDigest,
+            String user,
+            boolean isForced)
+            throws ClusterException {
         try {
             return connection.exchange(
-                    new AdmissionRequest(kind, token.secret(), name, String.join(",", addresses), filesDigest, user),
+                    new AdmissionRequest(
+                            kind, token.secret(), name, String.join(",", addresses), filesDigest, user, isForced),
                     AdmissionReply::read,
                     TIMEOUT);
         } catch (IOException e) {

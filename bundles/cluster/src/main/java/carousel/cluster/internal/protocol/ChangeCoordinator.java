@@ -8,6 +8,7 @@ import carousel.cluster.internal.store.Revision;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -48,7 +49,7 @@ public final class ChangeCoordinator {
         Revision pending = local.state().vote().accepted();
         OptionalInt newcomer = newcomer(status);
         if (pending != null && pending.sequence() == base.sequence() + 1) {
-            finish(status, agreement.decide(status, pending, false));
+            finish(status, agreement.decide(status, pending, false, guard(base, ChangeOptions.NONE)));
         } else if (newcomer.isPresent()
                 && base.voterIds().stream()
                                 .filter(host.ring().members()::contains)
@@ -120,7 +121,44 @@ public final class ChangeCoordinator {
         return base;
     }
 
+    private RevisionAgreement.Guard guard(Revision base, ChangeOptions options) {
+        return (value, reachable) -> {
+            if (!options.isForced()) {
+                new VoteChange(base, value).check(reachable, host::hasQuorum);
+            }
+        };
+    }
+
+    /**
+     * Passes a decision to the nodes that could stay quorate with the old votes, before any other node learns it. If
+     * one of them has been cut off meanwhile, the others therefore keep the old votes too.
+     *
+     * @return the responses of these nodes
+     */
+    private MemberReplies handOver(MemberReplies status, Revision decided) throws ClusterException {
+        Revision base = status.revision();
+        MemberReplies replies = new MemberReplies(base, new TreeMap<>());
+        List<Integer> first = new VoteChange(base, decided).firstToLearn(status.succeeded());
+        if (!first.isEmpty() && decided.member(local.nodeId()).isEmpty()) {
+            throw new ClusterException("An interrupted change removes this node. A node that stays must finish it.");
+        }
+        for (int id : first) {
+            replies = replies.updatedBy(
+                    decided.member(id).isPresent()
+                            ? agreement.send(MemberRequest.Kind.COMMIT, decided, List.of(id))
+                            : agreement.send(MemberRequest.Kind.RETIRE, base, List.of(id)));
+            if (!replies.failed().isEmpty()) {
+                throw ClusterException.undecided("The change is decided, but " + base.name(id)
+                        + " has not confirmed it, and could stay quorate with the old votes. The nodes finish the change"
+                        + " when it responds. If it has stopped permanently, run \"carousel cluster remove --force\""
+                        + " for it." + replies.failures());
+            }
+        }
+        return replies;
+    }
+
     private void finish(MemberReplies status, Revision decided) throws ClusterException {
+        handOver(status, decided);
         agreement.send(MemberRequest.Kind.COMMIT, decided, status.succeeded());
         agreement.synchronise();
     }
@@ -155,6 +193,13 @@ public final class ChangeCoordinator {
                 successor(base, edited).with(Origin.now(base.name(local.nodeId()), change.user(), change.action()));
         Preflight preflight = new Preflight(status, next, host.ring(), options);
         preflight.check();
+        VoteChange votes = new VoteChange(base, next);
+        if (options.isForced()) {
+            votes.risk(status.succeeded(), host::hasQuorum)
+                    .ifPresent(risk -> preview.accept("Warning: --force overrides this check. " + risk));
+        } else {
+            votes.check(status.succeeded(), host::hasQuorum);
+        }
         List<ChangeEffect> effects = preflight.effects(validate(preflight, preview));
         preflight.show(effects, preview);
         if (options.isDryRun()) {
@@ -166,7 +211,7 @@ public final class ChangeCoordinator {
             return new ChangeResult(ChangeResult.State.UNCONFIRMED, base, next, effects);
         }
         evacuate(preflight, output);
-        Revision decided = agreement.decide(status, next, !Preflight.hasMajority(status));
+        Revision decided = agreement.decide(status, next, !Preflight.hasMajority(status), guard(base, options));
         if (!decided.equals(next)) {
             finish(status, decided);
             throw new ClusterException(
@@ -225,10 +270,12 @@ public final class ChangeCoordinator {
         Revision base = change.status().revision();
         // A removed node may already have stopped, and a promotion would only be attempted again.
         boolean isReversible = change.removed().isEmpty() && next.voterIds().equals(base.voterIds());
+        MemberReplies first = handOver(change.status(), next);
+        first.messages(first.succeeded()).forEach(output);
         MemberReplies replies = agreement.send(MemberRequest.Kind.COMMIT, next, change.participants());
         replies.messages(replies.succeeded()).forEach(output);
         if (!replies.succeeded().isEmpty() && (replies.rejected().isEmpty() || !isReversible)) {
-            retire(change, output);
+            retire(change, first, output);
             // A promoted witness reloads first, so that its vote is counted before the others expect it.
             List<Integer> promoted = next.witnessIds().stream()
                     .filter(id ->
@@ -274,12 +321,14 @@ public final class ChangeCoordinator {
         return committed.updatedBy(agreement.send(MemberRequest.Kind.ACTIVATE, committed.revision(), nodes));
     }
 
-    private void retire(Preflight change, Consumer<String> output) {
+    /** @param first the responses to {@link #handOver}, which may already have stopped some nodes */
+    private void retire(Preflight change, MemberReplies first, Consumer<String> output) {
         Revision base = change.status().revision();
         List<Integer> running = change.removed().stream()
                 .filter(change.status().succeeded()::contains)
+                .filter(id -> !first.succeeded().contains(id))
                 .toList();
-        MemberReplies replies = agreement.send(MemberRequest.Kind.RETIRE, base, running);
+        MemberReplies replies = first.updatedBy(agreement.send(MemberRequest.Kind.RETIRE, base, running));
         replies.messages(replies.rejected()).forEach(warning -> output.accept("Warning from " + warning));
         for (int id : change.removed()) {
             output.accept(
@@ -303,7 +352,13 @@ public final class ChangeCoordinator {
                     .with(Origin.now(failed.name(local.nodeId()), "(automatic)", "undo the failed change"));
             MemberReplies status = agreement.send(
                     MemberRequest.Kind.STATUS, failed, failure.byNode().keySet());
-            Revision decided = agreement.decide(status, restored, false);
+            // The failed reload may have cost the ring its quorum, so only the votes of the responding nodes count.
+            Revision decided = agreement.decide(
+                    status,
+                    restored,
+                    false,
+                    (value, reachable) -> new VoteChange(failed, value).check(reachable, () -> true));
+            handOver(status, decided);
             activate(agreement.send(MemberRequest.Kind.COMMIT, decided, status.succeeded()));
             if (decided.equals(restored)) {
                 return new ClusterException(
@@ -311,7 +366,7 @@ public final class ChangeCoordinator {
                                 + restored.text().version() + "." + failure.failures());
             }
         } catch (ClusterException e) {
-            obstacle = "Too few nodes could store the rollback.";
+            obstacle = "Too few nodes could store the rollback safely.";
         }
         return ClusterException.undecided("The change failed on some nodes and could not be rolled back. " + obstacle
                 + " Fix the cause, and check with \"carousel cluster status\" that all nodes have the same version."

@@ -59,8 +59,21 @@ public record ConfiguredVotes(long expected, long needed, long present, int spar
                 + (isQuorate() ? spare + " can fail" : "NOT QUORATE");
     }
 
-    /** Explains the choices of a two-node cluster that has no quorum device. */
+    /** Explains the choices of a two-node cluster that has no quorum device, or warns of a device that does not fit. */
     public static Optional<String> advice(ConfigText text) {
+        // ffsplit is corosync-qdevice's default.
+        if (text.value("quorum.device", "model").equals(Optional.of("net"))
+                && text.value("quorum.device.net", "algorithm")
+                        .orElse("ffsplit")
+                        .equals("ffsplit")
+                && votingNodes(text) % 2 == 1) {
+            return Optional.of(
+                    "Warning: the quorum device's algorithm ffsplit is meant for an even number of nodes, but"
+                            + " the cluster has " + votingNodes(text)
+                            + ".\nWithout the device's vote, fewer nodes can fail than"
+                            + " in a cluster that has no device. Add another node,\nor remove the section quorum.device with"
+                            + " \"carousel cluster edit\" and stop corosync-qdevice.");
+        }
         if (votingNodes(text) != 2 || hasDevice(text)) {
             return Optional.empty();
         }

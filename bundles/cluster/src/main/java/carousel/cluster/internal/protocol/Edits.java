@@ -139,6 +139,16 @@ public final class Edits {
                 .toList();
     }
 
+    static boolean hasSatellites(ConfigText text) {
+        return !satellites(text).isEmpty();
+    }
+
+    static boolean satellitesUseClusterKey(ConfigText text) {
+        return hasSatellites(text)
+                && text.value("satellites", "secretfile").isEmpty()
+                && text.value("satellites", "certfile").isEmpty();
+    }
+
     /** Makes a member of a node that is already in the nodelist. */
     public static Revision adopt(Revision base, String name, String filesDigest, String fingerprint)
             throws ClusterException {
@@ -250,11 +260,7 @@ public final class Edits {
     }
 
     public static Revision rotateKey(Revision base, Bytes key, boolean isForced) throws ClusterException {
-        ConfigText text = base.text();
-        boolean hasOwnCredentials = text.value("satellites", "secretfile")
-                .or(() -> text.value("satellites", "certfile"))
-                .isPresent();
-        if (!satellites(text).isEmpty() && !hasOwnCredentials && !isForced) {
+        if (satellitesUseClusterKey(base.text()) && !isForced) {
             throw new ClusterException("The satellites use the cluster key, and this command does not reach them. Give "
                     + "them a join secret (docs/features/satellites.md), or use --force, then copy the new key "
                     + "to each satellite and reload it.");

@@ -17,6 +17,12 @@ public interface NodeRuntime {
 
     Ring ring();
 
+    /** Returns whether this node's partition is quorate. It waits briefly, because a new ring must first count. */
+    boolean hasQuorum();
+
+    /** Returns whether a node is known to have left the ring by a clean stop. */
+    boolean hasStoppedCleanly(int nodeId);
+
     /**
      * Checks that this node could store a configuration, reload it and start with it.
      *

@@ -19,6 +19,12 @@ final class RevisionAgreement {
     private static final int NODE_ID_BITS = 16;
     private static final int MAX_BALLOTS = 3;
 
+    /** Vetoes a proposal, which may be that of an interrupted change, just before the voters store it. */
+    interface Guard {
+        /** Throws to veto. {@code reachable} has the nodes that have not failed to respond during this change. */
+        void check(Revision value, List<Integer> reachable) throws ClusterException;
+    }
+
     private final ChangeParticipant local;
     private final Network network;
 
@@ -137,7 +143,7 @@ final class RevisionAgreement {
      *     voters. That is safe only if the other nodes are down. A removal then also overrides an earlier proposal
      * @return the decided revision, which is another one if an earlier proposal may already have been decided
      */
-    Revision decide(MemberReplies status, Revision proposal, boolean isForced) throws ClusterException {
+    Revision decide(MemberReplies status, Revision proposal, boolean isForced, Guard guard) throws ClusterException {
         Revision base = status.revision();
         List<Integer> voters = (isForced ? proposal : base)
                 .voterIds().stream().filter(status.succeeded()::contains).toList();
@@ -154,6 +160,14 @@ final class RevisionAgreement {
                     new MemberRequest(MemberRequest.Kind.PREPARE, base.sequence(), ballot, null, ChangeOptions.NONE));
             if (last.succeeded().size() >= needed) {
                 Revision value = isForcedRemoval ? signed : lastAccepted(last).orElse(signed);
+                try {
+                    guard.check(value, reachable(status, last));
+                } catch (ClusterException e) {
+                    if (isProposed) {
+                        break; // Some nodes may have stored the proposal in an earlier attempt.
+                    }
+                    throw value.equals(proposal) ? e : blockedBy(value, e);
+                }
                 isProposed |= value.equals(proposal);
                 last = accept(base, voters, ballot, value);
                 if (last.succeeded().size() >= needed) {
@@ -174,6 +188,15 @@ final class RevisionAgreement {
                 "The change was interrupted. It takes effect either on all nodes or on none when "
                         + "they can communicate again. Check with \"carousel cluster status\"."
                         + last.failures());
+    }
+
+    private static List<Integer> reachable(MemberReplies status, MemberReplies promises) {
+        return status.updatedBy(promises).where(reply -> reply.isOk() || reply.result() == MemberReply.Result.REJECTED);
+    }
+
+    private static ClusterException blockedBy(Revision interrupted, ClusterException veto) {
+        return new ClusterException("An interrupted change ("
+                + interrupted.origin().describe() + ") must be finished first. " + veto.reason());
     }
 
     private long nextBallot(MemberReplies replies) {

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks that all nodes end with the old configuration or all with the new one, wherever a change is interrupted. */
+/**
+ * Checks that all nodes end with the old configuration or all with the new one, wherever a change is interrupted, and
+ * that no change without {@code --force} leaves two partitions quorate.
+ */
 class CrashSimulationTest {
     private static final int SEEDS = Integer.getInteger("carousel.cluster.seeds", 100);
 
@@ -108,6 +111,72 @@ class CrashSimulationTest {
             }
         }
         assertTrue(applied > SEEDS, "the faults must let some changes succeed, but only " + applied + " did");
+    }
+
+    /** Node 1 has the given votes, and the others one each. Node 2 runs the command. */
+    @ParameterizedTest
+    @CsvSource({"3,3,remove", "3,3,1:1", "3,3,2:3", "3,1,1:3", "3,1,2:3", "3,1,remove", "4,5,remove", "4,2,3:4"})
+    void leavesAtMostOneQuorateSideWhereverTheNetworkSplits(int size, int votes, String command)
+            throws ClusterException {
+        String[] parts = command.split(":", -1);
+        ChangeCoordinator.Edit edit = command.equals("remove")
+                ? base -> Edits.remove(base, List.of("n1"), 2)
+                : SimulatedCluster.setVotes(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]));
+        for (int isolated = 1; isolated <= size; isolated++) {
+            for (int step = 0; ; step++) {
+                SimulatedCluster cluster = new SimulatedCluster(size, step);
+                cluster.node(1).change(SimulatedCluster.setVotes(1, votes));
+                Machine victim = cluster.node(isolated);
+                AtomicInteger left = new AtomicInteger(step);
+                cluster.atStep = () -> victim.partition |= left.getAndDecrement() == 0 ? 1 : 0;
+                boolean isApplied =
+                        SimulatedCluster.attempt(() -> cluster.node(2).change(edit));
+                cluster.atStep = () -> {};
+                if (victim.partition == 0) {
+                    assertTrue(isApplied, "the change must succeed without a fault");
+                    cluster.healAndCheck();
+                    break;
+                }
+                cluster.assertAtMostOneQuorateSide("after node " + isolated + " was cut off at step " + step);
+            }
+        }
+    }
+
+    @Test
+    void leavesAtMostOneQuorateSideInRandomHistoriesWithUnequalVotes() throws ClusterException {
+        int applied = 0;
+        for (int seed = 0; seed < SEEDS; seed++) {
+            SimulatedCluster cluster = new SimulatedCluster(3 + seed % 3, seed);
+            Random random = cluster.random;
+            List<Machine> founders = List.copyOf(cluster.machines.values());
+            cluster.node(1).change(SimulatedCluster.setVotes(1, 1 + random.nextInt(6)));
+            for (int round = 0; round < 10; round++) {
+                boolean isWhole = random.nextInt(3) == 0;
+                cluster.machines.values().forEach(machine -> machine.partition = isWhole ? 0 : random.nextInt(2));
+                cluster.assertAtMostOneQuorateSide("with seed " + seed);
+                Machine initiator = founders.get(random.nextInt(founders.size()));
+                Machine other = founders.get(random.nextInt(founders.size()));
+                AtomicInteger left = new AtomicInteger(random.nextInt(120));
+                cluster.atStep = () -> other.partition ^= left.getAndDecrement() == 0 ? 1 : 0;
+                if (initiator.isRunning() && SimulatedCluster.attempt(() -> changeVotes(cluster, initiator))) {
+                    applied++;
+                }
+                cluster.atStep = () -> {};
+                cluster.assertAtMostOneQuorateSide("with seed " + seed);
+            }
+        }
+        assertTrue(applied > SEEDS, "the partitions must let some changes succeed, but only " + applied + " did");
+    }
+
+    private static void changeVotes(SimulatedCluster cluster, Machine initiator) throws ClusterException {
+        Random random = cluster.random;
+        List<Integer> ids = initiator.participant.committed().nodeIds();
+        int target = ids.get(random.nextInt(ids.size()));
+        switch (random.nextInt(5)) {
+            case 0 -> run(cluster, initiator, "join");
+            case 1 -> initiator.change(base -> Edits.remove(base, List.of(Integer.toString(target)), initiator.id));
+            default -> initiator.change(SimulatedCluster.setVotes(target, 1 + random.nextInt(6)));
+        }
     }
 
     private static final class RandomRun {

@@ -87,6 +87,20 @@ public final class SimulatedCluster {
         return base -> Edits.apply(base, base.text().with("totem", "token", Integer.toString(millis)), "");
     }
 
+    /** Gives one node this many votes, and every other voter one. */
+    static ChangeCoordinator.Edit setVotes(int nodeId, int votes) {
+        return base -> {
+            ConfigText text = base.text();
+            for (int id : base.voterIds()) {
+                text = text.with(
+                        ListedNode.find(text, id).orElseThrow().section(),
+                        "quorum_votes",
+                        Integer.toString(id == nodeId ? votes : 1));
+            }
+            return Edits.apply(base, text, "");
+        };
+    }
+
     ChangeCoordinator.Edit rotateKey() {
         return base -> Edits.rotateKey(base, newKey(), false);
     }
@@ -172,6 +186,16 @@ public final class SimulatedCluster {
         return newest;
     }
 
+    /** Lets each partition finish what it can, and checks that at most one of them is then quorate. */
+    void assertAtMostOneQuorateSide(String context) {
+        recoverAll();
+        Map<Integer, List<Integer>> quorate = machines.values().stream()
+                .filter(machine -> machine.isRunning() && machine.host.countsQuorum())
+                .collect(Collectors.groupingBy(
+                        machine -> machine.partition, Collectors.mapping(machine -> machine.id, Collectors.toList())));
+        assertTrue(quorate.size() <= 1, "several sides are quorate: " + quorate.values() + " " + context);
+    }
+
     void recoverAll() {
         for (int round = 0; round < 3; round++) {
             machines.values().stream().filter(Machine::isRunning).forEach(machine -> attempt(machine::recover));
@@ -214,6 +238,7 @@ public final class SimulatedCluster {
                             .filter(this::reaches)
                             .map(other -> other.id)
                             .collect(Collectors.toSet()));
+            host.isQuorate = host::countsQuorum;
             participant = new ChangeParticipant(store, state, host);
             files.put(store.stateFile(), ClusterCodec.encode(state));
         }

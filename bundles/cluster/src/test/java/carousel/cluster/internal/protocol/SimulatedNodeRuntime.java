@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,11 @@ public final class SimulatedNodeRuntime implements NodeRuntime {
     volatile IntConsumer duringEvacuation = nodeId -> {};
 
     public volatile boolean isStopped;
+
+    /** Whether the quorum service reports quorum. */
+    volatile BooleanSupplier isQuorate = () -> true;
+
+    private volatile @Nullable ConfigText running;
     private volatile long version;
     private volatile @Nullable Bytes key;
 
@@ -44,6 +50,7 @@ public final class SimulatedNodeRuntime implements NodeRuntime {
         if (text.settings().contains(unloadableSetting)) {
             throw new ClusterException("Cannot load " + unloadableSetting);
         }
+        running = text;
         version = text.version();
         key = store.disk().read(NodeStore.keyFile(text.value("totem", "keyfile").orElse("")));
     }
@@ -51,6 +58,22 @@ public final class SimulatedNodeRuntime implements NodeRuntime {
     @Override
     public Ring ring() {
         return new Ring(members.get(), false);
+    }
+
+    /** Returns whether the ring has enough votes according to the file that this node has loaded. */
+    boolean countsQuorum() {
+        ConfigText text = running;
+        return text != null && ConfiguredVotes.of(text, ring()).isQuorate();
+    }
+
+    @Override
+    public boolean hasQuorum() {
+        return isQuorate.getAsBoolean();
+    }
+
+    @Override
+    public boolean hasStoppedCleanly(int nodeId) {
+        return false;
     }
 
     @Override
