@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProgramRun;
 import carousel.itests.fixture.Soak;
 import java.io.IOException;
@@ -51,6 +52,7 @@ class ClusterRecoveryIT {
             cluster.awaitAgreement(1, 2);
             editsWithoutLosingAnUpdate();
             asksOnlyOnATerminal();
+            reportsACleanStop();
             replacesOneOfTwoNodes();
             rebuildsBothNodes();
         } catch (AssertionError | IOException e) {
@@ -131,25 +133,50 @@ class ClusterRecoveryIT {
         assertEquals(PosixFilePermissions.fromString("rw-------"), Files.getPosixFilePermissions(backup));
         String before = cluster.sharedText(1);
         Path key = Files.copy(cluster.key(1), directory.resolve("old-key"));
-        lose(1);
+        cluster.node(1).kill();
         lose(2);
 
         ProgramRun restore = cluster.setUp(2, "restore " + backup);
         assertEquals(0, restore.status(), restore::toString);
         assertContains(restore.output(), "--replace --name node1");
         cluster.start(2);
-        cluster.join(1, ManagedCluster.printedCommands(restore.output()).get(0) + " --replace");
+        shutsOutTheOldMachine(key);
+        cluster.join(1, ManagedCluster.printedCommands(restore.output()).get(0) + " --replace --force");
         cluster.start(1);
         cluster.awaitAgreement(1, 2);
         assertEquals(withoutVersion(before), withoutVersion(cluster.sharedText(1)));
-        assertEquals(-1, Files.mismatch(key, cluster.key(1)));
+        assertNotEquals(-1, Files.mismatch(key, cluster.key(1)));
         cluster.node(1)
                 .await("the singleton runs", () -> cluster.node(1).shell("sam").contains("runs on"));
 
-        cluster.run(1, "rotate-key");
         cluster.run(1, "rollback 4");
         assertFalse(cluster.sharedText(2).contains("sleep"));
         assertNotEquals(-1, Files.mismatch(key, cluster.key(2)));
+    }
+
+    /** Boots node 1 with the files that it had before the restore. Its vote would make node 2 quorate. */
+    private void shutsOutTheOldMachine(Path oldKey) throws Exception {
+        cluster.start(1);
+        for (int id = 1; id <= 2; id++) {
+            NodeProcess node = cluster.node(id);
+            node.await("it rejects the other's packets", () -> node.log().contains("Cannot decrypt or authenticate"));
+            node.awaitMembers(ManagedCluster.TIMEOUT, id);
+            assertContains(cluster.run(id, "status"), "NOT QUORATE");
+        }
+        assertEquals(-1, Files.mismatch(oldKey, cluster.key(1)));
+        cluster.node(1).stop();
+    }
+
+    /** The status has one problem for the stopped node, which does not blame the network. */
+    private void reportsACleanStop() throws Exception {
+        cluster.node(2).stop();
+        cluster.node(1).awaitMembers(ManagedCluster.TIMEOUT, 1);
+        String status = cluster.run(1, "status");
+        assertContains(status, "no, stopped");
+        assertContains(status, "node2 (id 2) stopped cleanly");
+        assertFalse(status.contains("TCP port") || status.contains("firewall"), status);
+        cluster.start(2);
+        cluster.awaitAgreement(1, 2);
     }
 
     private static String withoutVersion(String text) {

@@ -43,7 +43,7 @@ final class ClusterSyntax {
                   Restore the settings of VERSION, or undo the last change. The nodes and the key stay.
               cluster backup FILE [--overwrite] [--json]
                   Write the configuration, its history and the cluster key to a file that only root can read.
-              cluster restore FILE [NODE=ADDRESSES...] [--json]
+              cluster restore FILE [NODE=ADDRESSES...] [--keep-key] [--json]
                   Rebuild a lost cluster from a backup, beginning with this machine, and print join commands.
               cluster standby|unstandby [NODE] [--json]
                   Move singletons and floating addresses off NODE (default: this node) and drain its
@@ -57,8 +57,9 @@ final class ClusterSyntax {
               cluster adopt [ADDRESS] [TOKEN]
                   Manage a running node of an existing cluster. The first node needs no token.
 
-            A change is validated on all running nodes and needs a majority of the nodes. A node that is down
-            catches up when it returns. Open UDP port 5405 and TCP ports 5420 and 5421 between the nodes.
+            A change is validated on all running nodes and needs a majority of the nodes. A change of votes or
+            members also needs quorum. A node that is down catches up when it returns.
+            Open UDP port 5405 and TCP ports 5420 and 5421 between the nodes.
             The setup commands init, join and restore need no running node.
 
             Options:
@@ -72,6 +73,7 @@ final class ClusterSyntax {
               --ttl SECONDS             init, restore, token: let tokens expire after this time (default: 900).
               --witness                 Join as a node that only votes and relays, and cannot make changes.
               --replace                 Take the place of the stopped node of this name, with its id and address.
+              --keep-key                Restore the backup's key instead of a new one that shuts out old machines.
               --revoke                  Invalidate all tokens of this node instead.
               --wait                    Wait up to 60 s until all running nodes are current, or fail.
               --check                   Report like a Nagios plugin: exit with 0 (OK), 1 (warning),
@@ -82,8 +84,8 @@ final class ClusterSyntax {
                                         replace a FILE that is not a backup.
               -y, --yes                 Do not ask before a change that interrupts a service.
               --force                   Setup: replace an existing configuration. remove, history, diff,
-                                        backup: proceed without a majority. Any change: accept the risk
-                                        that it reported.
+                                        backup: proceed without a majority. Any change, join --replace:
+                                        accept the risk that it reported, such as a missing quorum.
               --json                    Print JSON.
 
             Examples:

@@ -10,6 +10,7 @@ import carousel.cluster.internal.net.LocalAddresses;
 import carousel.cluster.internal.net.Tokens;
 import carousel.cluster.internal.protocol.ConfiguredVotes;
 import carousel.cluster.internal.protocol.Edits;
+import carousel.cluster.internal.protocol.Restoration;
 import carousel.cluster.internal.store.Backup;
 import carousel.cluster.internal.store.Bytes;
 import carousel.cluster.internal.store.ClusterException;
@@ -210,7 +211,10 @@ public final class SetupProgram {
                 line.has("--port") ? ClusterSyntax.port(line) : backup.current().port();
         Revision restored = Edits.restore(backup.current(), assignments, name, identity.fingerprint(), port);
         ListedNode node = ListedNode.named(restored.text(), name);
-        Revision revision = restored.with(Origin.now(node.name(), user, "restore"));
+        Restoration restoration = line.has("--keep-key")
+                ? new Restoration(restored, List.of("The cluster keeps its key. Make sure that no old machine starts."))
+                : Restoration.withNewKey(restored, Bytes.random(new SecureRandom(), Revision.KEY_BYTES));
+        Revision revision = restoration.revision().with(Origin.now(node.name(), user, "restore"));
         if (!hasAddresses(node)) {
             throw new ClusterException("This machine does not have the address of " + node.name() + " ("
                     + String.join(", ", node.addresses().values()) + "). Choose another node with --name, or give the"
@@ -245,6 +249,7 @@ public final class SetupProgram {
                 + ") from the backup of config_version "
                 + backup.current().text().version() + " at "
                 + backup.origin().time() + ".");
+        restoration.notices().forEach(this::print);
         notices.forEach(this::print);
         start(node.name());
         if (!commands.isEmpty()) {
@@ -297,7 +302,7 @@ public final class SetupProgram {
             }
             addresses = List.copyOf(listed.addresses().values());
             checkUsable(preview, listed.name(), addresses);
-            reply = client.request(kind, name, addresses, "", user);
+            reply = client.request(kind, name, addresses, "", user, line.has("--force"));
         }
         Revision revision = reply.granted();
         ListedNode node = ListedNode.named(revision.text(), name);

@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.cluster.internal.Failures;
 import carousel.cluster.internal.protocol.SimulatedCluster.Machine;
 import carousel.cluster.internal.store.Backup;
+import carousel.cluster.internal.store.Bytes;
 import carousel.cluster.internal.store.ClusterException;
+import carousel.cluster.internal.store.ConfigText;
 import carousel.cluster.internal.store.Origin;
 import carousel.cluster.internal.store.Revision;
 import java.nio.file.Files;
@@ -26,6 +28,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replaces one machine, or all of them from a backup. */
 class ReplacementTest {
+    private static final Bytes NEW_KEY = Bytes.of("new key");
+
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void replacementKeepsTheFileWhereverItsInitiatorIsKilled(int size) throws ClusterException {
@@ -121,7 +125,8 @@ class ReplacementTest {
         Backup backup = Backup.load(file);
         assertEquals(saved.sequence() - 1, backup.earlier().size());
         assertEquals(saved.origin(), backup.current().origin());
-        cluster.install(2, Edits.restore(backup.current(), List.of("n1=x,y"), "n2", "founder", saved.port()));
+        Revision restored = Edits.restore(backup.current(), List.of("n1=x,y"), "n2", "founder", saved.port());
+        cluster.install(2, Restoration.withNewKey(restored, NEW_KEY).revision());
         assertEquals(
                 new ConfiguredVotes(3, 2, 1, 0),
                 ConfiguredVotes.of(cluster.newest().text(), cluster.node(2).host.ring()));
@@ -130,12 +135,53 @@ class ReplacementTest {
         Revision result = cluster.healAndCheck();
         assertEquals(List.of(1, 2, 4), result.voterIds());
         assertEquals(Map.of(0, "x", 1, "y"), result.node(1).addresses());
-        assertEquals(saved.key(), result.key());
+        assertEquals(NEW_KEY, result.key());
         cluster.node(1).change(setToken(1));
 
         Failures.expect("one address for each link", () -> Edits.restore(saved, List.of("n1=x"), "n1", "new", 1));
         Failures.expect("Two nodes", () -> Edits.restore(saved, List.of("n1=n2-a,y"), "n1", "new", 1));
         Failures.expect("no node \"n3\"", () -> Edits.restore(saved, List.of(), "n3", "new", 1));
+    }
+
+    @Test
+    void oldMachineNeitherFetchesTheNewKeyNorDisturbsTheRestoredCluster() throws ClusterException {
+        SimulatedCluster cluster = new SimulatedCluster(3, 1);
+        Revision saved = cluster.newest();
+        cluster.node(1).change(cluster.rotateKey());
+        cluster.node(1).change(setToken(1));
+        Machine old = cluster.node(3);
+        old.isUp = false;
+        cluster.machines.keySet().removeAll(List.of(1, 2));
+        cluster.history.clear();
+        Revision restored = Edits.restore(saved, List.of(), "n1", "founder", saved.port());
+        cluster.install(1, Restoration.withNewKey(restored, NEW_KEY).revision());
+        cluster.replace(cluster.node(1), "n2");
+        cluster.recoverAll();
+        Revision before = cluster.newest();
+        old.boot();
+        cluster.recoverAll();
+        assertFalse(old.files.containsValue(NEW_KEY));
+        cluster.node(1).assertHas(before);
+    }
+
+    @Test
+    void restoreMakesTheRingUseTheNewKeyOrWarns() throws Exception {
+        Revision saved = new SimulatedCluster(1, 1).newest();
+        assertEquals(
+                saved.text(), Restoration.withNewKey(saved, NEW_KEY).revision().text());
+        ConfigText plain = saved.text().without("totem", "crypto_cipher").with("totem", "crypto_hash", "none");
+        assertEquals(
+                plain.with("totem", "crypto_hash", "sha256"),
+                Restoration.withNewKey(saved.with(plain), NEW_KEY).revision().text());
+        ConfigText udpu = plain.with("totem", "transport", "udpu");
+        Restoration unprotected = Restoration.withNewKey(saved.with(udpu), NEW_KEY);
+        assertEquals(udpu, unprotected.revision().text());
+        assertTrue(unprotected.notices().toString().contains("can still join"));
+        ConfigText satellites = ConfigText.parse(Bytes.of("satellites {\nsatellite {\nnodeid: 9\n}\n}\n"));
+        assertTrue(Restoration.withNewKey(saved.with(satellites), NEW_KEY)
+                .notices()
+                .toString()
+                .contains("Copy the new key to each satellite"));
     }
 
     @Test
