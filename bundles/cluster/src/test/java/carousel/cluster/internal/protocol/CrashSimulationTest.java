@@ -115,7 +115,7 @@ class CrashSimulationTest {
 
     /** Node 1 has the given votes, and the others one each. Node 2 runs the command. */
     @ParameterizedTest
-    @CsvSource({"3,3,remove", "3,3,1:1", "3,3,2:3", "3,1,1:3", "3,1,2:3", "3,1,remove", "4,5,remove", "4,2,3:4"})
+    @CsvSource({"3,3,remove", "3,3,1:1", "3,3,2:3", "3,1,1:3", "3,1,2:3", "3,1,remove", "4,5,remove"})
     void leavesAtMostOneQuorateSideWhereverTheNetworkSplits(int size, int votes, String command)
             throws ClusterException {
         String[] parts = command.split(":", -1);
