@@ -142,7 +142,7 @@ class ClusterRecoveryIT {
         cluster.start(2);
         shutsOutTheOldMachine(key);
         cluster.join(1, ManagedCluster.printedCommands(restore.output()).get(0) + " --replace --force");
-        cluster.start(1);
+        cluster.node(1).restart();
         cluster.awaitAgreement(1, 2);
         assertEquals(withoutVersion(before), withoutVersion(cluster.sharedText(1)));
         assertNotEquals(-1, Files.mismatch(key, cluster.key(1)));
@@ -156,7 +156,7 @@ class ClusterRecoveryIT {
 
     /** Boots node 1 with the files that it had before the restore. Its vote would make node 2 quorate. */
     private void shutsOutTheOldMachine(Path oldKey) throws Exception {
-        cluster.start(1);
+        cluster.node(1).restart();
         for (int id = 1; id <= 2; id++) {
             NodeProcess node = cluster.node(id);
             node.await("it rejects the other's packets", () -> node.log().contains("Cannot decrypt or authenticate"));
@@ -175,7 +175,7 @@ class ClusterRecoveryIT {
         assertContains(status, "no, stopped");
         assertContains(status, "node2 (id 2) stopped cleanly");
         assertFalse(status.contains("TCP port") || status.contains("firewall"), status);
-        cluster.start(2);
+        cluster.node(2).restart();
         cluster.awaitAgreement(1, 2);
     }
 
