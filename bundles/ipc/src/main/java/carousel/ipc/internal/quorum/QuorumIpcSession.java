@@ -56,7 +56,7 @@ final class QuorumIpcSession implements IpcSession {
                 settled -> QuorumMessages.response(
                         QuorumMessages.QUORATE_RESPONSE,
                         IpcMessages.OK,
-                        quorum.state().quorate() ? 1 : 0),
+                        settled.quorate() && quorum.state().quorate() ? 1 : 0),
                 status -> QuorumMessages.response(QuorumMessages.QUORATE_RESPONSE, status.number(), 0));
     }
 

@@ -81,6 +81,17 @@ class QuorumIpcSessionTest {
     }
 
     @Test
+    void reportsAFailedRenewalEvenIfTheNodeHasRejoinedSince() {
+        quorum.settled = new CompletableFuture<>();
+        sendRequest(FakeClient.request(QuorumMessages.QUORATE, 16));
+
+        quorum.settled.complete(QuorumState.UNDECIDED);
+        client.runLoop();
+
+        assertEquals(0, client.last().getInt(24));
+    }
+
+    @Test
     void respondsLikeRecordedDaemon() throws Exception {
         for (ByteBuffer model : Recording.messages("api-quorum-v1", "REQ_MODEL_GETTYPE")) {
             sendRequest(model);
