@@ -152,7 +152,7 @@ class LeasePauseTest {
         assertFalse(victim.isQuorate());
     }
 
-    /** One member from the other ring is no majority, so the commit token proves nothing. */
+    /** The members of the other ring have separated since, so the commit token proves nothing. */
     @Test
     void O13_pongThatArrivesAfterTheMergeStillEndsTheLeaseOnce() {
         victim.hasMissedTime = true;
@@ -160,13 +160,13 @@ class LeasePauseTest {
         victim.isPaused = true;
         cluster.node(2).isCut = true;
         cluster.millisUntilSize(1, 1);
-        cluster.node(1).areReportsLost = true;
+        cluster.millisUntilSize(2, 1);
+        loseReports();
         victim.arePongsLost = true;
         victim.isPaused = false;
-        victim.isCut = false;
-        victim.totem.memberGone(2);
-        cluster.millisUntilSize(3, 2);
-        assertTrue(reachesBack(victim, firstRing));
+        all.forEach(node -> node.isCut = false);
+        cluster.millisUntil(() -> !victim.ringId.equals(firstRing));
+        assertTrue(victim.isQuorate() && reachesBack(victim, firstRing));
 
         victim.arePongsLost = false;
         victim.probeAll();
