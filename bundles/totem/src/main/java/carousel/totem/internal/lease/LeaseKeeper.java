@@ -289,11 +289,11 @@ public final class LeaseKeeper implements HeartbeatUser {
             return;
         }
         long durationNanos = PromiseField.durationNanos(pong, at);
-        // A promise from outside the ring only extends a lease, because its giver may have forgotten earlier rings
-        // (O-21).
+        // A promise from outside only extends a lease, because its giver may have forgotten earlier rings (O-21).
         boolean isAcceptable =
                 PromiseField.isFromOutside(pong, at) ? isRequired && isHeld() : context.members.contains(hostId);
         if (context.running
+                && !hasGivenUp
                 && durationNanos > 0
                 && isAcceptable
                 && PromiseField.covers(pong, at, context.installedRingId.sequence())) {
