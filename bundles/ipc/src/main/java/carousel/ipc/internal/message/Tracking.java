@@ -5,6 +5,7 @@ import carousel.api.ipc.IpcClient;
 import carousel.api.ipc.IpcSession.Progress;
 import carousel.api.quorum.QuorumTrack;
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +76,7 @@ public final class Tracking {
         private final boolean current;
         private final boolean tracksChanges;
         private final ByteBuffer response;
+        private final AtomicInteger queuedTasks = new AtomicInteger();
         private @Nullable QuorumTrack track;
         private boolean hasResponded;
         private boolean closed;
@@ -83,6 +85,22 @@ public final class Tracking {
             this.current = current;
             this.tracksChanges = tracksChanges;
             this.response = response;
+        }
+
+        /**
+         * Runs a task on the event loop after the earlier ones, and immediately if that is possible. Unlike the other
+         * methods, it may be called on any thread, also while the subscriber is being registered.
+         */
+        public void runInOrder(Runnable task) {
+            if (client.loop().inEventLoop() && hasResponded && queuedTasks.get() == 0) {
+                task.run();
+                return;
+            }
+            queuedTasks.incrementAndGet();
+            client.loop().execute(() -> {
+                queuedTasks.decrementAndGet();
+                task.run();
+            });
         }
 
         /** Sends an event to the client. Skips the initial state unless the client requested it. */

@@ -3,6 +3,7 @@ package carousel.ipc.internal.quorum;
 import carousel.api.CorosyncStatus;
 import carousel.api.ipc.IpcClient;
 import carousel.api.ipc.IpcSession;
+import carousel.api.quorum.DirectQuorumListener;
 import carousel.api.quorum.MembershipChange;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.QuorumListener;
@@ -18,14 +19,12 @@ final class QuorumIpcSession implements IpcSession {
     private static final int MODEL_1 = 1;
 
     private final Quorum quorum;
-    private final IpcClient client;
     private final ClientReplies replies;
     private int model = MODEL_0;
     private final Tracking tracking;
 
     QuorumIpcSession(Quorum quorum, IpcClient client) {
         this.quorum = quorum;
-        this.client = client;
         replies = new ClientReplies(client);
         tracking = new Tracking(client, QuorumMessages.TRACK_RESPONSE);
     }
@@ -78,12 +77,15 @@ final class QuorumIpcSession implements IpcSession {
         tracking.end();
     }
 
-    /** Creates a listener that may be called on any thread and does its work on the event loop. */
+    /**
+     * Creates a listener whose events are sent before later CPG messages, as a daemon does. Pacemaker discards a message
+     * from a node that it does not know as a member yet.
+     */
     private QuorumListener listener(Tracking.Subscriber subscriber) {
-        return new QuorumListener() {
+        return new DirectQuorumListener() {
             @Override
             public void membershipChanged(MembershipChange change) {
-                client.loop().execute(() -> {
+                subscriber.runInOrder(() -> {
                     if (model == MODEL_1) {
                         subscriber.send(QuorumMessages.nodes(change));
                     }
@@ -92,7 +94,7 @@ final class QuorumIpcSession implements IpcSession {
 
             @Override
             public void quorumChanged(QuorumState state) {
-                client.loop().execute(() -> {
+                subscriber.runInOrder(() -> {
                     subscriber.send(model == MODEL_1 ? QuorumMessages.quorum(state) : QuorumMessages.state(state));
                     subscriber.initialStateSent();
                 });

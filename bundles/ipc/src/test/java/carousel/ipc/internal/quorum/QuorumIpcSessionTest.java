@@ -129,6 +129,18 @@ class QuorumIpcSessionTest {
     }
 
     @Test
+    void sendsAChangeBeforeTheLoopCanDeliverAMessageOfTheNewRing() {
+        track(Tracking.CHANGES);
+        quorum.notifyListeners();
+        client.runLoop();
+        client.taken();
+
+        quorum.notifyListeners();
+
+        assertEquals(List.of("3 1"), client.taken());
+    }
+
+    @Test
     void changesOnlySkipsCurrentState() {
         track(Tracking.CHANGES_ONLY);
         quorum.notifyListeners();
@@ -160,8 +172,9 @@ class QuorumIpcSessionTest {
         quorum.notifyListeners();
         client.runLoop();
         client.taken();
-        quorum.notifyListeners(); // on its way to the loop
+        QuorumListener late = quorum.listeners.get(0);
         assertEquals(Progress.DONE, sendRequest(FakeClient.request(QuorumMessages.TRACK_STOP, 16)));
+        late.quorumChanged(QUORATE);
         client.runLoop();
         assertEquals(List.of("2 1"), client.taken());
         sendRequest(FakeClient.request(QuorumMessages.TRACK_STOP, 16));

@@ -1,5 +1,6 @@
 package carousel.text.listeners;
 
+import carousel.api.quorum.DirectQuorumListener;
 import carousel.text.concurrent.SerialExecutor;
 import java.util.IdentityHashMap;
 import java.util.concurrent.Executor;
@@ -8,7 +9,7 @@ import org.slf4j.Logger;
 
 /**
  * A thread-safe set of listeners that are called on an executor. Each listener receives its events one at a time and in
- * order, and a slow listener does not delay the others.
+ * order, and a slow listener does not delay the others. A {@link DirectQuorumListener} is called without the executor.
  */
 public final class OrderedListeners<L> {
     private final Logger log;
@@ -30,7 +31,8 @@ public final class OrderedListeners<L> {
 
         CallQueue(L listener) {
             this.listener = listener;
-            calls = new SerialExecutor(threads, failure -> log.error("A listener failed: {}", listener, failure));
+            Executor target = listener instanceof DirectQuorumListener ? Runnable::run : threads;
+            calls = new SerialExecutor(target, failure -> log.error("A listener failed: {}", listener, failure));
         }
 
         void add(Consumer<? super L> call) {
@@ -76,6 +78,7 @@ public final class OrderedListeners<L> {
     }
 
     public synchronized void notifyEach(Consumer<? super L> call) {
-        queues.values().stream().filter(queue -> queue.begun).forEach(queue -> queue.add(call));
+        // A direct listener may remove itself, so iterate over a copy.
+        queues.values().stream().filter(queue -> queue.begun).toList().forEach(queue -> queue.add(call));
     }
 }

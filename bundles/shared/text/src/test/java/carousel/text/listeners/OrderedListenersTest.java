@@ -2,6 +2,9 @@ package carousel.text.listeners;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import carousel.api.quorum.DirectQuorumListener;
+import carousel.api.quorum.QuorumListener;
+import carousel.api.quorum.QuorumState;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -29,6 +32,18 @@ class OrderedListenersTest {
         });
         listeners.notifyEach(events -> events.add("change"));
         assertEquals(List.of("change"), listener);
+    }
+
+    @Test
+    void directListenerDoesNotWaitForTheExecutor() {
+        OrderedListeners<QuorumListener> starved = new OrderedListeners<>(task -> {}, NOPLogger.NOP_LOGGER);
+        List<QuorumState> states = new ArrayList<>();
+        DirectQuorumListener direct = states::add;
+        starved.add(direct, added -> {});
+
+        starved.notifyEach(each -> each.quorumChanged(QuorumState.UNDECIDED));
+
+        assertEquals(List.of(QuorumState.UNDECIDED), states);
     }
 
     /** Another thread delivers the initial state, so the listener can be removed before that. */
