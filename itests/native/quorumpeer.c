@@ -2,7 +2,7 @@
  * quorumpeer: asks a node whether it is quorate.
  * Build: cc -O2 -o quorumpeer quorumpeer.c -lquorum -lvotequorum -lcorosync_common
  *
- * quorumpeer poll         queries libquorum every few milliseconds, and prints a line for each response and notification:
+ * quorumpeer poll MILLIS  queries libquorum at this interval, and prints a line for each response and notification:
  *                           query NANOS QUORATE           NANOS is a time before the query was sent
  *                           view NANOS QUORATE ID,ID...   NANOS is a time after the notification arrived
  *                         The clock is CLOCK_MONOTONIC, which all nodes of a test share.
@@ -17,8 +17,6 @@
 #include <corosync/corotypes.h>
 #include <corosync/quorum.h>
 #include <corosync/votequorum.h>
-
-#define POLL_MILLIS 5
 
 static void check(const char *call, cs_error_t status)
 {
@@ -54,7 +52,7 @@ static quorum_handle_t connect_to_quorum(void)
 	return handle;
 }
 
-static void poll_forever(void)
+static void poll_forever(int interval_millis)
 {
 	quorum_handle_t handle = connect_to_quorum();
 	struct pollfd events = { .events = POLLIN };
@@ -66,7 +64,7 @@ static void poll_forever(void)
 		cs_error_t status;
 		int quorate;
 
-		if (poll(&events, 1, POLL_MILLIS) > 0)
+		if (poll(&events, 1, interval_millis) > 0)
 			check("quorum_dispatch", quorum_dispatch(handle, CS_DISPATCH_ALL));
 		sent_nanos = now_nanos();
 		status = quorum_getquorate(handle, &quorate);
@@ -112,14 +110,14 @@ int main(int argc, char **argv)
 	const char *mode = argc > 1 ? argv[1] : "";
 
 	setvbuf(stdout, NULL, _IOLBF, 0);
-	if (!strcmp(mode, "poll")) {
-		poll_forever();
+	if (!strcmp(mode, "poll") && argc == 3) {
+		poll_forever(atoi(argv[2]));
 	} else if (!strcmp(mode, "quorum")) {
 		ask_quorum();
 	} else if (!strcmp(mode, "votequorum") && argc == 3) {
 		ask_votequorum(argv[2]);
 	} else {
-		fprintf(stderr, "Usage: quorumpeer poll | quorum | votequorum NODE_ID\n");
+		fprintf(stderr, "Usage: quorumpeer poll MILLIS | quorum | votequorum NODE_ID\n");
 		return 2;
 	}
 	return 0;
