@@ -1,7 +1,6 @@
 """Sets Carousel up for the database, with the commands that an administrator would use."""
 
 import re
-import shutil
 import subprocess
 from functools import partial
 from pathlib import Path
@@ -19,12 +18,10 @@ from database import (
     Database,
 )
 from hosts import Result
+from package import install
 from tasks import TIMEOUT_SECONDS, Failed
 
 MOUNT_UNIT = "srv-db.mount"
-HOME = "/usr/share/carousel"
-ARCHIVER = f"{HOME}/bin/carousel-archive"
-INSTALL = "dpkg --install /root/carousel.deb"
 CHECK = "carousel cluster status --check"
 
 WATCHDOG = f"""
@@ -69,9 +66,8 @@ class Nodes:
     def set_up(self) -> None:
         """Returns when the client has committed a row."""
         hosts, first = self._hosts, SERVERS[0]
-        self._tasks.concurrently(partial(self._install, host) for host in hosts.names)
-        for host in hosts.names[1:]:
-            self._copy_caches(first, host)
+        self._tasks.concurrently(partial(self._prepare, host) for host in hosts.names)
+        install(hosts, hosts.names, self._package)
         tokens = re.findall(r"CRSL\S+", hosts.run(first, "carousel cluster init --cluster-name database"))
         join = f"carousel cluster join {ADDRESSES[first]}"
         hosts.run(SERVERS[1], f"{join} {tokens[0]}")
@@ -86,7 +82,7 @@ class Nodes:
         self._database.client.await_commit("the database has started")
         self.await_no_fault()
 
-    def _install(self, host: str) -> None:
+    def _prepare(self, host: str) -> None:
         hosts = self._hosts
         if host in SERVERS:
             mount = f"[Mount]\nWhat={DEVICE}\nWhere={MOUNT_POINT}\nType=ext4\n"
@@ -95,15 +91,6 @@ class Nodes:
             hosts.write(host, f"/etc/systemd/system/{UNIT}.d/disk.conf", f"[Unit]\nRequiresMountsFor={MOUNT_POINT}\n")
         elif not self._is_old:
             hosts.run(host, "rm -r /lib/systemd/system/postgresql* /usr/lib/postgresql")
-        shutil.copy(self._package, hosts.file(host, "/root/carousel.deb"))
-        # The start-up caches take most of an installation's CPU time, so only the first host creates them.
-        hosts.run(host, INSTALL if host == SERVERS[0] else INSTALL.replace("dpkg", f"dpkg --path-exclude={ARCHIVER}"))
-
-    def _copy_caches(self, source: str, target: str) -> None:
-        homes = [f"{self._hosts.file(host, HOME)}/." for host in (source, target)]
-        subprocess.run(["cp", "--archive", "--update", *homes], check=True)
-        # A node ignores caches that are older than the installation of its jars.
-        self._hosts.run(target, f"cd {HOME}; touch bundle-cache/home *.jsa")
 
     def _apply(self, sections: str) -> None:
         first = SERVERS[0]

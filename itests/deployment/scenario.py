@@ -8,7 +8,8 @@ from functools import partial
 from database import MOUNT_POINT, SERVERS, UNIT, WATCHDOG_SECONDS, WITNESS, Database, other_server
 from driver import Fault, Kind
 from hostfaults import HostFaults
-from nodes import INSTALL, MOUNT_UNIT, Nodes
+from nodes import MOUNT_UNIT, Nodes
+from package import INSTALL
 from tasks import Failed
 
 OWNER = ("owner",)
