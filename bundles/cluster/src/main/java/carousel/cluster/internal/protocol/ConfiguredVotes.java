@@ -84,7 +84,7 @@ public record ConfiguredVotes(long expected, long needed, long present, int spar
         return Optional.of(risk + """
                 To survive a failure safely, add a witness: run the command from "carousel cluster token" with --witness
                 on a small third machine. It only votes and relays, but needs 160 MB of memory, a network without NAT,
-                and the cluster key. A singleton then fails over in about 7 s, compared with 48 s with Corosync's quorum
+                and the cluster key. A singleton then fails over in about 8 s, compared with 56 s with Corosync's quorum
                 device. See "Two nodes" in docs/operating/cluster.md.""");
     }
 }
