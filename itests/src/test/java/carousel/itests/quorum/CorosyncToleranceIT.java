@@ -97,6 +97,7 @@ class CorosyncToleranceIT {
         Optional<String> missing = NamespaceRing.missing(SIZE).or(CorosyncCluster::missingLibraries);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         daemons = new ObservedRing(directory.resolve("daemons"), SIZE, 0, configuration());
+        daemons.removeRealTimePriority();
         nodes = new ObservedRing(directory.resolve("nodes"), 0, SIZE, configuration());
         Path quorumPeer = CorosyncCluster.buildQuorumPeer(directory);
         daemons.connectClients(quorumPeer);
@@ -114,7 +115,7 @@ class CorosyncToleranceIT {
         }
     }
 
-    /** Returns a file with Corosync's default timeouts and real-time priority. */
+    /** Returns a file with Corosync's default timeouts. */
     private static String configuration() {
         String nodelist = IntStream.rangeClosed(1, SIZE)
                 .mapToObj(id -> "node {\nname: node%d\nnodeid: %d\nring0_addr: 10.77.0.%d\n}\n".formatted(id, id, id))

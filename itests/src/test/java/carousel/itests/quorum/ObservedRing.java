@@ -56,6 +56,13 @@ final class ObservedRing {
                 (unstarted, id) -> Files.writeString(unstarted.configuration(id), configuration));
     }
 
+    /** A daemon can spin while its ring changes. At real-time priority, a few of them would stop the whole machine. */
+    void removeRealTimePriority() throws IOException, InterruptedException {
+        for (String pid : processIds(ids)) {
+            cluster().run("exec", "1", "chrt", "--all-tasks", "--other", "--pid", "0", pid);
+        }
+    }
+
     void connectClients(Path quorumPeer) throws IOException, InterruptedException {
         for (int id : ids) {
             clients.put(id, new QuorumWatch(ring.cluster(), id, quorumPeer, QUERY_INTERVAL));
