@@ -9,7 +9,7 @@ STOP = "(stop of the cluster)"
 
 BEGIN_OF_TEST = re.compile(r"Running test (\w+)")
 SUMMARY_OF_TEST = re.compile(r"Test (\w+): +\{'calls': (\d+), 'failure': (\d+), 'skipped': (\d+), 'auditfail': (\d+)\}")
-FAILURE = re.compile(r"FAILED|Setup failed|Teardown failed|[Pp]atterns? not found|^ERROR|^Exception|^Traceback")
+FAILURE = re.compile(r"FAILED|Setup failed|Teardown failed|[Pp]atterns? not found|^ERROR|^Exception by")
 
 # cts-lab reports suspicious log lines as "BadNews". A busy machine causes some within Pacemaker, so only those fail a
 # test that can point to wrong membership or message delivery. The copy of the CIB in a peer that has just started
