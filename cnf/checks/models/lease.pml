@@ -1,5 +1,5 @@
 /*
- * A model of the quorum lease, rules O-1 to O-6 in docs/protocol/totem-protocol.md. cnf/checks/check-model runs it, and
+ * A model of the quorum lease, section 25 of docs/protocol/totem-protocol.md. cnf/checks/check-model runs it, and
  * docs/protocol/lease-model.md states what it covers.
  *
  * There is no failure detector: a node may commit any ring that the gate allows, at any time. No step is ever forced,
@@ -14,12 +14,16 @@
 
 /* The bounds, the removed rule and the goal come from the environment, so that one verifier serves all runs. */
 hidden byte nodes, holders, lastVotes, maxSequence, leaseTicks, anyDrift, frozen, delayed, restarting, leaves, notes;
+hidden byte slowRate, fastRate, suspending, pausing, outside, shortNodes, shortening;
 hidden int memberSets;
 hidden byte noMemberCheck, noLatestEnd, noPromiseKept, noSince, noCurrent, noSendTime, noMargin;
 hidden byte noLeaseQuorum, noViewQuorum, noClockAtQuery, noFirstRing, noGate, noForwardGate, noSecondRotation;
 hidden byte noWait, noStoredSequence, noSettledQuorum, noSettledCandidates, noSettledOthers, noFreshPong;
 hidden byte noLeaveDiscard, noLeaveStop, noNewerRing, noLeaveSequence, noNoteDiscard, noNoteSequence, noStrictNote;
-hidden byte seekFailover, seekMerge, seekEviction, seekEarlyCommit;
+hidden byte noSecondClock, noSuspendDiscard, noSuspendPongs, noContinuity, noLeftOut;
+hidden byte noOutsideGate, noOutsideExtension, noOutsideRelease, noOwnRelease;
+hidden byte noPromisedTime, noShortestLease, noPeerWait, noSingleChange;
+hidden byte seekFailover, seekMerge, seekEviction, seekEarlyCommit, seekRenewal, seekStaleQuorum, seekRescue;
 
 c_decl {
     \#define SETTING(name) (getenv(name) ? atoi(getenv(name)) : 0)
@@ -41,11 +45,15 @@ c_decl {
 #define MEMBERS(ring) ((ring) & 15)
 
 /*
- * Every time is a countdown on its owner's clock. In one step of real time, a slow clock advances by one tick and a
- * fast clock by two. The margin for this drift (O-2) is one half, where the real one for 1 % is 98 %.
+ * Every time is a countdown on its owner's clock. In one step of real time, a slow clock advances by `slowRate` ticks
+ * and a fast clock by `fastRate`. The real rates are 9 and 11. Most scenarios use 1 and 2, which need fewer states.
+ * A promise lasts for up to `leaseTicks` steps, or for one step if its giver has the shorter times.
  */
-#define FAST 2
-#define LONGEST_PROMISE (FAST * leaseTicks)
+#define LONGEST_PROMISE (fastRate * leaseTicks)
+#define STEPS_OF(n) (node[n].isShort -> 1 : leaseTicks)
+#define COUNTED(steps) (noMargin -> fastRate * (steps) : \
+        (noSecondClock -> fastRate * (steps) * 9 / 10 : slowRate * (steps)))
+#define MAX_STEPS (shortNodes && !noShortestLease -> 1 : leaseTicks)
 #define COUNT_DOWN(timer, ticks) timer = (timer > (ticks) -> timer - (ticks) : 0)
 
 typedef Node {
@@ -53,6 +61,9 @@ typedef Node {
     byte abandoned; /* The ring before it. Used only without the second rotation. */
     byte wait;      /* The rest of the wait after a restart (O-5). */
     byte settled;   /* The nodes that have reported that they are past their own wait. */
+    byte longWait;  /* The rest of the wait of the nodes with the longer times, after this one's restart (O-20). */
+    byte majority;  /* The last ring with a quorum that this process has committed. Used only with `outside`. */
+    bit isShort;    /* Whether the node has the shorter times. */
     bit forming     /* Whether the other members may still commit the ring. */
 }
 Node node[NODE_LIMIT];
@@ -62,9 +73,16 @@ typedef Promise {
     byte given;     /* At the promising node: the time left, */
     byte since;     /* the first of its unbroken run of rings with the holder, */
     byte lastRing;  /* and the last ring that it committed with the holder. */
-    byte pongTicks; /* In flight: the time that the holder would count, and the two sequence numbers. */
+    byte leftOut;   /* Its last ring with a quorum and without the holder, and whether that ring has formed (O-13). */
+    bit hasFormed;
+    bit isReleased; /* Whether the holder has released this process. Used only after a restart. */
+    byte outsideGiven; /* The time left of a promise from outside the ring, and the end of its range (O-21). */
+    byte outsideRing;
+    byte pongTicks; /* In flight: the time that the holder would count, the range of rings, and two flags. */
     byte pongSince;
     byte pongCurrent;
+    bit pongLeftOut;
+    bit pongOutside;
     byte held       /* At the holder: the time left. */
 }
 
@@ -73,10 +91,14 @@ typedef Holder {
     byte installable; /* The committed ring, once all its members have committed it. */
     byte installed;
     byte view;
-    byte firstRing;   /* The sequence number at which the lease was acquired, or 0 without a lease. */
+    byte firstRing;   /* The oldest ring that the lease covers. */
+    byte lastLeased;  /* The installed ring when the lease was last valid, or 0 if the next one cannot continue it. */
     byte leave;       /* The highest sequence numbers in its leave messages and notes, which may arrive at any time. */
     byte note;
     byte evictedAt;   /* For the properties: the newest installable ring that has a quorum and lacks the holder. */
+    byte reported;    /* For the properties: the view that clients believe to be quorate, or 0 after a loss. */
+    byte stale;       /* For the properties: how long promises from before a hypervisor's pause can still count. */
+    bit hasLease;
     bit leaving
 }
 Holder holder[HOLDER_LIMIT];
@@ -86,12 +108,12 @@ byte restartsLeft;
 #define ME node[n]
 #define X holder[x]
 #define PROMISE holder[x].from[n]
-#define IS_QUORATE(x) (holder[x].firstRing && holder[x].view && (IS_QUORUM(holder[x].view) || noViewQuorum) && \
+#define IS_QUORATE(x) (holder[x].hasLease && holder[x].view && (IS_QUORUM(holder[x].view) || noViewQuorum) && \
         (SEQUENCE(holder[x].view) >= holder[x].firstRing || noFirstRing))
 #define IS_IN_VIEW_OF(x, y) (SEQUENCE(holder[x].view) > SEQUENCE(holder[y].view) || HAS(holder[y].view, x))
 
 /* Scratch variables, which never carry a value out of a d_step. */
-hidden byte i, j, set, ring, holds, notEvicted, onePartition, goalNotReached;
+hidden byte i, j, set, ring, holds, notEvicted, onePartition, lossReported, goalNotReached;
 
 inline choose(variable, low, high) {
     variable = low;
@@ -119,27 +141,65 @@ inline countPromises(h) {
     holds = IS_QUORUM(set) || noLeaseQuorum && set != BIT(h)
 }
 
+/* O-3 and O-11: a lease that does not continue the previous one covers no ring before the installed one. */
 inline updateLease(h) {
     countPromises(h);
-    holder[h].firstRing = (holds -> (holder[h].firstRing -> holder[h].firstRing : SEQUENCE(holder[h].installed)) : 0)
+    if
+    :: holds && !holder[h].hasLease && !holder[h].lastLeased &&
+            SEQUENCE(holder[h].installed) > holder[h].firstRing ->
+        holder[h].firstRing = SEQUENCE(holder[h].installed)
+    :: else
+    fi;
+    holder[h].lastLeased = (holds -> SEQUENCE(holder[h].installed) : holder[h].lastLeased);
+    holder[h].lastLeased = (IS_QUORUM(holder[h].installed) -> holder[h].lastLeased : 0);
+    holder[h].hasLease = holds
+}
+
+inline dropPromises(h) {
+    for (j : 0 .. nodes - 1) { holder[h].from[j].held = 0 }
+    holder[h].hasLease = false
 }
 
 inline discardPromises(h) {
-    for (j : 0 .. nodes - 1) { holder[h].from[j].held = 0 }
-    holder[h].firstRing = 0
+    dropPromises(h);
+    holder[h].lastLeased = 0
 }
 
-/* Queries every holder. Runs after each step that can turn a response into "quorate" or make it wrong. */
+inline dropPong(promise) {
+    promise.pongTicks = 0; promise.pongSince = 0; promise.pongCurrent = 0;
+    promise.pongLeftOut = false; promise.pongOutside = false
+}
+
+/* A holder that has found a stop of its clock ignores the responses to its earlier pings. */
+inline dropPongs(h) {
+    for (j : 0 .. nodes - 1) { dropPong(holder[h].from[j]) }
+}
+
+/*
+ * Queries every holder. Runs after each step that can turn a response into "quorate" or make it wrong. The end of a
+ * lease is not reported to clients here, which covers a renewal after a pause of any length (O-10).
+ */
 inline check() {
     onePartition = holders < 2 || !IS_QUORATE(0) || !IS_QUORATE(1) || IS_IN_VIEW_OF(0, 1) && IS_IN_VIEW_OF(1, 0);
     assert(onePartition);
     for (i : 0 .. holders - 1) {
-        notEvicted = !IS_QUORATE(i) || SEQUENCE(holder[i].view) > holder[i].evictedAt;
-        assert(notEvicted)
+        notEvicted = !IS_QUORATE(i) || SEQUENCE(holder[i].view) > holder[i].evictedAt || holder[i].stale;
+        assert(notEvicted);
+        holder[i].reported = (holder[i].reported < holder[i].firstRing -> 0 : holder[i].reported);
+        if
+        :: IS_QUORATE(i) && !holder[i].stale && (pausing || suspending) ->
+            lossReported = !holder[i].reported || holder[i].reported > holder[i].evictedAt;
+            assert(lossReported);
+            holder[i].reported = SEQUENCE(holder[i].view)
+        :: else
+        fi
     }
     goalNotReached = !(seekEviction && holder[0].evictedAt ||
             seekFailover && IS_QUORATE(1) && !HAS(holder[1].view, 0) && holder[1].firstRing == 1 ||
-            seekMerge && IS_QUORATE(0) && MEMBERS(holder[0].view) == ALL && holder[0].evictedAt);
+            seekMerge && IS_QUORATE(0) && MEMBERS(holder[0].view) == ALL && holder[0].evictedAt ||
+            seekStaleQuorum && IS_QUORATE(0) && SEQUENCE(holder[0].view) < holder[0].evictedAt ||
+            seekRescue && IS_QUORATE(0) && MEMBERS(holder[0].view) == 3 && !holder[0].from[1].held &&
+                    holder[0].from[2].outsideGiven && !holder[0].from[2].given);
     assert(goalNotReached)
 }
 
@@ -166,11 +226,18 @@ inline forgetFailedRings() {
 }
 
 /* O-4 and O-5: whether node n may commit a ring with these members. */
-#define OWES(x) ((x) < holders && !HAS(members, x) && holder[x].from[n].given)
+#define OWES(x) ((x) < holders && !HAS(members, x) && (holder[x].from[n].given || \
+        holder[x].from[n].outsideGiven && !noOutsideGate))
 #define IS_REPRESENTATIVE ((members & (BIT(n) - 1)) == 0)
 #define PROMISES_ALLOW (!OWES(0) && !OWES(1) || noGate || noForwardGate && !IS_REPRESENTATIVE)
-#define SETTLED ((ME.settled | noSettledOthers << n) & (noSettledCandidates -> ALL : members))
-#define WAIT_ALLOWS (!ME.wait || members == ALL || IS_QUORUM(SETTLED) || noSettledQuorum && SETTLED)
+#define IS_FORGETFUL(k) ((node[k].longWait > 0 && !ME.isShort && !noPeerWait) << (k))
+#define FORGETFUL (IS_FORGETFUL(0) | IS_FORGETFUL(1) | IS_FORGETFUL(2) | IS_FORGETFUL(3))
+#define SETTLED ((ME.wait -> ME.settled | noSettledOthers << n : ALL) & ~FORGETFUL & \
+        (noSettledCandidates -> ALL : members))
+#define MAY_HOLD(x) (!HAS(members, x) && !((x) < holders && holder[(x) % HOLDER_LIMIT].from[n].isReleased))
+#define OTHERS_MAY_HOLD (MAY_HOLD(0) || MAY_HOLD(1) || MAY_HOLD(2) || nodes > 3 && MAY_HOLD(3))
+#define WAIT_ALLOWS (!ME.wait && !(members & FORGETFUL) || !OTHERS_MAY_HOLD || IS_QUORUM(SETTLED) || \
+        noSettledQuorum && SETTLED)
 #define MAY_COMMIT(k) (HAS(members, k) && SEQUENCE(node[k].committed) < maxSequence)
 
 /* The commit token makes a second rotation, so a ring forms only if all members are committed to it at one instant. */
@@ -188,7 +255,11 @@ inline completeRing() {
             :: !HAS(members, i) && IS_QUORUM(members) && sequence > holder[i].evictedAt ->
                 holder[i].evictedAt = sequence
             :: else
-            fi
+            fi;
+            for (j : 0 .. nodes - 1) {
+                holder[i].from[j].hasFormed = holder[i].from[j].hasFormed ||
+                        pausing && HAS(members, j) && holder[i].from[j].leftOut == sequence
+            }
         }
         for (i : 0 .. nodes - 1) { node[i].forming = node[i].forming && node[i].committed != ME.committed }
     :: else
@@ -203,14 +274,17 @@ inline commit() {
     ME.abandoned = (noSecondRotation && ME.forming -> ME.committed : 0);
     ME.committed = RING(sequence, members);
     ME.forming = true;
+    ME.majority = (outside && IS_QUORUM(members) -> sequence : ME.majority);
     for (i : 0 .. holders - 1) {
         if
         :: i == n -> holder[i].installable = 0
         :: i != n && HAS(members, i) ->
             holder[i].from[n].since = (holder[i].from[n].since -> holder[i].from[n].since : sequence);
-            holder[i].from[n].lastRing = (leaves || notes -> sequence : 0)
+            holder[i].from[n].lastRing = (leaves || notes -> sequence : 0);
+            holder[i].from[n].isReleased = false
         :: else ->
             holder[i].from[n].since = 0;
+            holder[i].from[n].leftOut = (pausing && IS_QUORUM(members) -> sequence : holder[i].from[n].leftOut);
             holder[i].from[n].given = (noPromiseKept -> 0 : holder[i].from[n].given)
         fi
     }
@@ -240,62 +314,115 @@ proctype Ring(byte members) {
     od
 }
 
-/* O-2 */
-#define MAY_ACCEPT (X.installed && !X.leaving && PROMISE.pongTicks > PROMISE.held && \
-        (PROMISE.pongSince <= SEQUENCE(X.installed) || noSince) && \
-        (SEQUENCE(X.installed) <= PROMISE.pongCurrent || noCurrent))
+/* O-2, O-13 and O-21 */
+#define COVERS(sequence) ((PROMISE.pongSince <= (sequence) || noSince) && \
+        ((sequence) <= PROMISE.pongCurrent || noCurrent))
+#define MAY_LEARN (PROMISE.pongLeftOut && PROMISE.pongSince > X.firstRing && !noLeftOut)
+#define MAY_ACCEPT (X.installed && !X.leaving && PROMISE.pongTicks > PROMISE.held && !MAY_LEARN && \
+        COVERS(SEQUENCE(X.installed)) && (!PROMISE.pongOutside || X.hasLease || noOutsideExtension))
 
 inline accept() {
     printf("node %d accepts the promise of node %d for %d ticks\n", x, n, PROMISE.pongTicks);
     updateLease(x);
+    X.lastLeased = (X.hasLease || COVERS(X.lastLeased) || noContinuity -> X.lastLeased : 0);
     PROMISE.held = PROMISE.pongTicks;
+    goalNotReached = !(seekRenewal && !X.hasLease && X.lastLeased && X.lastLeased < SEQUENCE(X.installed));
+    assert(goalNotReached);
     updateLease(x);
     check()
 }
 
-inline dropPong(promise) {
-    promise.pongTicks = 0; promise.pongSince = 0; promise.pongCurrent = 0
+inline learn() {
+    printf("node %d learns from node %d that ring %d has left it out\n", x, n, PROMISE.pongSince - 1);
+    X.firstRing = PROMISE.pongSince;
+    discardPromises(x);
+    dropPongs(x);
+    X.stale = 0;
+    check()
 }
 
-/* O-1: node n responds to a ping that holder x sent `age` ticks ago. */
-inline givePromise() {
-    printf("node %d promises node %d %d ticks\n", n, x, FAST * ticks);
-    PROMISE.given = (PROMISE.given > FAST * ticks && !noLatestEnd -> PROMISE.given : FAST * ticks);
-    PROMISE.pongTicks = (noMargin -> FAST * ticks : ticks) - (noSendTime -> 0 : age);
-    PROMISE.pongSince = PROMISE.since;
-    PROMISE.pongCurrent = SEQUENCE(ME.committed);
+/* Sends the pong for a ping that holder x sent `age` steps ago. */
+inline sendPong(rangeStart, rangeEnd, isOutside) {
+    PROMISE.pongTicks = COUNTED((noPromisedTime || ticks > MAX_STEPS -> MAX_STEPS : ticks));
+    COUNT_DOWN(PROMISE.pongTicks, (noSendTime -> 0 : slowRate * age));
+    PROMISE.pongLeftOut = PROMISE.hasFormed;
+    PROMISE.pongSince = (PROMISE.pongLeftOut -> PROMISE.leftOut + 1 : rangeStart);
+    PROMISE.pongCurrent = rangeEnd;
+    PROMISE.pongOutside = isOutside;
     if
     :: HAS(delayed, n)
     :: else ->
         if
         :: MAY_ACCEPT -> accept()
+        :: MAY_LEARN -> learn()
         :: else
         fi;
         dropPong(PROMISE)
     fi
 }
 
+#define EXTEND(timer) timer = (timer > fastRate * ticks && !noLatestEnd -> timer : fastRate * ticks)
+
+/* O-1 */
+inline givePromise() {
+    printf("node %d promises node %d %d ticks\n", n, x, fastRate * ticks);
+    EXTEND(PROMISE.given);
+    sendPong(PROMISE.since, SEQUENCE(ME.committed), false)
+}
+
+/* O-21: `noted` is the ring in the holder's note, which may be out of date. */
+inline giveFromOutside() {
+    printf("node %d promises node %d %d ticks from outside ring %d\n", n, x, fastRate * ticks, noted);
+    EXTEND(PROMISE.outsideGiven);
+    PROMISE.outsideRing = (noted > PROMISE.outsideRing && (leaves || notes) -> noted : PROMISE.outsideRing);
+    sendPong(ME.majority, noted, true)
+}
+
+/* O-6. A release also lifts the wait after a restart, if this process has committed a ring with the holder. */
+#define ENDS_WAIT ((ME.wait || FORGETFUL) && !PROMISE.isReleased && (PROMISE.lastRing || noOwnRelease))
+#define IS_RELEASABLE (PROMISE.given || ENDS_WAIT)
+
+inline release() {
+    PROMISE.isReleased = PROMISE.isReleased || ENDS_WAIT;
+    PROMISE.given = 0
+}
+
 /* The messages between holder x and node n. A pong stays in flight after it arrives, which includes duplicates. */
 proctype Pair(byte x, n) {
-    byte ticks, age;
+    byte ticks, age, noted;
     do
     :: atomic {
-        HAS(ME.committed, x) || noMemberCheck ->
-        choose(ticks, 1, leaseTicks);
+        HAS(ME.committed, x) && !PROMISE.isReleased || noMemberCheck ->
+        choose(ticks, 1, STEPS_OF(n));
         choose(age, 0, ticks - 1);
         skip;
         d_step { givePromise(); ticks = 0; age = 0 }
     }
+    :: atomic {
+        outside && ME.majority != SEQUENCE(ME.committed) && X.installed ->
+        choose(noted, 1, SEQUENCE(X.installed));
+        choose(ticks, 1, STEPS_OF(n));
+        skip;
+        d_step { giveFromOutside(); ticks = 0; noted = 0 }
+    }
     :: d_step { MAY_ACCEPT -> accept(); skip }
+    :: d_step { MAY_LEARN -> learn(); skip }
     :: d_step {
-        PROMISE.given && X.leave && (X.leave >= PROMISE.lastRing || noLeaveSequence) ->
+        IS_RELEASABLE && X.leave && (X.leave >= PROMISE.lastRing || noLeaveSequence) ->
         printf("node %d honours the leave message of node %d\n", n, x);
-        PROMISE.given = 0
+        release()
     }
     :: d_step {
-        PROMISE.given && X.note && (X.note + noStrictNote > PROMISE.lastRing || noNoteSequence) ->
+        IS_RELEASABLE && X.note && (X.note + noStrictNote > PROMISE.lastRing || noNoteSequence) ->
         printf("node %d honours the note of node %d\n", n, x);
-        PROMISE.given = 0
+        release()
+    }
+    :: d_step {
+        PROMISE.outsideRing && (X.leave >= PROMISE.outsideRing || X.note > PROMISE.outsideRing ||
+                noOutsideRelease && (X.leave || X.note)) ->
+        printf("node %d is released by node %d from its promise from outside\n", n, x);
+        PROMISE.outsideGiven = 0;
+        PROMISE.outsideRing = 0
     }
     od
 }
@@ -313,7 +440,8 @@ inline install() {
         :: else -> discardPromises(x)
         fi
     :: else
-    fi
+    fi;
+    updateLease(x)
 }
 
 inline sendLeave() {
@@ -341,44 +469,77 @@ proctype Member(byte x) {
 }
 
 /* A restart keeps only the ring sequence number. Messages from and to the old process stay in flight. */
+inline restart(shortens) {
+    printf("node %d restarts; it has the shorter times: %d\n", n, ME.isShort || shortens);
+    restartsLeft--;
+    ME.committed = RING((noStoredSequence -> 1 : SEQUENCE(ME.committed)), 0);
+    ME.forming = false;
+    /* A peer checks O-20 only at its commit, so this assumes that a new process does not join a ring in formation. */
+    for (i : 0 .. nodes - 1) { node[i].forming = node[i].forming && !(shortens && HAS(node[i].committed, n)) }
+    ME.majority = 0;
+    ME.isShort = ME.isShort || shortens;
+    ME.wait = (noWait -> 0 : fastRate * STEPS_OF(n));
+    ME.longWait = (ME.isShort -> LONGEST_PROMISE : 0);
+    ME.settled = (noFreshPong -> ALL - BIT(n) : 0);
+    for (i : 0 .. holders - 1) {
+        holder[i].from[n].given = 0; holder[i].from[n].since = 0; holder[i].from[n].lastRing = 0;
+        holder[i].from[n].leftOut = 0; holder[i].from[n].hasFormed = false; holder[i].from[n].isReleased = false;
+        holder[i].from[n].outsideGiven = 0; holder[i].from[n].outsideRing = 0
+    }
+    if
+    :: n < holders ->
+        discardPromises(n);
+        holder[n].installable = 0; holder[n].installed = 0; holder[n].view = 0; holder[n].leaving = false;
+        holder[n].firstRing = 0; holder[n].reported = 0
+    :: else
+    fi;
+    reportSettled();
+    forgetFailedRings()
+}
+
+#define SHORT_NODES (node[0].isShort | node[1].isShort << 1 | node[2].isShort << 2 | node[3].isShort << 3)
+
+/* The holders know the times that the nodes had at the start. Only one node may shorten its times unknown to them. */
 proctype Restart(byte n) {
     do
-    :: d_step {
-        restartsLeft ->
-        printf("node %d restarts\n", n);
-        restartsLeft--;
-        ME.committed = RING((noStoredSequence -> 1 : SEQUENCE(ME.committed)), 0);
-        ME.forming = false;
-        ME.wait = (noWait -> 0 : LONGEST_PROMISE);
-        ME.settled = (noFreshPong -> ALL - BIT(n) : 0);
-        for (i : 0 .. holders - 1) {
-            holder[i].from[n].given = 0; holder[i].from[n].since = 0; holder[i].from[n].lastRing = 0
-        }
-        if
-        :: n < holders ->
-            discardPromises(n);
-            holder[n].installable = 0; holder[n].installed = 0; holder[n].view = 0; holder[n].leaving = false
-        :: else
-        fi;
-        reportSettled();
-        forgetFailedRings();
-        skip
-    }
+    :: d_step { restartsLeft -> restart(false); skip }
+    :: d_step { restartsLeft && shortening && (SHORT_NODES == shortNodes || noSingleChange) -> restart(true); skip }
     od
 }
 
-#define TICKS(n) (HAS(fast, n) -> FAST : 1)
+#define TICKS(n) (HAS(stopped, n) -> 0 : (HAS(fast, n) -> fastRate : slowRate))
 
-/* One step of real time, in which the clocks of the nodes in `fast` are fast. */
-proctype Time(byte fast) {
+/* O-12: a holder finds a suspend when it next reads its clock. It cannot find a hypervisor's pause. */
+inline stopClock(h) {
+    if
+    :: HAS(pausing, h) -> holder[h].stale = slowRate * leaseTicks
+    :: else ->
+        if
+        :: noSuspendDiscard
+        :: else -> dropPromises(h)
+        fi;
+        if
+        :: noSuspendPongs
+        :: else -> dropPongs(h)
+        fi
+    fi
+}
+
+/* One step of real time, in which the clocks of the nodes in `fast` are fast, and those in `stopped` stand still. */
+proctype Time(byte fast, stopped) {
     do
     :: d_step {
-        printf("time passes; fast clocks:");
+        printf("time passes; the set of stopped clocks is %d; fast clocks:", stopped);
         printNodes(fast);
-        for (i : 0 .. nodes - 1) { COUNT_DOWN(node[i].wait, TICKS(i)) }
+        for (i : 0 .. nodes - 1) {
+            COUNT_DOWN(node[i].wait, TICKS(i));
+            COUNT_DOWN(node[i].longWait, fastRate)
+        }
         for (i : 0 .. holders - 1) {
+            COUNT_DOWN(holder[i].stale, TICKS(i));
             for (j : 0 .. nodes - 1) {
                 COUNT_DOWN(holder[i].from[j].given, TICKS(j));
+                COUNT_DOWN(holder[i].from[j].outsideGiven, TICKS(j));
                 COUNT_DOWN(holder[i].from[j].held, TICKS(i));
                 COUNT_DOWN(holder[i].from[j].pongTicks, (noSendTime -> 0 : TICKS(i)));
                 if
@@ -387,28 +548,39 @@ proctype Time(byte fast) {
                 fi
             }
             if
+            :: HAS(stopped, i) -> stopClock(i)
+            :: else
+            fi;
+            if
             :: noClockAtQuery
             :: else -> updateLease(i)
             fi
         }
         reportSettled();
-        skip
+        check()
     }
     od
 }
 
 /* All nodes begin in ring 1, and every holder has the longest promise from every other node. */
 inline formFirstRing() {
-    for (j : 0 .. nodes - 1) { node[j].committed = RING(1, HOLDERS) }
+    for (j : 0 .. nodes - 1) {
+        node[j].committed = RING(1, HOLDERS);
+        node[j].majority = outside;
+        node[j].isShort = HAS(shortNodes, j)
+    }
     for (i : 0 .. holders - 1) {
         holder[i].installed = RING(1, ALL);
         holder[i].view = RING(1, ALL);
         holder[i].firstRing = 1;
+        holder[i].lastLeased = 1;
+        holder[i].hasLease = true;
+        holder[i].reported = pausing || suspending;
         for (j : 0 .. nodes - 1) {
             if
             :: i != j ->
-                holder[i].from[j].given = LONGEST_PROMISE;
-                holder[i].from[j].held = leaseTicks;
+                holder[i].from[j].given = fastRate * STEPS_OF(j);
+                holder[i].from[j].held = slowRate * (STEPS_OF(j) < MAX_STEPS -> STEPS_OF(j) : MAX_STEPS);
                 holder[i].from[j].since = 1;
                 holder[i].from[j].lastRing = leaves || notes
             :: else
@@ -427,6 +599,9 @@ init {
             anyDrift = SETTING("ANY_DRIFT"); frozen = SETTING("FROZEN"); delayed = SETTING("DELAYED");
             leaves = SETTING("LEAVES"); notes = SETTING("NOTES");
             restarting = SETTING("RESTARTING"); now.restartsLeft = SETTING("RESTARTS");
+            slowRate = SETTING("REAL_RATES") ? 9 : 1; fastRate = SETTING("REAL_RATES") ? 11 : 2;
+            suspending = SETTING("SUSPENDING"); pausing = SETTING("PAUSING"); outside = SETTING("OUTSIDE");
+            shortNodes = SETTING("SHORT"); shortening = SETTING("SHORTENING");
             noMemberCheck = WITHOUT("promise-to-members");
             noLatestEnd = WITHOUT("latest-end");
             noPromiseKept = WITHOUT("promise-outlives-ring");
@@ -454,6 +629,22 @@ init {
             noNoteDiscard = WITHOUT("discard-before-note");
             noNoteSequence = WITHOUT("note-sequence");
             noStrictNote = WITHOUT("note-strictly-newer");
+            noSecondClock = WITHOUT("margin-for-both-clocks");
+            noSuspendDiscard = WITHOUT("suspend-ends-lease");
+            noSuspendPongs = WITHOUT("suspend-drops-pongs");
+            noContinuity = WITHOUT("renewal-covers-gap");
+            noLeftOut = WITHOUT("left-out-ends-lease");
+            noOutsideGate = WITHOUT("outside-gate");
+            noOutsideExtension = WITHOUT("outside-only-extends");
+            noOutsideRelease = WITHOUT("outside-release-sequence");
+            noOwnRelease = WITHOUT("release-after-restart");
+            noPromisedTime = WITHOUT("count-promised-time");
+            noShortestLease = WITHOUT("lease-of-shortest");
+            noPeerWait = WITHOUT("wait-for-shorter-peer");
+            noSingleChange = WITHOUT("one-change-at-a-time");
+            seekRenewal = GOAL("renewal");
+            seekStaleQuorum = GOAL("stale-quorum");
+            seekRescue = GOAL("rescue");
             seekFailover = GOAL("failover");
             seekMerge = GOAL("merge");
             seekEviction = GOAL("eviction");
@@ -474,7 +665,13 @@ init {
         /* The worst drift for node 0 is that only its own clock is slow. */
         for (n : 0 .. ALL) {
             if
-            :: !frozen && (anyDrift || n == ALL - 1) -> run Time(n)
+            :: !frozen && (anyDrift || n == ALL - 1) -> run Time(n, 0)
+            :: else
+            fi
+        }
+        for (n : 0 .. nodes - 1) {
+            if
+            :: HAS(suspending | pausing, n) -> run Time(ALL - 1, BIT(n))
             :: else
             fi
         }
