@@ -50,6 +50,10 @@ final class MessageGap {
     private long ringSequence;
     private long visitNanos;
     private long durationNanos;
+
+    /** The duration at which the gap outlasted {@code fail_recv_const} visits, or its whole duration until then. */
+    private long countedNanos;
+
     private int visits;
     private boolean isStuck;
     private boolean isMissingHere;
@@ -82,6 +86,7 @@ final class MessageGap {
         durationNanos = visitsWithSameGap == 0 ? 0 : durationNanos + elapsedNanos;
         visitNanos = nowNanos;
         visits = visitsWithSameGap;
+        countedNanos = visits > context.settings.failReceiveConst() ? countedNanos : durationNanos;
         isStuck = hasOutlastedRetransmissions && durationNanos >= REPORT_NANOS;
         if (isStuck) {
             MessageWindow window = states.is(RingState.RECOVERY) ? context.recoveryWindow : context.ringWindow;
@@ -130,9 +135,9 @@ final class MessageGap {
                 : Math.max(ADAPTATION_NANOS, peers.timing().evictionNanos());
     }
 
-    /** Returns whether the node at fault has had the time to leave. A fast token reaches fail_recv_const sooner. */
+    /** Returns whether the node at fault has had the time to leave. Call it after fail_recv_const visits. */
     boolean isOverdue() {
-        return durationNanos >= ADAPTATION_NANOS + AGREEMENT_NANOS;
+        return durationNanos >= Math.max(ADAPTATION_NANOS, countedNanos) + AGREEMENT_NANOS;
     }
 
     /** Records that this node leaves the ring, and returns the reason for the log. */

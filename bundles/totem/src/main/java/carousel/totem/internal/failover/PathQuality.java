@@ -121,12 +121,13 @@ final class PathQuality {
     }
 
     /**
-     * Returns whether this node's paths have blocked delivery for the eviction time, and the other members would be a
-     * majority with good paths. Pongs that are merely late do not count, because their senders may only be paused.
+     * Returns whether this node's paths have blocked delivery for longer than an interruption may last, and the other
+     * members would be a majority with good paths. Pongs that are merely late do not count, because their senders may
+     * only be paused.
      */
     boolean isAtFault() {
         return isBlamed
-                && context.loop.nanoTime() - blamedSinceNanos >= peers.timing().evictionNanos()
+                && context.loop.nanoTime() - blamedSinceNanos >= peers.timing().interruptionNanos()
                 && context.loop.nanoTime() - onlyCauseSinceNanos
                         >= peers.timing().responsiveNanos()
                 && !peers.select(ring, this::isLossyOrSlow).isEmpty()
