@@ -44,9 +44,9 @@ final class LeasedQuorum implements HostedServices {
             return;
         }
         while (!notifications.isEmpty()) {
-            simulation.quorumReported(node, notifications.remove());
+            simulation.quorumNotified(node, notifications.remove());
         }
-        simulation.quorumReported(node, node.quorumState());
+        simulation.queryQuorum(node);
     }
 
     @Override

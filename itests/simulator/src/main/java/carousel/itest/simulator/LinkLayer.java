@@ -11,7 +11,7 @@ import java.util.SortedMap;
  * @param olderNodes the nodes that run the Totem and knet bundles of release 0.3.0
  * @param votes the votes of every node, by node id
  * @param baseTokenMillis {@code totem.token} as it is written in the file, without the coefficient
- * @param evictionMillis the silence after which a ring of Carousel nodes evicts a member
+ * @param times the eviction times that the nodes use
  * @param quarantineMillis {@code totem.quarantine_time}
  */
 public record LinkLayer(
@@ -20,7 +20,7 @@ public record LinkLayer(
         Set<Integer> olderNodes,
         SortedMap<Integer, Long> votes,
         long baseTokenMillis,
-        long evictionMillis,
+        EvictionTimes times,
         long quarantineMillis) {
     /** Release 0.3.0 doubles the quarantine time, up to this factor. */
     private static final int MAX_OLDER_BACKOFF = 32;
@@ -34,6 +34,11 @@ public record LinkLayer(
             return MAX_OLDER_BACKOFF * quarantineMillis;
         }
         return hadMessageFilter ? MAX_BACKOFF * quarantineMillis : quarantineMillis;
+    }
+
+    /** Returns an upper bound for any node's lease: the eviction time, a margin for probes and a renewal interval. */
+    public long maxLeaseMillis() {
+        return times.longestMillis() + Math.max(baseTokenMillis / 20, 120) + Math.max(baseTokenMillis / 5, 200);
     }
 
     /** Returns whether a node runs this version with adaptive failure detection. */

@@ -8,6 +8,7 @@ import carousel.api.knet.KnetSettings;
 import carousel.api.knet.LinkSettings;
 import carousel.api.totem.FailoverSettings;
 import carousel.api.totem.Totem;
+import carousel.api.totem.TotemSettings;
 import carousel.knet.internal.KnetComponent;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -45,27 +46,36 @@ final class NodeLinks implements KnetListener {
         return component;
     }
 
-    /**
-     * Opens the links to all other nodes.
-     *
-     * @param tokenMillis the effective token timeout, from which Corosync derives the heartbeat
-     */
-    void open(Totem ring, long tokenMillis) {
+    /** Opens the links to all other nodes. Corosync derives their heartbeat from the effective token timeout. */
+    void open(Totem ring, TotemSettings settings, boolean isTolerant) {
         totem = ring;
         if (!isDaemon()) {
             knet.connectivity().configure(new ConnectivitySettings(true, layer.baseTokenMillis(), 0, 0));
-            Map<Integer, Integer> votes = new TreeMap<>();
-            layer.votes().forEach((id, count) -> votes.put(id, count.intValue()));
-            ring.setFailover(new FailoverSettings(
-                    true, layer.baseTokenMillis(), layer.evictionMillis(), layer.quarantineMillis(), votes, (int)
-                            layer.totalVotes()));
         }
+        configureFailover(settings, isTolerant);
         for (int peer : peers()) {
             knet.addHost(peer, "node" + peer);
             for (int link = 0; link < layer.links(); link++) {
-                knet.addLink(peer, linkSettings(peer, link, tokenMillis));
+                knet.addLink(peer, linkSettings(peer, link, settings.tokenMillis()));
             }
         }
+    }
+
+    /** Passes the times to the ring. Daemons and older nodes have no choice. */
+    void configureFailover(TotemSettings settings, boolean isTolerant) {
+        if (totem == null || isDaemon()) {
+            return;
+        }
+        Map<Integer, Integer> votes = new TreeMap<>();
+        layer.votes().forEach((id, count) -> votes.put(id, count.intValue()));
+        FailoverSettings adaptive = new FailoverSettings(
+                true, layer.baseTokenMillis(), layer.times().adaptiveMillis(), layer.quarantineMillis(), votes, (int)
+                        layer.totalVotes());
+        long tokenMillis = settings.tokenMillis();
+        totem.setFailover(
+                isTolerant && !isOlder()
+                        ? adaptive.tolerant(settings, tokenMillis / (2 * PONG_COUNT), tokenMillis / PONG_COUNT)
+                        : adaptive);
     }
 
     private LinkSettings linkSettings(int peer, int link, long tokenMillis) {

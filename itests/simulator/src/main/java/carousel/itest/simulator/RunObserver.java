@@ -17,6 +17,9 @@ public interface RunObserver {
      */
     default void quorumReported(SimulatedNode node, QuorumState state) {}
 
+    /** Called with each notification of a node's quorum service, before {@link #quorumReported}. */
+    default void quorumNotified(SimulatedNode node, QuorumState state) {}
+
     /** Called after an action of the scenario, which may have added or removed a fault. */
     default void faultsChanged() {}
 }

@@ -40,7 +40,7 @@ final class SimulatedLoop implements EventLoop {
     }
 
     boolean isPaused() {
-        return time.nowNanos() < pausedUntilNanos;
+        return time.nowNanos() < pausedUntilNanos || clock.isStopped();
     }
 
     boolean hasBacklog() {
@@ -72,6 +72,11 @@ final class SimulatedLoop implements EventLoop {
     @Override
     public long nanoTime() {
         return clock.nowNanos() + clockStepNanos;
+    }
+
+    @Override
+    public long suspendedNanos() {
+        return clock.suspendedNanos();
     }
 
     @Override
@@ -108,7 +113,7 @@ final class SimulatedLoop implements EventLoop {
             }
             if (isPaused()) {
                 if (heldUntilNanos <= time.nowNanos()) {
-                    heldUntilNanos = pausedUntilNanos;
+                    heldUntilNanos = Math.max(pausedUntilNanos, clock.runsFromNanos());
                 }
                 time.at(heldUntilNanos, this);
             } else if (isPacket && hasBacklog()) {

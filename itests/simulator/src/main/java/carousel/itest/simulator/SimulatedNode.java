@@ -54,6 +54,7 @@ public final class SimulatedNode implements TotemListener {
     private boolean leaving;
     private boolean hasMajority;
     private boolean parksToken;
+    private boolean isTolerant;
     private SimulatedLoop loop;
     private NodeLog log;
     private RingId ring = RingId.NONE;
@@ -143,7 +144,7 @@ public final class SimulatedNode implements TotemListener {
         totem = made;
         made.setTokenParking(parksToken);
         loop.execute(() -> {
-            opened.open(made, settings.tokenMillis());
+            opened.open(made, settings, isTolerant);
             attachQuorum(layer.daemons().contains(id) ? null : made);
             votes().ifPresent(member -> hostedServices.add(new LeasedQuorum(simulation, this, member)));
             SimulatedSingletons singletons = simulation.singletons();
@@ -255,9 +256,18 @@ public final class SimulatedNode implements TotemListener {
         loop.driftChanged();
     }
 
-    /** Returns the share by which the host's clock is too fast. */
-    public double drift() {
-        return clock.drift();
+    /** Returns the clock of the node's host. */
+    public HostClock clock() {
+        return clock;
+    }
+
+    /** Selects the tolerant or the adaptive times, now as by a reload and for later starts. */
+    public void setTolerant(boolean tolerant) {
+        isTolerant = tolerant;
+        NodeLinks open = links;
+        if (open != null) {
+            loop.execute(() -> open.configureFailover(settings, tolerant));
+        }
     }
 
     /** Forgets the ring sequence, as if the file were deleted. */
@@ -377,7 +387,7 @@ public final class SimulatedNode implements TotemListener {
 
     void deliverPacketAt(long nanos, int from, int link, byte[] packet) {
         NodeLinks open = links;
-        if (open != null) {
+        if (open != null && !clock.isSuspended()) {
             loop.receiveAt(nanos, () -> open.transport.arrived(from, link, packet));
         }
     }

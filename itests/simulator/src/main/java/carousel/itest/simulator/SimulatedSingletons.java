@@ -2,9 +2,11 @@ package carousel.itest.simulator;
 
 import carousel.itest.simulator.check.NodeLog;
 import carousel.itest.simulator.check.Violation;
+import carousel.service.sam.internal.singleton.InstanceLease;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -12,12 +14,14 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Runs one singleton application on the nodes, and checks G-1 to G-3. Two instances can begin to overlap only at a start,
+ * Runs one singleton application on the nodes, and checks G-1 to G-4. Two instances can begin to overlap only at a start,
  * so a check at each start covers every instant.
  */
 public final class SimulatedSingletons {
     /** One run in this many has a witness: a node without a supervisor. */
     private static final int WITNESS_EVERY = 3;
+
+    private static final int STOP_CHECK_MILLIS = 20;
 
     /** The effects of the supervisors' messages, by the message of the ring that carries them. */
     final Map<CarrierMessage, List<Consumer<SingletonGroup>>> effects = new HashMap<>();
@@ -99,15 +103,44 @@ public final class SimulatedSingletons {
     void starting(int nodeId, long token) {
         note(nodeId, "starts the singleton with token " + token);
         supervisors.forEach((otherId, other) -> {
-            if (other.isInstanceRunning()) {
+            if (!other.isInstanceRunning()) {
+                return;
+            }
+            if (mayHaveMissedATakeover(otherId)) {
+                awaitStop(otherId, other.instanceToken(), nodeId, token);
+            } else if (mayHaveMissedATakeover(nodeId)) {
+                awaitStop(nodeId, token, otherId, other.instanceToken());
+            } else {
                 throw violation("G-1: node " + nodeId + " starts the singleton while it runs on node " + otherId);
             }
         });
-        if (token <= lastToken) {
+        if (token <= lastToken && !mayHaveMissedATakeover(nodeId)) {
             throw violation(
                     "G-2: node " + nodeId + " starts the singleton with token " + token + " after " + lastToken);
         }
-        lastToken = token;
+        lastToken = Math.max(lastToken, token);
+    }
+
+    /** Returns whether the lease from before a hypervisor's pause can still keep a node's instance running. */
+    private boolean mayHaveMissedATakeover(int nodeId) {
+        long leaseMillis = Objects.requireNonNull(simulation.linkLayer()).maxLeaseMillis();
+        return simulation.node(nodeId).clock().wasFrozenWithin(leaseMillis + InstanceLease.STOP_MILLIS);
+    }
+
+    /** Checks G-4: the instance of a node that was frozen stops, because another one has started. */
+    private void awaitStop(int nodeId, long token, int otherId, long otherToken) {
+        simulation.afterMillis(STOP_CHECK_MILLIS, () -> {
+            SimulatedSupervisor supervisor = supervisors.get(nodeId);
+            if (supervisor == null || !supervisor.isInstanceRunning(token)) {
+                return;
+            }
+            if (!mayHaveMissedATakeover(nodeId)) {
+                throw violation(
+                        "G-4: node " + nodeId + " keeps running the singleton after its host was frozen, although node "
+                                + otherId + " has run it with token " + otherToken);
+            }
+            awaitStop(nodeId, token, otherId, otherToken);
+        });
     }
 
     /** Checks G-3. Call it when all nodes have been in one ring, without faults, for longer than any takeover delay. */

@@ -47,7 +47,7 @@ final class SimulatedSupervisor implements PlacementService.Listener {
     private final LoopTimer rejoin;
     private @Nullable Permit permit;
 
-    /** When the guard kills the instance, on the clock of the node. */
+    /** When the guard kills the instance, in the host's uptime, which counts a suspend. */
     private OptionalLong killNanos = OptionalLong.empty();
 
     private boolean isCrashLooping;
@@ -57,7 +57,7 @@ final class SimulatedSupervisor implements PlacementService.Listener {
         this.cpg = cpg;
         this.singletons = singletons;
         nodeId = node.id();
-        lease = new NodeLease(loop::nanoTime);
+        lease = new NodeLease(loop::nanoTime, loop::suspendedNanos);
         FencingTokens tokens = new FencingTokens(
                 new AtomicLong(), singletons.storedToken(nodeId), () -> EPOCH_MILLIS + singletons.nowMillis());
         placement = new PlacementService(
@@ -118,8 +118,18 @@ final class SimulatedSupervisor implements PlacementService.Listener {
         }
     }
 
+    /** Returns whether the instance with this token is running. */
+    boolean isInstanceRunning(long token) {
+        return permit != null && permit.token() == token && isInstanceRunning();
+    }
+
+    long instanceToken() {
+        return permit == null ? 0 : permit.token();
+    }
+
     boolean isInstanceRunning() {
-        return permit != null && (killNanos.isEmpty() || loop.nanoTime() - killNanos.getAsLong() < 0);
+        return permit != null
+                && (killNanos.isEmpty() || loop.nanoTime() + loop.suspendedNanos() - killNanos.getAsLong() < 0);
     }
 
     @Override
@@ -143,7 +153,7 @@ final class SimulatedSupervisor implements PlacementService.Listener {
     private boolean setGuardDeadline(OptionalLong endNanos) {
         if (endNanos.isPresent()) {
             long nanos = endNanos.getAsLong() + TimeUnit.MILLISECONDS.toNanos(InstanceLease.STOP_MILLIS);
-            killNanos = OptionalLong.of(nanos);
+            killNanos = OptionalLong.of(nanos + loop.suspendedNanos());
             exit.start(Math.max(0, nanos - loop.nanoTime()));
         } else {
             killNanos = endNanos;

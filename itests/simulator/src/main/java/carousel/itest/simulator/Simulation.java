@@ -65,6 +65,7 @@ public final class Simulation {
     /** Makes the nodes that start from now on run knet below the ring, and these quorum services with fixed votes. */
     public void useLinkLayer(LinkLayer layer, Supplier<VoteCounter> counters) {
         linkLayer = layer;
+        nodes.values().forEach(node -> node.setTolerant(layer.times().startsTolerant()));
         VoteFile file = new VoteFile(() -> VoteFile.votes(layer.votes(), null, false, false));
         votes = new QuorumCheck(this, counters, file, new Random(seed ^ VOTES));
     }
@@ -200,6 +201,16 @@ public final class Simulation {
         for (int i = 0; i < runObservers.size(); i++) {
             runObservers.get(i).quorumReported(node, state);
         }
+    }
+
+    void quorumNotified(SimulatedNode node, QuorumState state) {
+        runObservers.forEach(each -> each.quorumNotified(node, state));
+        quorumReported(node, state);
+    }
+
+    /** Queries a node's quorum service for the observers. */
+    public void queryQuorum(SimulatedNode node) {
+        quorumReported(node, node.quorumState());
     }
 
     void delivered(SimulatedNode node, int senderNodeId) {

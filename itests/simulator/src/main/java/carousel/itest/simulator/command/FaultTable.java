@@ -40,23 +40,25 @@ final class FaultTable {
      * Prints the table. The requirements apply only to rings without daemons.
      *
      * @param withBaseline whether to run every fault with Corosync's timing too, and not only those that need it
+     * @param isTolerant whether the runner uses tolerant times, whose limits are relative to Corosync's timing
      * @return whether all properties held and all requirements were met
      */
-    boolean print(PrintWriter out, List<FaultShape> shapes, boolean withBaseline) {
+    boolean print(PrintWriter out, List<FaultShape> shapes, boolean withBaseline, boolean isTolerant) {
         out.printf(ROW, "Fault", "Corosync's timing", daemons.isEmpty() ? "Carousel" : "Mixed", "Required", "Result");
         out.println("|---|---|---|---|---|");
         boolean passed = true;
         for (FaultShape shape : shapes) {
             List<Outcome> baseline = withBaseline || shape.comparesLatency() ? run(shape, allNodes) : List.of();
             List<Outcome> outcomes = run(shape, daemons);
-            String problem = problem(shape, outcomes, baseline);
+            String problem = problem(shape, outcomes, baseline, isTolerant);
+            String requirement = isTolerant ? shape.tolerantRequirement() : shape.requirement();
             passed &= problem == null;
             out.printf(
                     ROW,
                     shape,
                     cell(shape, baseline),
                     cell(shape, outcomes),
-                    daemons.isEmpty() ? shape.requirement() : "",
+                    daemons.isEmpty() ? requirement : "",
                     problem == null ? "ok" : problem);
             out.flush();
         }
@@ -74,7 +76,8 @@ final class FaultTable {
         return outcomes;
     }
 
-    private @Nullable String problem(FaultShape shape, List<Outcome> outcomes, List<Outcome> baseline) {
+    private @Nullable String problem(
+            FaultShape shape, List<Outcome> outcomes, List<Outcome> baseline, boolean isTolerant) {
         for (int i = 0; i < outcomes.size(); i++) {
             Outcome outcome = outcomes.get(i);
             if (outcome.violation() != null
@@ -83,7 +86,13 @@ final class FaultTable {
             }
             double corosyncP99Millis =
                     baseline.isEmpty() ? 0 : result(baseline.get(i)).p99Millis();
-            if (daemons.isEmpty() && !shape.isMetBy(result(outcome), corosyncP99Millis)) {
+            boolean isMet = isTolerant
+                    ? shape.isTolerable(
+                            result(outcome),
+                            result(baseline.get(i)),
+                            outcome.experiment().settings())
+                    : shape.isMetBy(result(outcome), corosyncP99Millis);
+            if (daemons.isEmpty() && !isMet) {
                 return "MISSED, seed " + outcome.seed();
             }
         }

@@ -16,6 +16,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -61,7 +62,8 @@ import picocli.CommandLine.Spec;
             "duplicate 10%% x2, reorder 30%% 50 ms, delay ..., corrupt 1%% [anywhere], mend, tell WORDS,",
             "poweroff NODE, separate 1 2 | 4 5, slow NODE 1500..3000 ms, blackhole BYTES [from 1] [to 2],",
             "unplug|disable|enable NODE link 0, when NODE gather|commit|recovery|operational ACTION,",
-            "reject NODE [link 0] [drop-outgoing], drift NODE -1%%, filter BYTES [from 1] [to 2].",
+            "reject NODE [link 0] [drop-outgoing], drift NODE -1%%, filter BYTES [from 1] [to 2],",
+            "suspend|freeze NODE 500 ms, detection NODE tolerant|adaptive.",
             "See docs/internals/simulator.md for details."
         },
         mixinStandardHelpOptions = true,
@@ -70,7 +72,7 @@ import picocli.CommandLine.Spec;
         exitCodeListHeading = "%nExit status:%n",
         exitCodeList = {
             "0:every property held",
-            "1:a property was violated, or a row of --fault-table missed its requirement",
+            "1:a property was violated, or a row of a table missed its requirement",
             "2:usage error"
         })
 public final class SimulateCommand implements Callable<Integer> {
@@ -81,6 +83,8 @@ public final class SimulateCommand implements Callable<Integer> {
     private static final int MAX_LANES = 8;
     private static final int MAX_SATELLITES = 100;
     private static final double MAX_MINUTES = 100_000;
+    private static final Set<String> TOLERANCE_OPTIONS =
+            Set.of("--tolerance-table", "--nodes", "--seed", "--seeds", "--first", "--interactive");
 
     @Option(
             names = "--nodes",
@@ -126,6 +130,14 @@ public final class SimulateCommand implements Callable<Integer> {
 
     @Option(names = "--no-baseline", description = "omit the column for Corosync's timing from --fault-table")
     private boolean noBaseline;
+
+    @Option(names = "--tolerant", description = "use failure_detection: tolerant with --fault or --fault-table")
+    private boolean tolerant;
+
+    @Option(
+            names = "--tolerance-table",
+            description = "check that tolerant nodes survive the pauses and outages that Corosync's timing survives")
+    private boolean toleranceTable;
 
     @Option(
             names = "--daemons",
@@ -181,6 +193,10 @@ public final class SimulateCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         check();
+        if (toleranceTable) {
+            ToleranceTable table = new ToleranceTable(this::generatedPlan, standardNodeCount(), tableSeeds());
+            return table.print(spec.commandLine().getOut(), spec.commandLine().getErr()) ? 0 : VIOLATED;
+        }
         if (faultTable) {
             return runFaultTable();
         }
@@ -232,6 +248,14 @@ public final class SimulateCommand implements Callable<Integer> {
                 !printScenario || (isGenerated && !faultTable && seeds == null),
                 "--print-scenario requires a single run of --links or --fault");
         require(faultTable || faults.size() <= 1, "more than one --fault requires --fault-table");
+        require(isStandard || !tolerant, "--tolerant requires --fault or --fault-table");
+        require(!tolerant || !noBaseline, "--tolerant needs the baseline for its limits; omit --no-baseline");
+        require(
+                !toleranceTable
+                        || (standardNodeCount() >= 3
+                                && spec.commandLine().getParseResult().matchedOptions().stream()
+                                        .allMatch(option -> TOLERANCE_OPTIONS.contains(option.longestName()))),
+                "--tolerance-table takes only --nodes (at least 3), --seed, --seeds and --first");
         require(faultTable || !noBaseline, "--no-baseline requires --fault-table");
         require(
                 !faultTable || (log == null && svg == null && story == null && satellites == 0),
@@ -257,7 +281,12 @@ public final class SimulateCommand implements Callable<Integer> {
     }
 
     private List<String> standardScenario(FaultShape fault, long forSeed, List<Integer> daemonNodes) {
-        return ShapeWriter.standard(fault, forSeed, standardNodeCount(), daemonNodes, durationMillis(MINUTE_MILLIS));
+        List<String> lines = new ArrayList<>(
+                ShapeWriter.standard(fault, forSeed, standardNodeCount(), daemonNodes, durationMillis(MINUTE_MILLIS)));
+        if (tolerant) {
+            lines.add("set failure_detection tolerant");
+        }
+        return lines;
     }
 
     private Plan generatedPlan(List<String> lines) {
@@ -275,18 +304,22 @@ public final class SimulateCommand implements Callable<Integer> {
                         .toList()
                 : faults;
         generatedPlan(standardScenario(shapes.get(0), 1, daemons)); // reports errors before anything is printed
-        long firstSeed = Objects.requireNonNullElse(seed, Objects.requireNonNullElse(first, 1L));
         FaultTable table = new FaultTable(
                 (shape, each, daemonNodes) ->
                         run(experiment(generatedPlan(standardScenario(shape, each, daemonNodes)), each), each),
-                LongStream.range(0, seeds == null ? 1 : seeds)
-                        .mapToObj(i -> firstSeed + i)
-                        .toList(),
+                tableSeeds(),
                 standardNodeCount(),
                 daemons,
                 (outcome, shape, daemonNodes) ->
                         printViolation(outcome, replay(outcome.seed(), List.of(shape), daemonNodes)));
-        return table.print(spec.commandLine().getOut(), shapes, !noBaseline) ? 0 : VIOLATED;
+        return table.print(spec.commandLine().getOut(), shapes, !noBaseline, tolerant) ? 0 : VIOLATED;
+    }
+
+    private List<Long> tableSeeds() {
+        long firstSeed = Objects.requireNonNullElse(seed, Objects.requireNonNullElse(first, 1L));
+        return LongStream.range(0, seeds == null ? 1 : seeds)
+                .mapToObj(i -> firstSeed + i)
+                .toList();
     }
 
     private void require(boolean holds, String message) {
@@ -462,7 +495,8 @@ public final class SimulateCommand implements Callable<Integer> {
                 + (satellites == 0 ? "" : " --satellites " + satellites)
                 + (minutes == null ? "" : " --minutes " + minutes)
                 + (scenario == null ? "" : " --scenario " + scenario)
-                + (noFaults ? " --no-faults" : "") + (links ? " --links" : "") + listOption("--fault", shapes)
+                + (noFaults ? " --no-faults" : "") + (links ? " --links" : "") + (tolerant ? " --tolerant" : "")
+                + listOption("--fault", shapes)
                 + listOption("--daemons", daemonNodes);
     }
 

@@ -23,6 +23,9 @@ import java.util.Locale;
 public final class FailoverChecker implements RunObserver {
     private static final long TICK_MILLIS = 20;
 
+    /** A node that loses messages first gives the link layer this long to lower its MTU (protocol rule Q-7). */
+    private static final long MTU_ADAPTATION_MILLIS = 2000;
+
     /** A node that a majority ring has left out, and that still has an older majority ring. */
     private record Straggler(SimulatedNode node, RingId oldRing, ConfigurationChange newRing, long sinceMillis) {}
 
@@ -81,6 +84,11 @@ public final class FailoverChecker implements RunObserver {
     }
 
     @Override
+    public void quorumNotified(SimulatedNode node, QuorumState state) {
+        quorum.notified(node, state);
+    }
+
+    @Override
     public void installed(SimulatedNode node, ConfigurationChange ring) {
         history.update();
         if (!layer.isMajority(ring.members())) {
@@ -97,6 +105,7 @@ public final class FailoverChecker implements RunObserver {
     }
 
     private void leftOut(SimulatedNode node, ConfigurationChange ring) {
+        quorum.leftOut(node, ring.ring());
         if (majority.contains(node.id())) {
             checkBlame(node, "was evicted by", ring);
             checkCorosyncSchedule(node, ring);
@@ -182,7 +191,9 @@ public final class FailoverChecker implements RunObserver {
 
     /** Checks W-2. */
     private void checkSkew(Straggler straggler) {
-        long maxSkewMillis = layer.baseTokenMillis() / 3 + history.pauseMillis(straggler.node());
+        long evictionMillis = layer.times().longestMillis();
+        long driftMillis = history.onSlowestClockMillis(evictionMillis) - history.onFastestClockMillis(evictionMillis);
+        long maxSkewMillis = layer.baseTokenMillis() / 3 + driftMillis + history.pauseMillis(straggler.node());
         if (!straggler.node().isPaused() && simulation.nowMillis() - straggler.sinceMillis() > maxSkewMillis) {
             throw violation(
                     "W-2: isolated node %d still has the majority ring %s, %d ms after ring %s was formed without it",
@@ -200,7 +211,11 @@ public final class FailoverChecker implements RunObserver {
             progressMillis = simulation.nowMillis();
         }
         long stallMillis = simulation.nowMillis() - Math.max(progressMillis, history.lastChangeMillis());
-        long maxStallMillis = 2 * layer.evictionMillis();
+        long evictionMillis = layer.times().longestMillis();
+        long detectionMillis = simulation.network.paths.hadMessageFilter()
+                ? Math.max(evictionMillis, MTU_ADAPTATION_MILLIS)
+                : evictionMillis;
+        long maxStallMillis = history.onSlowestClockMillis(detectionMillis + evictionMillis);
         if (stallMillis > maxStallMillis
                 && !layer.isMixed()
                 && !history.healthyThroughout().isEmpty()) {
@@ -222,7 +237,8 @@ public final class FailoverChecker implements RunObserver {
 
     /** Checks W-9. A node with a majority of its own stays quorate in an outage, and may then quarantine the others. */
     private void checkReturn() {
-        long maxMillis = settings.tokenMillis() + 2 * layer.evictionMillis();
+        long maxMillis = history.onSlowestClockMillis(
+                settings.tokenMillis() + 2 * layer.times().longestMillis());
         if (history.hadOnlyTotalOutages()
                 && !history.hasNetworkFault()
                 && !layer.isMixed()

@@ -37,6 +37,7 @@ final class FaultHistory {
     private final boolean isMixed;
     private final long baseTokenMillis;
     private final long toleratedPauseMillis;
+    private final long toleratedInterruptionMillis;
     private final long linkUpMillis;
     private final double toleratedLoss;
     private final long[] pausedSinceMillis;
@@ -52,11 +53,13 @@ final class FaultHistory {
     private final Interruptions interruptions;
     private final long[] totalPauseMillis;
     private final BitSet longPauses = new BitSet();
+    private final BitSet suspended = new BitSet();
     private boolean hadNetworkFault;
     private boolean hadFirewall;
     private boolean hadPartialFault;
     private boolean hadStartOrStop = true;
     private double fastestClockRate = 1;
+    private double slowestClockRate = 1;
     private long firstFaultMillis;
     private long lastChangeMillis;
     private long calmSinceMillis = NEVER;
@@ -72,7 +75,11 @@ final class FaultHistory {
         isMixed = layer.isMixed();
         // With explicit timeouts, Corosync's timers can evict first. They start at the last token, before the pause.
         toleratedPauseMillis =
-                Math.max(layer.baseTokenMillis(), layer.evictionMillis() - settings.tokenRetransmitMillis());
+                Math.max(layer.baseTokenMillis(), layer.times().shortestMillis() - settings.tokenRetransmitMillis());
+        // A daemon's links need at least one ping interval to come up again, which is a quarter of the token timeout.
+        toleratedInterruptionMillis = layer.times().isOnlyTolerant()
+                ? Math.max(baseTokenMillis, layer.times().tolerantMillis() - settings.tokenMillis() / 4)
+                : baseTokenMillis;
         toleratedLoss = layer.daemons().isEmpty() ? TOLERATED_LOSS : 0;
         linkUpMillis = settings.tokenMillis();
         nodes = List.copyOf(simulation.nodes());
@@ -98,7 +105,8 @@ final class FaultHistory {
         firstFaultMillis = Math.min(firstFaultMillis, simulation.nowMillis());
         updateNodes();
         for (SimulatedNode node : nodes) {
-            fastestClockRate = Math.max(fastestClockRate, 1 + node.drift());
+            fastestClockRate = Math.max(fastestClockRate, 1 + node.clock().drift());
+            slowestClockRate = Math.min(slowestClockRate, 1 + node.clock().drift());
         }
     }
 
@@ -133,7 +141,10 @@ final class FaultHistory {
     }
 
     private void updateInterruptions() {
-        interruptions.update(simulation.nowMillis(), baseTokenMillis - RESUME_MILLIS, baseTokenMillis);
+        interruptions.update(
+                simulation.nowMillis(),
+                onFastestClockMillis(toleratedInterruptionMillis) - RESUME_MILLIS,
+                toleratedInterruptionMillis);
     }
 
     private void updateNodes() {
@@ -148,13 +159,15 @@ final class FaultHistory {
                 hadStartOrStop = true;
                 isOutdated = true;
             }
+            suspended.set(i, suspended.get(i) || node.clock().isSuspended());
             if (node.isPaused() && pausedSinceMillis[i] == NEVER) {
                 pausedSinceMillis[i] = now;
                 isOutdated = true;
             } else if (!node.isPaused() && pausedSinceMillis[i] != NEVER) {
                 long millis = now - pausedSinceMillis[i];
                 totalPauseMillis[i] += Math.max(1, millis);
-                longPauses.set(i, longPauses.get(i) || millis > toleratedPauseMillis - RESUME_MILLIS);
+                longPauses.set(
+                        i, longPauses.get(i) || millis > onFastestClockMillis(toleratedPauseMillis) - RESUME_MILLIS);
                 pausedSinceMillis[i] = NEVER;
                 isOutdated = true;
             }
@@ -212,6 +225,7 @@ final class FaultHistory {
         interruptions.forget();
         Arrays.fill(totalPauseMillis, 0);
         longPauses.clear();
+        suspended.clear();
         hadNetworkFault = false;
         hadFirewall = false;
         hadPartialFault = false;
@@ -282,6 +296,16 @@ final class FaultHistory {
     /** Returns the real time in which the fastest clock of the run has advanced by this time. */
     long onFastestClockMillis(long millis) {
         return (long) (millis / fastestClockRate);
+    }
+
+    /** Returns the real time in which the slowest clock of the run has advanced by this time. */
+    long onSlowestClockMillis(long millis) {
+        return (long) (millis / slowestClockRate);
+    }
+
+    /** Returns whether a node's host has been suspended since the cluster was last calm. */
+    boolean wasSuspended(SimulatedNode node) {
+        return suspended.get(index(node.id()));
     }
 
     /** Returns whether a node can exchange packets with none of these nodes, not even through a third one. */

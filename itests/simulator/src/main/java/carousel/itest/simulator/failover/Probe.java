@@ -16,7 +16,9 @@ import java.util.Locale;
  */
 public final class Probe implements RunObserver {
     private static final long INTERVAL_MILLIS = 50;
-    private static final long STALL_MILLIS = 500;
+
+    /** A longer gap between two deliveries is a stall. */
+    public static final long STALL_MILLIS = 500;
 
     /** The probe begins this long before the measurement, so that the fault hits a ring with traffic. */
     private static final long LEAD_MILLIS = 2000;

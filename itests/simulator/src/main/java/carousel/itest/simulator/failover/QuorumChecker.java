@@ -2,6 +2,7 @@ package carousel.itest.simulator.failover;
 
 import carousel.api.quorum.QuorumState;
 import carousel.api.totem.FailoverTimes;
+import carousel.api.totem.RingId;
 import carousel.itest.simulator.LinkLayer;
 import carousel.itest.simulator.SimulatedNode;
 import carousel.itest.simulator.Simulation;
@@ -13,10 +14,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the answers of the quorum services in a run with the link layer: V-1, V-2, W-6, W-7 and W-8.
+ * Checks the answers of the quorum services in a run with the link layer: V-1 to V-3, W-6, W-7 and W-8.
  *
  * <p>The passing of time can only end a quorum. Two nodes therefore begin to be quorate together only in an event of one
- * of them, and a check at each such event covers every instant.
+ * of them, or when a stopped host resumes, and a check at each such event covers every instant.
  */
 final class QuorumChecker {
     private static final long NEVER = Long.MAX_VALUE;
@@ -26,6 +27,17 @@ final class QuorumChecker {
         final SimulatedNode node;
         QuorumState last = QuorumState.UNDECIDED;
         int incarnation;
+
+        /** The last notification, and the process that sent it. */
+        QuorumState notified = QuorumState.UNDECIDED;
+
+        int notifiedIncarnation;
+
+        /** A majority ring that was installed without the node since it last notified a loss, or null. */
+        @Nullable
+        RingId leftOutOf;
+
+        boolean wasStopped;
 
         /** Since when the node has been isolated, and quorate next to a majority. */
         long overlapSinceMillis = NEVER;
@@ -56,8 +68,37 @@ final class QuorumChecker {
         this.history = history;
         nodes = simulation.nodes().stream().map(Answers::new).toList();
         nodes.forEach(answers -> nodesById.put(answers.node.id(), answers));
-        // A restarted node can wait for one lease, which lasts about 4/3 of the eviction time.
-        maxWaitMillis = maxRecoveryMillis + 4 * layer.evictionMillis() / 3;
+        // A restarted node can wait for one promise, of which a lease is 9/11.
+        maxWaitMillis = maxRecoveryMillis + layer.maxLeaseMillis() * 11 / 9;
+    }
+
+    /** Records that a ring with a majority was installed without a node. */
+    void leftOut(SimulatedNode node, RingId ring) {
+        Answers answers = Objects.requireNonNull(nodesById.get(node.id()));
+        if (answers.notified.quorate()
+                && answers.notifiedIncarnation == node.log().incarnation
+                && answers.notified.ring().sequence() < ring.sequence()
+                && !layer.isMixed()) {
+            answers.leftOutOf = ring;
+        }
+    }
+
+    /** Checks V-3, and W-6 and W-7 for a notification. */
+    void notified(SimulatedNode node, QuorumState state) {
+        Answers answers = Objects.requireNonNull(nodesById.get(node.id()));
+        boolean isSameProcess = answers.notifiedIncarnation == node.log().incarnation;
+        RingId leftOutOf = answers.leftOutOf;
+        if (!isSameProcess || !state.quorate()) {
+            answers.leftOutOf = null;
+        } else if (leftOutOf != null && state.ring().sequence() > leftOutOf.sequence()) {
+            throw violation("V-3: " + describe(node, state) + ", but has notified no loss of quorum since ring "
+                    + leftOutOf + " was formed without it");
+        }
+        if (isSameProcess && answers.notified.quorate() && !state.quorate()) {
+            checkLoss(node, state);
+        }
+        answers.notified = state;
+        answers.notifiedIncarnation = node.log().incarnation;
     }
 
     /** Checks a notification, or the result of a query. */
@@ -67,18 +108,23 @@ final class QuorumChecker {
 
     private void reported(Answers answers, QuorumState state) {
         SimulatedNode node = answers.node;
+        boolean hasResumed = answers.wasStopped;
+        answers.wasStopped = node.clock().isStopped();
+        if (answers.wasStopped) {
+            return;
+        }
         boolean isSameProcess = node.isRunning() && answers.incarnation == node.log().incarnation;
         QuorumState before = isSameProcess ? answers.last : QuorumState.UNDECIDED;
         answers.last = state;
         answers.incarnation = node.log().incarnation;
-        if (before.quorate() == state.quorate() && before.ring().equals(state.ring())) {
+        if (before.quorate() == state.quorate() && before.ring().equals(state.ring()) && !hasResumed) {
             return;
         }
         simulation.note(node.id(), (state.quorate() ? "quorate" : "not quorate") + " in ring " + state.ring());
         if (state.quorate()) {
             checkExclusion(node, state);
             notePublishedOverlap(node);
-        } else if (before.quorate()) {
+        } else if (before.quorate() && !history.wasSuspended(node)) { // A suspend ends the lease until its renewal.
             checkLoss(node, state);
         }
     }
@@ -87,7 +133,9 @@ final class QuorumChecker {
     private void checkExclusion(SimulatedNode node, QuorumState state) {
         for (Answers other : nodes) {
             QuorumState otherState = other.node.quorumState();
-            if (other.node != node && otherState.quorate()) {
+            if (other.node != node
+                    && otherState.quorate()
+                    && !other.node.clock().isStopped()) {
                 checkExclusion(node, state, other.node, otherState);
                 checkExclusion(other.node, otherState, node, state);
             }
@@ -95,7 +143,10 @@ final class QuorumChecker {
     }
 
     private void checkExclusion(SimulatedNode node, QuorumState view, SimulatedNode other, QuorumState otherView) {
-        if (isLeftBehind(node, view, otherView) && needsLease(node)) {
+        // No clock shows a hypervisor's pause, so the rest of the lease can follow it.
+        if (isLeftBehind(node, view, otherView)
+                && needsLease(node)
+                && !node.clock().wasFrozenWithin(layer.maxLeaseMillis())) {
             throw violation("V-1: " + describe(node, view) + ", and " + describe(other, otherView));
         }
     }
@@ -155,7 +206,8 @@ final class QuorumChecker {
         answers.overlapSinceMillis = Math.min(answers.overlapSinceMillis, simulation.nowMillis());
         long overlapMillis =
                 layer.isCurrent(node.id()) ? node.totem().lease().times().overlapMillis() : publishedOverlapMillis;
-        if (simulation.nowMillis() - answers.overlapSinceMillis > overlapMillis + history.pauseMillis(node)) {
+        if (simulation.nowMillis() - answers.overlapSinceMillis
+                > history.onSlowestClockMillis(overlapMillis) + history.pauseMillis(node)) {
             throw violation("V-2: for more than the published overlap of " + overlapMillis + " ms, isolated "
                     + describe(node, answers.last) + ", and " + describe(rival.node, rival.last));
         }

@@ -25,6 +25,9 @@ final class ActionReader {
             case "restart" -> new Action.Restart(words.nodeOr("random"));
             case "leave" -> new Action.Leave(words.nodeOr("random"));
             case "pause" -> new Action.Pause(words.nodeOr("random"), millis(words, 0));
+            case "suspend", "freeze" ->
+                new HostActions.StopClock(words.node(), millis(words, 0), verb.equals("suspend"));
+            case "detection" -> new HostActions.Detection(words.node(), isTolerant(words));
             case "backlog" -> new PathActions.Backlog(words.node(), millis(words, 0));
             case "clock" -> new Action.Clock(words.nodeOr("random"), millis(words, -MAX_MILLIS));
             case "send" ->
@@ -61,6 +64,16 @@ final class ActionReader {
         };
         words.end();
         return action;
+    }
+
+    /** Reads a value of {@code failure_detection}. */
+    static boolean isTolerant(LineScanner words) throws PlanFormatException {
+        String value = words.word("tolerant or adaptive");
+        if (!value.equals("tolerant") && !value.equals("adaptive")) {
+            throw new PlanFormatException(
+                    "failure_detection is \"" + value + "\"; use tolerant or adaptive, or the line \"daemons\"");
+        }
+        return value.equals("tolerant");
     }
 
     private static long millis(LineScanner words, long min) throws PlanFormatException {

@@ -119,6 +119,11 @@ public final class Experiment {
         return simulation;
     }
 
+    /** Returns the settings of the first node. */
+    public TotemSettings settings() {
+        return plan.nodes().get(0);
+    }
+
     /** Returns the duration of the scenario, without the final phases. */
     public long durationMillis() {
         return plan.durationMillis();

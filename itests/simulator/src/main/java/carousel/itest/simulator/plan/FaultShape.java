@@ -1,49 +1,52 @@
 package carousel.itest.simulator.plan;
 
+import carousel.api.totem.TotemSettings;
 import carousel.itest.simulator.failover.Probe;
 import java.util.Locale;
 
 /**
- * The standard faults, with what a ring of Carousel nodes must achieve under each at the default timeouts. {@link
+ * The standard faults, with what a ring of Carousel nodes must achieve under each with adaptive times. {@link
  * ShapeWriter} turns them into the lines of a scenario.
  */
 public enum FaultShape {
-    POWEROFF(4500, RingChanges.ONE),
-    LOWEST(4500, RingChanges.ONE),
-    TWO(4500, RingChanges.ONE),
-    SPLIT(4500, RingChanges.ONE),
-    CRASH(4500, RingChanges.ONE),
-    DEAF(4500, RingChanges.ONE),
-    MUTE(4500, RingChanges.ONE),
+    POWEROFF(5000, RingChanges.ONE),
+    LOWEST(5000, RingChanges.ONE),
+    TWO(5000, RingChanges.ONE),
+    SPLIT(5000, RingChanges.ONE),
+    CRASH(5000, RingChanges.ONE),
+    DEAF(5000, RingChanges.ONE),
+    MUTE(5000, RingChanges.ONE),
     PAIR(2000, RingChanges.NONE),
     ONEWAY(2000, RingChanges.NONE),
     BRIDGE(2000, RingChanges.NONE),
     LOSSY_PAIR(2000, RingChanges.NONE),
-    LARGE(4500, RingChanges.NONE),
-    LARGE_NODE(4500, RingChanges.ANY),
-    NO_DATA_IN(4500, RingChanges.ANY),
-    NO_DATA_OUT(4500, RingChanges.ANY),
-    NO_BULK(4500, RingChanges.ANY),
-    FLAP(4500, RingChanges.ANY),
-    LOSSY(4500, RingChanges.ANY),
-    LOSSY_BULK(4500, RingChanges.ANY),
-    SLOW(6000, RingChanges.ANY),
-    // The second victim cannot be evicted before a lease of its own has ended. Two leases take 7654 ms.
-    IN_GATHER(8000, RingChanges.ANY),
-    IN_COMMIT(8000, RingChanges.ANY),
-    IN_RECOVERY(8000, RingChanges.ANY),
+    LARGE(5000, RingChanges.NONE),
+    LARGE_NODE(5000, RingChanges.ANY),
+    NO_DATA_IN(5000, RingChanges.ANY),
+    NO_DATA_OUT(5000, RingChanges.ANY),
+    NO_BULK(5000, RingChanges.ANY),
+    FLAP(5000, RingChanges.ANY),
+    LOSSY(5000, RingChanges.ANY),
+    LOSSY_BULK(5000, RingChanges.ANY),
+    SLOW(6500, RingChanges.ANY),
+    // The second victim cannot be evicted before a lease of its own has ended. Two promises take 9166 ms.
+    IN_GATHER(9500, RingChanges.ANY),
+    IN_COMMIT(9500, RingChanges.ANY),
+    IN_RECOVERY(9500, RingChanges.ANY),
     PAUSE(3000, RingChanges.NONE),
     STUTTER(3000, RingChanges.NONE),
-    LONG_PAUSE(4500, RingChanges.ANY),
-    PAUSE_CUT(4500, RingChanges.ONE),
-    REJECT(4500, RingChanges.ONE),
-    REJECT_IN(4500, RingChanges.ONE),
+    LONG_PAUSE(5000, RingChanges.ANY),
+    PAUSE_CUT(5000, RingChanges.ONE),
+    SUSPEND(5000, RingChanges.ANY),
+    FREEZE(5000, RingChanges.ANY),
+    REJECT(5000, RingChanges.ONE),
+    REJECT_IN(5000, RingChanges.ONE),
     REJECT_LINK(2000, RingChanges.NONE),
-    REJECT_LAST(4500, RingChanges.ONE),
-    DRIFT(4500, RingChanges.ONE),
+    REJECT_LAST(5000, RingChanges.ONE),
+    DRIFT(5000, RingChanges.ONE),
     // The second fault has a timeout of its own here too.
-    MERGE_CUT(7500, RingChanges.ANY),
-    RESTART_CUT(7500, RingChanges.ANY),
+    MERGE_CUT(9500, RingChanges.ANY),
+    RESTART_CUT(9500, RingChanges.ANY),
     BLINK(3000, RingChanges.NONE),
     // No ring delivers during an outage, so the only requirement is that all nodes return (property W-9).
     SWITCH(0, RingChanges.ALL_RETURN),
@@ -58,6 +61,7 @@ public enum FaultShape {
 
     private static final double MAX_STALLED_SHARE = 0.2;
     private static final double MAX_LATENCY_RATIO = 0.1;
+    private static final double MAX_TOLERANT_RATIO = 1.25;
 
     private enum RingChanges {
         NONE,
@@ -118,7 +122,21 @@ public enum FaultShape {
         };
     }
 
-    /** Describes the requirement. */
+    /** Returns whether nodes with tolerant times meet their requirement, which is relative to Corosync's timing. */
+    public boolean isTolerable(Probe.Result result, Probe.Result corosync, TotemSettings settings) {
+        // A join makes daemons skip the token timeout, while the victim is still quorate. The lease cannot allow that.
+        long corosyncMillis = this == RESTART_CUT
+                ? ShapeWriter.SECOND_FAULT_MILLIS + settings.tokenMillis() + settings.consensusMillis()
+                : corosync.longestGapMillis();
+        return result.longestGapMillis() <= Math.max(Probe.STALL_MILLIS, MAX_TOLERANT_RATIO * corosyncMillis);
+    }
+
+    /** Describes the requirement for tolerant times. */
+    public String tolerantRequirement() {
+        return MAX_TOLERANT_RATIO + " of Corosync's " + (this == RESTART_CUT ? "timeouts" : "gap");
+    }
+
+    /** Describes the requirement for adaptive times. */
     public String requirement() {
         String time = comparesLatency() ? "0.1 of Corosync's p99" : maxGapMillis / 1e3 + " s";
         return switch (ringChanges) {

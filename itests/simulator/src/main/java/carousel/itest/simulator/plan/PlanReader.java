@@ -37,6 +37,7 @@ public final class PlanReader {
     private int maxBytes = 200;
     private Action.Delay delay = new Action.Delay(DelayShape.UNIFORM, 200_000, 400_000);
     private boolean mixedFaults;
+    private boolean changesTimes;
     private int links;
     private final Set<Integer> daemons = new TreeSet<>();
     private final Set<Integer> olderNodes = new TreeSet<>();
@@ -174,6 +175,7 @@ public final class PlanReader {
         for (Step step : steps) {
             checkNodes(step.action().toString(), step.action().nodes());
             checkLinks(step.action());
+            changesTimes |= changesTimes(step.action());
         }
         checkLinkLayerLine("daemons", daemons);
         checkLinkLayerLine("older", olderNodes);
@@ -200,12 +202,18 @@ public final class PlanReader {
                 settings.parking());
     }
 
+    private static boolean changesTimes(Action action) {
+        return action instanceof PathActions.When when
+                ? changesTimes(when.action())
+                : action instanceof HostActions.Detection;
+    }
+
     private LinkLayer linkLayer() throws PlanFormatException {
         if (!Collections.disjoint(daemons, olderNodes)) {
             throw new PlanFormatException("a node cannot be in both \"daemons\" and \"older\"");
         }
         nodes.forEach(id -> votes.putIfAbsent(id, 1L));
-        LinkLayer layer = settings.linkLayer(links, daemons, olderNodes, votes);
+        LinkLayer layer = settings.linkLayer(links, daemons, olderNodes, votes, changesTimes);
         if (layer.totalVotes() == 0) {
             throw new PlanFormatException("at least one node must have a vote");
         }
@@ -227,7 +235,10 @@ public final class PlanReader {
         } else if (action instanceof PathActions.Reject reject && Math.max(0, reject.link()) >= links) {
             throw new PlanFormatException(
                     "\"" + action + "\" needs \"links " + Math.max(1, reject.link() + 1) + "\" or more");
-        } else if (links == 0 && action instanceof PathActions.MessageFilter) {
+        } else if (links == 0
+                && (action instanceof PathActions.MessageFilter
+                        || action instanceof HostActions.Detection
+                        || action instanceof HostActions.StopClock)) {
             throw new PlanFormatException("\"" + action + "\" needs the link layer; add \"links 1\"");
         } else if (links > 0 && (action instanceof Action.Clock || action instanceof Action.Gone)) {
             throw new PlanFormatException("\"" + action + "\" cannot be used with the link layer");

@@ -1,6 +1,7 @@
 package carousel.itest.simulator.plan;
 
 import carousel.api.totem.TotemSettings;
+import carousel.itest.simulator.EvictionTimes;
 import carousel.itest.simulator.LinkLayer;
 import java.util.Map;
 import java.util.Set;
@@ -17,6 +18,7 @@ final class ScenarioSettings {
 
     private final Map<String, Long> values = new TreeMap<>();
     private Parking parking = Parking.YES;
+    private boolean isTolerant;
 
     void read(LineScanner words) throws PlanFormatException {
         String name = words.word("a setting");
@@ -40,6 +42,7 @@ final class ScenarioSettings {
                     "miss_count_const",
                     "netmtu" -> values.put(name, words.integer(name, 0, MAX));
             case "cancel_token_hold_on_retransmit" -> values.put(name, words.takeIf("yes") ? 1L : no(words));
+            case "failure_detection" -> isTolerant = ActionReader.isTolerant(words);
             case "token_parking" -> parking = parking(words);
             default -> throw new PlanFormatException("unknown setting \"" + name + "\"");
         }
@@ -69,7 +72,13 @@ final class ScenarioSettings {
         values.put("send_join", millis);
     }
 
-    LinkLayer linkLayer(int links, Set<Integer> daemons, Set<Integer> olderNodes, SortedMap<Integer, Long> votes) {
+    LinkLayer linkLayer(
+            int links,
+            Set<Integer> daemons,
+            Set<Integer> olderNodes,
+            SortedMap<Integer, Long> votes,
+            boolean changesTimes) {
+        TotemSettings totem = of(1, votes.size(), true);
         long token = get("token", DEFAULT_TOKEN_MILLIS);
         long silence = values.containsKey("token_coefficient") ? effectiveTokenMillis(votes.size(), true) : token;
         return new LinkLayer(
@@ -78,7 +87,11 @@ final class ScenarioSettings {
                 olderNodes,
                 votes,
                 token,
-                silence + get("consensus", 0),
+                new EvictionTimes(
+                        silence + get("consensus", 0),
+                        totem.tokenMillis() + totem.consensusMillis(),
+                        isTolerant,
+                        changesTimes || (isTolerant && !olderNodes.isEmpty())),
                 get("quarantine_time", DEFAULT_QUARANTINE_MILLIS));
     }
 

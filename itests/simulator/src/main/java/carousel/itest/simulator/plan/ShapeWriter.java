@@ -16,7 +16,11 @@ public final class ShapeWriter {
     /** The cluster is calm by then, so that all properties apply. */
     private static final long FIRST_FAULT_MILLIS = 20_000;
 
+    /** In a standard scenario, a second fault follows the first after this time. */
+    static final long SECOND_FAULT_MILLIS = 1000;
+
     private static final long STANDARD_TOKEN_MILLIS = 3000;
+    private static final long DEFAULT_COEFFICIENT_MILLIS = 650;
 
     /** An overloaded node runs at least this long, so that the checker sees the gap between two pauses. */
     private static final long MIN_RUN_MILLIS = 25;
@@ -25,7 +29,7 @@ public final class ShapeWriter {
     private static final long MARGIN_MILLIS = 350;
 
     /** The lease is safe while each clock is within this many hundredths of a percent of real time. */
-    private static final int MAX_DRIFT = 100;
+    private static final int MAX_DRIFT = 1000;
 
     private static final int MAX_VOTES = 3;
 
@@ -36,6 +40,7 @@ public final class ShapeWriter {
     /** Whether victims and intensities are random instead of the standard ones. */
     private final boolean varies;
 
+    /** The unit of the lengths of random faults. */
     private long tokenMillis = STANDARD_TOKEN_MILLIS;
 
     private ShapeWriter(long seed, int nodeCount, boolean varies) {
@@ -99,6 +104,7 @@ public final class ShapeWriter {
         if (random.nextInt(5) == 0) {
             lines.add("faults mixed");
         }
+        randomDetection(durationMillis);
         List<FaultShape> shapes = new ArrayList<>(List.of(FaultShape.values()));
         shapes.removeIf(shape -> !shape.fits(nodeCount) || (shape.needsTwoLinks() && links < 2));
         for (long from = FIRST_FAULT_MILLIS + random.nextInt(3000); from < durationMillis; ) {
@@ -114,6 +120,40 @@ public final class ShapeWriter {
             from = to + (random.nextInt(3) == 0 ? 1 + random.nextInt(10_000) : 30_000 + random.nextInt(15_000));
         }
         lines.add("set token_parking " + oneOf("yes", "yes", "mixed", "no"));
+    }
+
+    /** Gives a third of the scenarios tolerant times, and a sixth both kinds. */
+    private void randomDetection(long durationMillis) {
+        int kind = random.nextInt(6);
+        if (kind > 2) {
+            return;
+        }
+        lines.add("set failure_detection tolerant");
+        long tolerantMillis = (tokenMillis + DEFAULT_COEFFICIENT_MILLIS * (nodeCount - 2)) * 11 / 5;
+        if (kind == 0) {
+            shuffledNodes().subList(0, random.nextInt(nodeCount)).forEach(node -> detection(0, node, false));
+            // The lease is safe only if at most one node shortens its times during a promise (protocol rule O-20).
+            for (long time = FIRST_FAULT_MILLIS; time < durationMillis; time += 2 * tolerantMillis) {
+                time += random.nextLong(tolerantMillis);
+                changeDetection(time, 1 + random.nextInt(nodeCount), durationMillis);
+            }
+        } else if (kind == 1) {
+            tokenMillis = tolerantMillis * 5 / 6; // The lengths of the faults then lie around the tolerated ones.
+        }
+    }
+
+    /** Changes a node's times by a reload or by a restart. */
+    private void changeDetection(long millis, int node, long durationMillis) {
+        if (millis < durationMillis) {
+            detection(millis, node, random.nextBoolean());
+            if (random.nextBoolean()) {
+                at(millis, "restart " + node);
+            }
+        }
+    }
+
+    private void detection(long millis, int node, boolean isTolerant) {
+        at(millis, new HostActions.Detection(node, isTolerant).toString());
     }
 
     /** Replaces some nodes, but not all, by daemons, by older nodes or by both. */
@@ -219,6 +259,8 @@ public final class ShapeWriter {
                 at(soonAfter(from, 0, to), "pause " + paused + " " + millis + " ms");
                 at(soonAfter(from, 0, to), "partition " + victim);
             }
+            case SUSPEND -> stopHosts("suspend", nodes, from, to);
+            case FREEZE -> stopHosts("freeze", nodes, from, to);
             case REJECT -> at(from, "reject " + victim + " drop-outgoing");
             case REJECT_IN -> at(from, "reject " + victim);
             case REJECT_LINK -> at(from, "reject " + victim + " link 0" + maybeDropOutgoing());
@@ -229,13 +271,13 @@ public final class ShapeWriter {
             case DRIFT -> {
                 // The worst case for the lease: it lasts longest, and the promises end soonest.
                 nodes.forEach(node -> drift(from, node, node == victim ? -MAX_DRIFT : MAX_DRIFT));
-                at(soonAfter(from, 1000, to), "partition " + victim);
+                at(soonAfter(from, SECOND_FAULT_MILLIS, to), "partition " + victim);
             }
             case MERGE_CUT -> mergeDuringCut(victim, first, from, to);
             case RESTART_CUT -> {
                 at(from, "partition " + victim);
                 for (int node : nodes.subList(0, (int) vary(1, 1, nodeCount - 1))) {
-                    at(soonAfter(from, 1000, to), "restart " + node);
+                    at(soonAfter(from, SECOND_FAULT_MILLIS, to), "restart " + node);
                 }
             }
             case BLINK -> blink(victim, from, to);
@@ -258,6 +300,18 @@ public final class ShapeWriter {
             at(time, "partition " + victim);
             time += vary(9000, tokenMillis / 4, 3 * tokenMillis);
             at(Math.min(time, to), "heal");
+        }
+    }
+
+    /** Stops the last node's host. A random scenario can stop more hosts, and cut the node off when it resumes. */
+    private void stopHosts(String action, List<Integer> nodes, long from, long to) {
+        long millis = vary(10_000, tokenMillis / 4, 4 * tokenMillis);
+        int count = varies && random.nextInt(3) == 0 ? 1 + random.nextInt(nodeCount) : 1;
+        for (int node : nodes.subList(nodeCount - count, nodeCount)) {
+            at(from, action + " " + node + " " + millis + " ms");
+        }
+        if (varies && random.nextBoolean()) {
+            at(soonAfter(from, 0, to), "partition " + nodes.get(nodeCount - 1));
         }
     }
 

@@ -1,6 +1,7 @@
 package carousel.itest.simulator.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -45,6 +46,22 @@ class FaultTableTest {
             """)
     void limitsDoNotDependOnTheClusterSize(int nodes, String faults) {
         succeed("--fault-table --no-baseline --nodes " + nodes + " --fault " + faults);
+    }
+
+    /** The script of CI adds the other faults. */
+    @Test
+    void tolerantTimesStallAtMostAQuarterLongerThanCorosyncsTiming() {
+        succeed("--fault-table --tolerant --nodes 3 --minutes 0.3 --fault poweroff,slow,no-data-out,restart-cut");
+    }
+
+    /** The script of CI adds larger rings. */
+    @ParameterizedTest
+    @CsvSource({"3, 1", "5, 2", "8, 4"})
+    void tolerantNodesSurviveWhatCorosyncsTimingSurvives(int nodes, int seed) {
+        String table = succeed("--tolerance-table --nodes " + nodes + " --seed " + seed)
+                .out();
+
+        assertFalse(table.contains(" 0 ms"), "nothing was compared:\n" + table);
     }
 
     /** With five nodes, Corosync's token and consensus timeouts add up to 10.89 s. */

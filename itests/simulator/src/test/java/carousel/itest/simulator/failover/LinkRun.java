@@ -1,5 +1,6 @@
 package carousel.itest.simulator.failover;
 
+import carousel.api.quorum.QuorumState;
 import carousel.api.totem.ConfigurationChange;
 import carousel.api.totem.QuarantinedNode.Reason;
 import carousel.itest.simulator.RunObserver;
@@ -12,7 +13,9 @@ import carousel.totem.internal.TotemComponent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Runs a scenario with the link layer, which checks all properties, and records its rings and losses of quorum. */
 final class LinkRun implements RunObserver {
@@ -26,6 +29,7 @@ final class LinkRun implements RunObserver {
     private final Simulation simulation;
     private final List<Ring> rings = new ArrayList<>();
     private final Map<Integer, Long> firstLossMillis = new TreeMap<>();
+    private final Set<Integer> notifiedOfALoss = new TreeSet<>();
     private final Map<Integer, Reason> quarantined = new TreeMap<>();
 
     private LinkRun(Simulation simulation) {
@@ -75,6 +79,17 @@ final class LinkRun implements RunObserver {
         if (simulation.nowMillis() >= FIRST_FAULT_MILLIS) {
             rings.add(new Ring(simulation.nowMillis(), node.id(), List.copyOf(ring.members())));
         }
+    }
+
+    @Override
+    public void quorumNotified(SimulatedNode node, QuorumState state) {
+        if (simulation.nowMillis() >= FIRST_FAULT_MILLIS && !state.quorate()) {
+            notifiedOfALoss.add(node.id());
+        }
+    }
+
+    List<Integer> nodesNotifiedOfALoss() {
+        return List.copyOf(notifiedOfALoss);
     }
 
     @Override

@@ -25,11 +25,13 @@ class LostMessagesTest {
                 "at 20 filter 0 from 3; at 20 filter 0 to 3",
                 "nodes 5; traffic 5/s 16..4000; at 20 filter 1000 to 3",
                 "nodes 5; traffic 5/s 16..4000; at 20 filter 1000 from 3",
+                "set failure_detection tolerant; at 20 filter 0 to 3; at 20 restart 3",
+                "set failure_detection tolerant; traffic 7/s; at 20 filter 0 from 3",
                 // The token rotates so often that a healthy receiver would reach the limit first.
                 "set fail_recv_const 50; at 20 filter 0 from 3"
             })
     void quarantinesOnlyTheNodeAtFault(String fault) throws PlanFormatException {
-        LinkRun run = LinkRun.of("seconds 50; " + fault);
+        LinkRun run = LinkRun.of("seconds 32; " + fault);
 
         assertEquals(NODE_3, run.quarantined());
         assertEquals(List.of(3), run.nodesThatLostQuorum());

@@ -2,9 +2,24 @@ package carousel.itest.simulator.mutation;
 
 /** Deliberate bugs in failure detection and in the lease. */
 final class FailoverMistakes {
-    /** The only one in the quorum service. */
+    /** This one and the next are in the quorum service. */
     static final Mutation NO_LEASE = Mutation.of(
             "the quorum service ignores the lease", "QuorumService", "!lease.covers(counted.ring())", "false");
+
+    static final Mutation SUSPEND_NOT_COUNTED = Mutation.of(
+            "a query ignores a suspend", "LeaseTracker", "lease.afterSuspend(clock.suspendedNanos())", "lease");
+
+    static final Mutation EVICTION_NOT_NOTICED = Mutation.of(
+            "a node ignores that the others have continued without it",
+            "LeaseKeeper",
+            "if (ringSequence == 0 ||",
+            "if (true ||");
+
+    static final Mutation MARGIN_FOR_ONE_CLOCK = Mutation.of(
+            "a node allows only for its own clock's drift",
+            "FailoverTiming",
+            "FAST_CLOCK_STEPS = 11;",
+            "FAST_CLOCK_STEPS = 10;");
 
     static final Mutation NO_GATE =
             Mutation.of("a ring is committed despite promises", "CommitGate", "if (waitNanos <= 0) {", "if (true) {");
@@ -12,8 +27,8 @@ final class FailoverMistakes {
     static final Mutation NO_WAIT_AFTER_RESTART = Mutation.of(
             "a restarted node ignores the promises of its previous process",
             "GivenPromises",
-            "long waitNanos = startWaitNanos(longestNanos);",
-            "long waitNanos = 0;");
+            "long ownWaitNanos = startWaitNanos(longestNanos);",
+            "long ownWaitNanos = 0;");
 
     static final Mutation NO_OVERLAP_PUBLISHED = Mutation.of(
             "a ring without a lease publishes no overlap", "LeaseKeeper", "corosyncMillis + deviceMillis", "0");

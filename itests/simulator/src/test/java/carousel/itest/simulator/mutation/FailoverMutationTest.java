@@ -28,6 +28,10 @@ class FailoverMutationTest {
     private static final String EARLY_CONSENSUS_TIMEOUT = "nodes 4; votes 1=2 2=1 3=1 4=1; set token_coefficient 0;"
             + " set consensus 1000; at 20 partition 3; at 20 pause 3 8000 ms; at 20 leave 4";
 
+    /** The node is paused, so only its lease ends its quorum. */
+    private static final String DRIFTING_CLOCKS =
+            "at 20 partition 3; at 20 pause 3 8000 ms; at 0 drift 1 +N%; at 0 drift 2 +N%; at 0 drift 3 -N%";
+
     @TempDir
     Path directory = Path.of("");
 
@@ -38,6 +42,11 @@ class FailoverMutationTest {
                         "V-1",
                         FailoverMistakes.NO_WAIT_AFTER_RESTART,
                         "set token_coefficient 0; set consensus 1000; at 25 partition 3; at 25 restart 1; at 25 restart 2"),
+                arguments("V-1", FailoverMistakes.MARGIN_FOR_ONE_CLOCK, DRIFTING_CLOCKS.replace("N", "10")),
+                arguments(
+                        "V-3",
+                        FailoverMistakes.EVICTION_NOT_NOTICED,
+                        "at 20 freeze 1 8000 ms; at 20 partition 1; at 28 heal"),
                 arguments("V-2", FailoverMistakes.NO_OVERLAP_PUBLISHED, "daemons 2; " + MERGE_DURING_CUT),
                 arguments("W-2", FailoverMistakes.LATE_WITHDRAWAL, "at 20 partition 3"),
                 arguments("W-3", FailoverMistakes.EARLY_EVICTION_OF_A_DAEMON, "daemons 3; at 20 partition 3"),
@@ -73,12 +82,17 @@ class FailoverMutationTest {
         }
     }
 
-    /** The node is paused, so only its lease ends its quorum. */
+    @Test
+    void twoPartitionsAreQuorateIfTheLeaseMissesASuspend() throws IOException, PlanFormatException {
+        Plan plan = passingPlan("at 20 suspend 3 8000 ms");
+        try (MutantLoader mutant = MutantLoader.ofQuorum(FailoverMistakes.SUSPEND_NOT_COUNTED, directory)) {
+            assertViolates("V-1", new Experiment(plan, 1, new TotemComponent(), mutant::counter));
+        }
+    }
+
     @Test
     void twoPartitionsAreQuorateIfTheClocksDriftTooFar() throws PlanFormatException {
-        String steps = "at 20 partition 3; at 20 pause 3 8000 ms; at 0 drift 1 +N%; at 0 drift 2 +N%; at 0 drift 3 -N%";
-        passingPlan(steps.replace("N", "1"));
-        assertViolates("V-1", new Experiment(plan(steps.replace("N", "5")), 1, new TotemComponent()));
+        assertViolates("V-1", new Experiment(plan(DRIFTING_CLOCKS.replace("N", "15")), 1, new TotemComponent()));
     }
 
     /** The lease is switched off too, because its end would violate W-7 before the eviction violates W-1. */

@@ -35,6 +35,10 @@ class SingletonMutationTest {
     private static final Mutation NO_GUARD_DEADLINE =
             Mutation.of("the guard gets no lease", "InstanceLease", "holder = next;", "");
 
+    private static final Mutation NO_EXPIRY = Mutation.of(
+                    "an instance outlives its permit and its lease", "Permit", "kill = action;", "")
+            .and("return lease;", "return new InstanceLease(carousel.api.totem.Lease.NOT_REQUIRED, () -> 0, () -> 0);");
+
     private static final Mutation FALLING_TOKENS = Mutation.of(
             "an instance gets a token that falls with time",
             "Permit",
@@ -48,7 +52,8 @@ class SingletonMutationTest {
         return List.of(
                 arguments("G-1", NO_STOP_TIME, "at 20 partition 1"),
                 arguments("G-1", NO_GUARD_DEADLINE, "at 20 pause 1 15000 ms"),
-                arguments("G-2", FALLING_TOKENS, "at 20 poweroff 1"));
+                arguments("G-2", FALLING_TOKENS, "at 20 poweroff 1"),
+                arguments("G-4", NO_EXPIRY, "at 20 freeze 1 15000 ms"));
     }
 
     /** Runs a scenario with the classes of its own class loader. */

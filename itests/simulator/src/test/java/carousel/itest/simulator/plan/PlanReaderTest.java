@@ -3,6 +3,7 @@ package carousel.itest.simulator.plan;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import carousel.itest.simulator.EvictionTimes;
 import carousel.itest.simulator.LinkLayer;
 import java.util.List;
 import java.util.Map;
@@ -50,10 +51,17 @@ class PlanReaderTest {
                 "drift 2 +1.0%",
                 "corrupt 1%",
                 "corrupt 0.1% anywhere",
+                "filter 1000 from 1 to 2",
+                "suspend 1 500 ms",
+                "freeze 1 500 ms",
+                "detection 1 tolerant",
                 "tell the ring has been idle, so far"
             })
     void printsEachActionAsItWasParsed(String text) throws PlanFormatException {
-        Plan plan = PlanReader.read(List.of(text.startsWith("reject") ? "links 2" : "", "at 1 " + text), 0, 0);
+        Plan plan = PlanReader.read(
+                List.of(text.matches("(reject|filter|suspend|freeze|detection) .*") ? "links 2" : "", "at 1 " + text),
+                0,
+                0);
         assertEquals(text, plan.steps().get(0).action().toString());
     }
 
@@ -62,14 +70,24 @@ class PlanReaderTest {
         List<String> lines = List.of("nodes 5", "links 2", "daemons 4 5", "older 1", "votes 2=3 5=0", "set token 1000");
         Plan plan = PlanReader.read(lines, 0, 0);
         SortedMap<Integer, Long> weighted = new TreeMap<>(Map.of(1, 1L, 2, 3L, 3, 1L, 4, 1L, 5, 0L));
-        assertEquals(new LinkLayer(2, Set.of(4, 5), Set.of(1), weighted, 1000, 1000, 10_000), plan.linkLayer());
+        assertEquals(
+                new LinkLayer(
+                        2,
+                        Set.of(4, 5),
+                        Set.of(1),
+                        weighted,
+                        1000,
+                        new EvictionTimes(1000, 6490, false, false),
+                        10_000),
+                plan.linkLayer());
         assertEquals(2950, plan.nodes().get(0).tokenMillis());
 
         List<String> explicit = List.of("nodes 5", "links 1", "set token_coefficient 100", "set consensus 4000");
         assertEquals(
                 7300,
                 Objects.requireNonNull(PlanReader.read(explicit, 0, 0).linkLayer())
-                        .evictionMillis());
+                        .times()
+                        .adaptiveMillis());
     }
 
     @ParameterizedTest
