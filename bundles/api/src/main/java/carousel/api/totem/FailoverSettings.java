@@ -31,6 +31,8 @@ public record FailoverSettings(
     /** The default of {@code totem.quarantine_time}. */
     public static final long DEFAULT_QUARANTINE_MILLIS = 10_000;
 
+    private static final long MIN_RENEWAL_AND_MARGIN_MILLIS = 320;
+
     /**
      * Disables fast retransmission, fast eviction and quarantine, which gives Corosync's exact timing. A ring member
      * starts with these settings.
@@ -103,7 +105,9 @@ public record FailoverSettings(
      */
     public FailoverSettings tolerant(TotemSettings totem, long pingIntervalMillis, long pingTimeoutMillis) {
         long daemonMillis = totem.tokenMillis() + totem.consensusMillis();
-        long survivedMillis = Math.max(daemonMillis - pingIntervalMillis, Math.max(pingTimeoutMillis, baseTokenMillis));
+        // A lease that is counted for the daemon's time loses its renewal interval and the margin for probes.
+        long lostMillis = Math.min(pingIntervalMillis, Math.max(baseTokenMillis / 4, MIN_RENEWAL_AND_MARGIN_MILLIS));
+        long survivedMillis = Math.max(daemonMillis - lostMillis, Math.max(pingTimeoutMillis, baseTokenMillis));
         return new FailoverSettings(
                 enabled,
                 baseTokenMillis,

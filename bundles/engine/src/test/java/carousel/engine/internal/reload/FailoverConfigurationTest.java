@@ -87,7 +87,8 @@ class FailoverConfigurationTest {
         FailoverSettings fast = FailoverSettings.defaults(3000, List.of(1, 2, 3));
         TotemSettings totem = TotemSettings.defaults(1, 3650);
 
-        assertEquals(8030 - 912, fast.tolerant(totem, 912, 1825).interruptionMillis());
+        assertEquals(8030 - 750, fast.tolerant(totem, 912, 1825).interruptionMillis());
+        assertEquals(8030 - 200, fast.tolerant(totem, 200, 1825).interruptionMillis());
         assertEquals(8030, fast.tolerant(totem, 912, 60_000).interruptionMillis());
     }
 

@@ -40,7 +40,7 @@ class LeaseTimesTest {
         for (int i = 0; i < 8; i++) {
             cluster.node(2).isCut = true;
             cluster.node(3).isCut = true;
-            cluster.runMillis(DAEMON_MILLIS - 3650 / 4);
+            cluster.runMillis(DAEMON_MILLIS - 750);
             cluster.node(2).isCut = false;
             cluster.node(3).isCut = false;
             cluster.runMillis(2000 + 90 * i);
