@@ -28,6 +28,9 @@ final class ToleranceTable {
     private static final String ROW = "| %-14s | %-17s | %-9s | %s |%n";
     private static final long MARGIN_MILLIS = 300;
 
+    /** A lease lasts for the eviction time less its age, so a longer pause of a majority can end it. */
+    private static final long RENEWAL_MILLIS = 750;
+
     /** The links have their final timeouts after this time, plus two token timeouts. */
     private static final long CALM_MILLIS = 13_000;
 
@@ -108,8 +111,8 @@ final class ToleranceTable {
         return List.of(
                 2 * eviction,
                 eviction + MARGIN_MILLIS,
-                eviction - MARGIN_MILLIS,
-                eviction - token / 4 + MARGIN_MILLIS,
+                eviction - RENEWAL_MILLIS,
+                eviction - Math.max(token / 4 - MARGIN_MILLIS, RENEWAL_MILLIS + 100),
                 eviction - token / 4 - MARGIN_MILLIS,
                 eviction - token / 2,
                 eviction - token * 3 / 4,
