@@ -61,7 +61,7 @@ typedef Node {
     byte abandoned; /* The ring before it. Used only without the second rotation. */
     byte wait;      /* The rest of the wait after a restart (O-5). */
     byte settled;   /* The nodes that have reported that they are past their own wait. */
-    byte longWait;  /* The rest of the wait of the nodes with the longer times, after this one's restart (O-20). */
+    byte longWait;  /* The rest of the wait of the nodes with the longer times, after this one's restart (O-14). */
     byte majority;  /* The last ring with a quorum that this process has committed. Used only with `outside`. */
     bit isShort;    /* Whether the node has the shorter times. */
     bit forming     /* Whether the other members may still commit the ring. */
@@ -76,7 +76,7 @@ typedef Promise {
     byte leftOut;   /* Its last ring with a quorum and without the holder, and whether that ring has formed (O-13). */
     bit hasFormed;
     bit isReleased; /* Whether the holder has released this process. Used only after a restart. */
-    byte outsideGiven; /* The time left of a promise from outside the ring, and the end of its range (O-21). */
+    byte outsideGiven; /* The time left of a promise from outside the ring, and the end of its range (O-15). */
     byte outsideRing;
     byte pongTicks; /* In flight: the time that the holder would count, the range of rings, and two flags. */
     byte pongSince;
@@ -314,7 +314,7 @@ proctype Ring(byte members) {
     od
 }
 
-/* O-2, O-13 and O-21 */
+/* O-2, O-13 and O-15 */
 #define COVERS(sequence) ((PROMISE.pongSince <= (sequence) || noSince) && \
         ((sequence) <= PROMISE.pongCurrent || noCurrent))
 #define MAY_LEARN (PROMISE.pongLeftOut && PROMISE.pongSince > X.firstRing && !noLeftOut)
@@ -370,7 +370,7 @@ inline givePromise() {
     sendPong(PROMISE.since, SEQUENCE(ME.committed), false)
 }
 
-/* O-21: `noted` is the ring in the holder's note, which may be out of date. */
+/* O-15: `noted` is the ring in the holder's note, which may be out of date. */
 inline giveFromOutside() {
     printf("node %d promises node %d %d ticks from outside ring %d\n", n, x, fastRate * ticks, noted);
     EXTEND(PROMISE.outsideGiven);
@@ -474,7 +474,7 @@ inline restart(shortens) {
     restartsLeft--;
     ME.committed = RING((noStoredSequence -> 1 : SEQUENCE(ME.committed)), 0);
     ME.forming = false;
-    /* A peer checks O-20 only at its commit, so this assumes that a new process does not join a ring in formation. */
+    /* A peer checks O-14 only at its commit, so this assumes that a new process does not join a ring in formation. */
     for (i : 0 .. nodes - 1) { node[i].forming = node[i].forming && !(shortens && HAS(node[i].committed, n)) }
     ME.majority = 0;
     ME.isShort = ME.isShort || shortens;

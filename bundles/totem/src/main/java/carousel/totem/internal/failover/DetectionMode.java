@@ -33,7 +33,7 @@ public final class DetectionMode {
                 && !peers.links().equals(Connectivity.NONE);
     }
 
-    /** Returns the ring in which a peer uses the lease but has lost contact with a majority, or 0 (protocol rule O-21). */
+    /** Returns the ring in which a peer uses the lease but has lost contact with a majority, or 0 (protocol rule O-15). */
     public long ringWithoutMajority(int nodeId) {
         RingNote note = peers.note(nodeId);
         return note.isFast() && !note.hasMajority() && !note.hasDiscardedPromises() ? note.ringSequence() : 0;

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the lease safe while nodes have different times, as during a reload, an upgrade or a rollback (protocol rule
- * O-20). A node waits only for its own longest promise after a restart, and only for the lease that it knows before it
+ * O-14). A node waits only for its own longest promise after a restart, and only for the lease that it knows before it
  * takes over a singleton. The nodes with the longer times make up the difference.
  */
 public final class PeerTimes {

@@ -92,7 +92,7 @@ final class GivenPromises {
 
     /**
      * Adds a promise to a pong that has none, if this node is in no majority and the peer's ring needs its votes (protocol
-     * rule O-21). The peer then keeps its lease until a ring with this node may be committed.
+     * rule O-15). The peer then keeps its lease until a ring with this node may be committed.
      *
      * @param peerRing the peer's installed ring, or 0 if the peer needs no such promise
      */
@@ -167,7 +167,7 @@ final class GivenPromises {
 
     /**
      * Returns how long the promises of a member's previous process can still forbid a ring, or 0 (protocol rules O-5,
-     * O-20). They do not matter if other members that have forgotten no promise have a majority, because one of those has
+     * O-14). They do not matter if other members that have forgotten no promise have a majority, because one of those has
      * then promised every node that holds a lease.
      */
     long restartWaitNanos(NodeSet ring, long longestNanos, PeerTimes peerTimes) {

@@ -289,7 +289,7 @@ public final class LeaseKeeper implements HeartbeatUser {
             return;
         }
         long durationNanos = PromiseField.durationNanos(pong, at);
-        // A promise from outside only extends a lease, because its giver may have forgotten earlier rings (O-21).
+        // A promise from outside only extends a lease, because its giver may have forgotten earlier rings (O-15).
         boolean isAcceptable =
                 PromiseField.isFromOutside(pong, at) ? isRequired && isHeld() : context.members.contains(hostId);
         if (context.running

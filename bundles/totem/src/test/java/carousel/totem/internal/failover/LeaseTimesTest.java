@@ -87,7 +87,7 @@ class LeaseTimesTest {
     }
 
     @Test
-    void O20_leaseIsNoLongerThanANodeWithFastTimesExpects() {
+    void O14_leaseIsNoLongerThanANodeWithFastTimesExpects() {
         TestCluster cluster = cluster(2, 3);
 
         cluster.node(3).isPaused = true;
@@ -97,7 +97,7 @@ class LeaseTimesTest {
     }
 
     @Test
-    void O20_nodeWithFastTimesPublishesTheLongestLeaseOfItsPeers() {
+    void O14_nodeWithFastTimesPublishesTheLongestLeaseOfItsPeers() {
         TestCluster cluster = cluster(2, 3);
 
         long leaseMillis = cluster.node(1).lease.times().leaseMillis();
@@ -108,7 +108,7 @@ class LeaseTimesTest {
 
     /** Node 3's lease rests on node 1 alone, which forgets its promise and waits only for its own short times. */
     @Test
-    void O20_tolerantNodeWaitsForThePromisesThatARolledBackNodeHasForgotten() {
+    void O14_tolerantNodeWaitsForThePromisesThatARolledBackNodeHasForgotten() {
         TestCluster cluster = cluster(1, 2, 3);
         cluster.node(2).isCut = true;
         cluster.runMillis(20_000);
@@ -122,7 +122,7 @@ class LeaseTimesTest {
     }
 
     @Test
-    void O21_quarantinedNodeKeepsTheLastMemberQuorate() {
+    void O15_quarantinedNodeKeepsTheLastMemberQuorate() {
         TestCluster cluster = QuarantineTest.withQuarantinedNode();
         cluster.node(1).hasLostQuorum = false;
 
@@ -133,7 +133,7 @@ class LeaseTimesTest {
     }
 
     @Test
-    void O21_nodeThatReturnsJustAfterAFailureKeepsTheLastMemberQuorate() {
+    void O15_nodeThatReturnsJustAfterAFailureKeepsTheLastMemberQuorate() {
         TestCluster cluster = cluster(1, 2, 3);
         cluster.node(3).isCut = true;
         cluster.runMillis(20_000);
@@ -148,7 +148,7 @@ class LeaseTimesTest {
 
     /** The giver may have forgotten a ring without the holder, so only a lease that is still running can be extended. */
     @Test
-    void O21_promiseFromOutsideStartsNoLease() {
+    void O15_promiseFromOutsideStartsNoLease() {
         TestCluster cluster = cluster();
         cluster.node(1).isPaused = true;
         cluster.node(1).isCut = true;

@@ -132,7 +132,7 @@ public final class ShapeWriter {
         long tolerantMillis = (tokenMillis + DEFAULT_COEFFICIENT_MILLIS * (nodeCount - 2)) * 11 / 5;
         if (kind == 0) {
             shuffledNodes().subList(0, random.nextInt(nodeCount)).forEach(node -> detection(0, node, false));
-            // The lease is safe only if at most one node shortens its times during a promise (protocol rule O-20).
+            // The lease is safe only if at most one node shortens its times during a promise (protocol rule O-14).
             for (long time = FIRST_FAULT_MILLIS; time < durationMillis; time += 2 * tolerantMillis) {
                 time += random.nextLong(tolerantMillis);
                 changeDetection(time, 1 + random.nextInt(nodeCount), durationMillis);
