@@ -28,13 +28,13 @@ public final class FloatingKeys {
     private static final int MAX_REPEAT = 100;
     private static final Pattern WEIGHT = Pattern.compile("[+-]?[0-9]{1,3}");
     private static final Pattern NEWER_THAN_030 = Pattern.compile("vip\\.[^.]+\\.other_ports|floating\\.[^.]+\\."
-            + "((addr|interface|weight)\\..+|reverse|preempt_nodes|garp_.+|verify_link)");
+            + "((addr|interface|weight)\\..+|reverse|preempt_nodes|garp_.+|verify_link|quorum|whole)");
     private static final Pattern PREFIX_LENGTH = Pattern.compile("[1-9][0-9]{0,2}");
     private static final Pattern APPLICATION = Pattern.compile("[!-~]{0,255}");
 
     static final KeyTable KEYS = new KeyTable("maglev-floating", "maglev.floating.NAME");
 
-    /** Addresses that move together, each with an optional {@code /PREFIX}. */
+    /** Addresses that move together, each with an optional {@code /PREFIX}. Without any, only commands run. */
     private static final Key ADDR = KEYS.add(Key.list("addr").defaultIs("that of `vip.NAME`"));
 
     /** More addresses, for a list that exceeds one line. PART is any name. */
@@ -47,8 +47,14 @@ public final class FloatingKeys {
     private static final Key PART_INTERFACE =
             KEYS.add(Key.list("interface.PART").defaultIs("as `interface`"));
 
-    /** Whether the nodes probe each other on the interface of each address. */
+    /** Whether the nodes probe for the addresses, and probe each other, on the interface of each address. */
     private static final Key VERIFY_LINK = KEYS.add(Key.flag("verify_link", true));
+
+    /** Whether an owner needs quorum. With {@code no}, a node takes addresses for which no host answers. */
+    private static final Key QUORUM = KEYS.add(Key.flag("quorum", true));
+
+    /** Whether a node that cannot serve every address takes none. */
+    private static final Key WHOLE = KEYS.add(Key.flag("whole", false));
 
     /** The priority of node ID. The highest wins, and 0 excludes the node. */
     private static final Key PRIORITY =
@@ -126,7 +132,9 @@ public final class FloatingKeys {
                     checks(prefix, name),
                     keys.text(APPLICATION_NAME.in(prefix), APPLICATION, "the name of a SAM application"),
                     announcements(prefix),
-                    keys.flag(VERIFY_LINK.in(prefix))));
+                    keys.flag(VERIFY_LINK.in(prefix)),
+                    keys.flag(QUORUM.in(prefix)),
+                    keys.flag(WHOLE.in(prefix))));
         }
         return all;
     }
@@ -151,9 +159,6 @@ public final class FloatingKeys {
             for (String text : keys.list(key, "")) {
                 addresses.put(address(key, text), own.names().isEmpty() ? common : own);
             }
-        }
-        if (addresses.isEmpty()) {
-            throw KeyReader.invalid(prefix + "addr", "", "an IP address");
         }
         return addresses;
     }

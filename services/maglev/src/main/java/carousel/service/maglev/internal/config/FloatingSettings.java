@@ -11,11 +11,14 @@ import java.util.stream.Collectors;
 /**
  * A set of addresses that one node owns at a time.
  *
+ * @param addresses empty for a set that only elects an owner and runs commands
  * @param interfacesByAddress the interfaces that may carry each address
  * @param priorities by node id; the node with the highest priority is preferred, and 0 excludes a node
  * @param checks their results are local, and the nodes do not vote on them
  * @param application the name of a SAM application that must run on the owner; empty for none
- * @param verifiesLink whether the nodes probe each other on the interfaces of the addresses
+ * @param verifiesLink whether the nodes probe for the addresses, and probe each other on their interfaces
+ * @param needsQuorum whether only a node with quorum may own the addresses
+ * @param isWhole whether a node that cannot serve every address takes none
  */
 public record FloatingSettings(
         String name,
@@ -26,7 +29,9 @@ public record FloatingSettings(
         List<TrackedCheck> checks,
         String application,
         Announcements announcements,
-        boolean verifiesLink) {
+        boolean verifiesLink,
+        boolean needsQuorum,
+        boolean isWhole) {
     static final int DEFAULT_PRIORITY = 100;
     static final int MAX_PRIORITY = 255;
 

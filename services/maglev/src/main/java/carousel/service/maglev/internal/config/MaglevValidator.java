@@ -6,6 +6,7 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.SectionValidator;
 import carousel.service.maglev.internal.health.Check;
 import carousel.text.Printable;
+import carousel.text.value.Booleans;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,10 +34,18 @@ public final class MaglevValidator implements SectionValidator {
                 mistakes.add("maglev: " + key + " refers to " + missing);
             }
         });
+        for (FloatingSettings floating : floating(configuration.keys())) {
+            String commands = MapKeys.PREFIX + MapKeys.COMMAND_PREFIX + floating.name() + ".notify";
+            if (floating.addresses().isEmpty()
+                    && configuration.keys().keySet().stream().noneMatch(key -> key.startsWith(commands))) {
+                mistakes.add("maglev: maglev.floating." + floating.name()
+                        + " has neither an address nor a notify command. Set its key addr, or correct the name");
+            }
+        }
         return mistakes;
     }
 
-    /** Returns the checks that wait for a floating address, while the address waits for them. */
+    /** Returns the checks that wait for an address that waits for them, and the singletons without quorum. */
     @Override
     public List<String> errors(ClusterConfiguration configuration) {
         return errors(configuration.keys());
@@ -47,6 +56,10 @@ public final class MaglevValidator implements SectionValidator {
         Map<String, ApplicationCheck> applications = ApplicationCheck.of(keys);
         for (FloatingSettings floating : floating(keys)) {
             ApplicationCheck health = applications.get(floating.application());
+            if (!floating.needsQuorum() && isSingleton(floating.application(), keys)) {
+                errors.add("maglev: maglev.floating." + floating.name() + ".quorum is no, but the application "
+                        + floating.application() + " is a singleton, which runs only with quorum. Remove that key");
+            }
             for (FloatingSettings.Address address : floating.addresses()) {
                 if (address.isBalanced()) {
                     continue; // A backend on this host has the address even without an owner.
@@ -67,6 +80,14 @@ public final class MaglevValidator implements SectionValidator {
             }
         }
         return errors;
+    }
+
+    private static boolean isSingleton(String application, Map<String, String> keys) {
+        return keys.entrySet().stream()
+                .filter(entry -> APPLICATION_NAME.matcher(entry.getKey()).matches()
+                        && entry.getValue().equals(application))
+                .map(entry -> keys.getOrDefault(entry.getKey().replaceFirst("name$", "singleton"), ""))
+                .anyMatch(value -> Booleans.parse(value).orElse(false));
     }
 
     /** Returns the floating addresses in the keys of corosync.conf, or none if the section is invalid. */

@@ -137,7 +137,6 @@ class ConfigurationParserTest {
                 "pool.web.backend.b.encap: nat | The pool web combines encap nat with another encap or a fallback pool; use nat for all backends or none.",
                 "vip.web.affinity_prefix: 33 | maglev.vip.web.affinity_prefix is \"33\", expected a number from 0 to 32.",
                 "check.web.host: example.com | maglev.check.web.host does not apply to a check of type tcp; remove the key or change the type.",
-                "floating.a.preempt: yes | maglev.floating.a.addr is \"\", expected an IP address.",
                 "floating.a.addr: 10.0.0.1/33 | maglev.floating.a.addr is \"10.0.0.1/33\", expected a prefix length from 1 to 32.",
                 "floating.a.addr: 10.0.0.1 10.0.0.1/24 | maglev.floating.a.addr is \"10.0.0.1/24\", expected an address that occurs only once in maglev.floating.",
                 "floating.web.priority.one: 5 | maglev.floating.web.priority.one is \"one\", expected a key that ends with the id of a node.",

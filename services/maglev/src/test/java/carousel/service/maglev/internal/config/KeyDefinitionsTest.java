@@ -52,6 +52,7 @@ class KeyDefinitionsTest {
             affinity_prefix=24 snat=yes via=backend vip=web host=example.com status=200 verify=yes send=a expect=a
             send_hex=00 expect_hex=00 query=example.com query_type=a interface=eth0 preempt=yes check_addr=::1
             application=nginx more=192.0.2.3 lan=eth1 verify_link=no preempt_nodes=1 reverse=web
+            quorum=no whole=yes
             """);
 
     /** The setting without which a key has no effect. */

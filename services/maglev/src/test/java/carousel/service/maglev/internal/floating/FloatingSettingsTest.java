@@ -52,6 +52,17 @@ class FloatingSettingsTest {
     }
 
     @Test
+    void sectionNeedsQuorumAndMaySplitByDefaultAndNeedsNoAddress() {
+        FloatingSettings plain = TestElectors.parse("a", "addr: 192.0.2.1");
+        assertTrue(plain.needsQuorum());
+        assertFalse(plain.isWhole());
+        FloatingSettings other = TestElectors.parse("a", "quorum: no", "whole: yes");
+        assertFalse(other.needsQuorum());
+        assertTrue(other.isWhole());
+        assertEquals(List.of(), other.addresses());
+    }
+
+    @Test
     void keysOfRelease030AreNotNew() {
         Stream.of(
                         "addr",
