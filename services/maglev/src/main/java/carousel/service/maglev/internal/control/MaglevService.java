@@ -11,6 +11,8 @@ import carousel.api.sam.Sam;
 import carousel.api.service.AbstractClusterService;
 import carousel.api.service.LocalService;
 import carousel.api.service.ServiceContext;
+import carousel.api.totem.Lease;
+import carousel.api.totem.LeaseListener;
 import carousel.service.maglev.internal.agreement.AgreedState;
 import carousel.service.maglev.internal.config.MaglevSettings;
 import carousel.service.maglev.internal.config.MapKeys;
@@ -42,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * Runs a balancer while the node, cmap and CPG are all available. Each may be bound or unbound on any thread. The
  * service has no ring messages of its own, because the balancers communicate through a process group.
  */
-public final class MaglevService extends AbstractClusterService implements LocalService {
+public final class MaglevService extends AbstractClusterService implements LocalService, LeaseListener {
     /** The message for a command on a node without {@code maglev.*} keys. */
     public static final String NOT_CONFIGURED = "The load balancer is not configured: this node has no maglev.* keys.";
 
@@ -342,6 +344,7 @@ public final class MaglevService extends AbstractClusterService implements Local
     @Override
     public void attach(ServiceContext node) {
         context = node;
+        keeper.setLease(node.control().lease());
         usePrograms(node.control().configuration());
         nodelist = node.control().configuration().nodes();
         Path stateDirectory = node.control().stateDirectory();
@@ -354,6 +357,11 @@ public final class MaglevService extends AbstractClusterService implements Local
         usePrograms(change.next());
         nodelist = change.next().nodes();
         drainStandbyNodes();
+    }
+
+    @Override
+    public void leaseChanged(Lease lease) {
+        keeper.setLease(lease);
     }
 
     @Override

@@ -4,6 +4,7 @@ import carousel.api.cmap.Icmap;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.node.NodeNames;
 import carousel.api.process.DaemonThreads;
+import carousel.api.totem.Lease;
 import carousel.service.maglev.internal.config.FloatingSettings;
 import carousel.service.maglev.internal.floating.NotifyCommands.Standing;
 import carousel.service.maglev.internal.floating.NotifyCommands.State;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -32,7 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class AddressKeeper implements ReconcileStep, FloatingHost {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
 
-    /** The interval of the passes while the node probes, announces, renews leases or watches an application. */
+    /** The interval of the passes while the node probes, announces or watches an application. */
     private static final long BUSY_INTERVAL_MILLIS = 250;
 
     /** The interval while the node only probes the other nodes. */
@@ -41,11 +43,14 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
     /** The reconcile loop normally triggers a pass before this time. */
     private static final long IDLE_INTERVAL_MILLIS = 1500;
 
+    /** Keeps the thread from spinning if a renewal is overdue again when a pass ends. */
+    private static final long MIN_INTERVAL_MILLIS = 20;
+
     private static final long STOP_TIMEOUT_MILLIS = 5000;
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(60);
 
-    /** An assignment expires after this time, because the other nodes evict a node whose event loop hangs. */
-    private static final long ASSIGNMENT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /** An assignment is repeated only once a second, so it must last longer than the lifetime of a short token timeout. */
+    private static final long MIN_ASSIGNMENT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** For this long after the node has served a balanced address, neighbours may still send its packets here. */
     private static final long HANDOVER_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -63,6 +68,7 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
     private volatile @Nullable AddressReadiness readiness;
     private volatile Assignment assignment = Assignment.NONE;
     private volatile long assignedNanos;
+    private volatile Lease lease = Lease.NOT_REQUIRED;
     private volatile Ability ability = Ability.NONE;
     private volatile List<Problem> problems = List.of();
     private volatile long forwardsUntilNanos = System.nanoTime();
@@ -70,6 +76,9 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
 
     /** Confined to the installer thread. */
     private @Nullable Thread thread;
+
+    /** When the last pass began. Confined to the keeper's thread. */
+    private long passedNanos = System.nanoTime();
 
     /** The quorum query and both listeners are called on the keeper's thread and must not block. */
     public AddressKeeper(
@@ -104,6 +113,15 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
         nodeId = newNodeId;
     }
 
+    /** Sets the node's quorum lease, whose times decide the lifetime of the addresses. It does not block. */
+    public void setLease(Lease next) {
+        boolean hasNewTimes = !next.times().equals(lease.times());
+        lease = next;
+        if (hasNewTimes) {
+            wakeups.release();
+        }
+    }
+
     public Ability ability() {
         return ability;
     }
@@ -132,7 +150,8 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
         try {
             while (!isStopped) {
                 wakeups.drainPermits();
-                long intervalMillis = pass();
+                long passMillis = pass();
+                long intervalMillis = Math.max(MIN_INTERVAL_MILLIS, memory.leases.millisUntilRenewal(System.nanoTime(), passMillis));
                 var unused = isStopped || wakeups.tryAcquire(intervalMillis, TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException e) {
@@ -155,13 +174,10 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
         if (hasApplication) {
             requirements.poll();
         }
-        // After a pause of the process, this thread can run before the event loop has withdrawn the assignment.
-        boolean isCurrent = System.nanoTime() - assignedNanos < ASSIGNMENT_NANOS
-                && (assignment.owned().isEmpty() || isQuorate.getAsBoolean());
+        Assignment valid = validAssignment();
         try (FloatingNetwork network = FloatingNetwork.open()) {
-            FloatingPass pass =
-                    new FloatingPass(nodeId, names, memory, network, now, isCurrent ? assignment : Assignment.NONE);
-            wanted.forEach(floating -> pass.visit(floating, requirements.of(floating, nodeId, now.findings())));
+            FloatingPass pass = new FloatingPass(nodeId, names, memory, network, now, valid);
+            wanted.forEach(floating -> pass.visit(floating, requirements.of(floating, nodeId, now.findings()), lifetime(floating, valid)));
             pass.finish();
             if (pass.servesBalancedAddress()) {
                 forwardsUntilNanos = System.nanoTime() + HANDOVER_NANOS;
@@ -180,6 +196,7 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
         } catch (IOException | RuntimeException | LinkageError e) {
             LOG.debug("A pass over the floating addresses has failed", e);
             memory.ports.closeAll();
+            removeAddresses();
             Map<String, Fitness> unfit = wanted.stream()
                     .collect(Collectors.toMap(
                             FloatingSettings::name,
@@ -192,6 +209,43 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
                     new Ability(unfit, ability.presence()),
                     List.of(new Problem("floating", "This node cannot serve floating addresses: " + e)));
             return IDLE_INTERVAL_MILLIS;
+        }
+    }
+
+    /**
+     * Returns the assignment without the sets that another node may have taken, because this node's event loop hangs or
+     * its process was paused. After a pause, the event loop can repeat an assignment before it learns of the eviction.
+     */
+    private Assignment validAssignment() {
+        long nowNanos = System.nanoTime();
+        long silentNanos = Math.max(nowNanos - assignedNanos, nowNanos - passedNanos);
+        passedNanos = nowNanos;
+        Assignment last = assignment;
+        if (!last.owned().isEmpty() && !isQuorate.getAsBoolean()) {
+            return Assignment.NONE;
+        }
+        long validNanos = Math.max(MIN_ASSIGNMENT_NANOS, Lifetime.untilEviction(lease.times()).nanos());
+        return silentNanos < validNanos ? last : last.onlyUncontested();
+    }
+
+    private Lifetime lifetime(FloatingSettings floating, Assignment valid) {
+        return Lifetime.of(
+                floating,
+                requirements.isSingleton(floating.application()),
+                !valid.uncontested().contains(floating.name()),
+                lease,
+                System.nanoTime());
+    }
+
+    /** Removes the addresses after a failed pass, because the next owner waits until they have gone. */
+    private void removeAddresses() {
+        memory.leases.retain(Set.of());
+        try (FloatingNetwork network = FloatingNetwork.open()) {
+            for (FloatingNetwork.Lease address : network.leases()) {
+                network.end(address);
+            }
+        } catch (IOException | RuntimeException | LinkageError e) {
+            LOG.debug("Cannot remove the floating addresses. The next pass tries again.", e);
         }
     }
 

@@ -232,7 +232,14 @@ public final class Elector {
         Map<Long, Integer> nodeIdsByMac = new HashMap<>();
         memberMacs.forEach((id, ofMember) -> ofMember.forEach(mac -> nodeIdsByMac.put(mac, id)));
         boolean isSettled = isMember && hasQuorum && !election.isExchanging();
-        return new Assignment(owned, exchanges, isSettled, hops, macs, nodeIdsByMac, reachability.state());
+        return new Assignment(owned, exchanges, isSettled, hops, macs, nodeIdsByMac, reachability.state(), uncontested(owned));
+    }
+
+    /** Returns the sets that no other member could take over. During an exchange, the previous result stays. */
+    private Set<String> uncontested(Set<String> owned) {
+        return owned.stream()
+                .filter(name -> election.isExchanging() ? assignment.uncontested().contains(name) : !election.hasContender(name))
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     private static void addHops(FloatingSettings floating, OwnerCandidacy standby, Map<InetAddress, InetAddress> hops) {

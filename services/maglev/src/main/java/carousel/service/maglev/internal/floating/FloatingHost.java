@@ -21,6 +21,7 @@ public interface FloatingHost {
      * @param ownerMacs by name, the MAC addresses of present and former owners, whose responses are expected while the
      *     addresses move
      * @param nodeIdsByMac the present and former members
+     * @param uncontested the names of the owned sets that no other member could take over
      */
     record Assignment(
             Set<String> owned,
@@ -29,9 +30,15 @@ public interface FloatingHost {
             Map<InetAddress, InetAddress> standbyHops,
             Map<String, Set<Long>> ownerMacs,
             Map<Long, Integer> nodeIdsByMac,
-            LinkState links) {
+            LinkState links,
+            Set<String> uncontested) {
         public static final Assignment NONE =
-                new Assignment(Set.of(), 0, false, Map.of(), Map.of(), Map.of(), new LinkState(Map.of(), Map.of()));
+                new Assignment(Set.of(), 0, false, Map.of(), Map.of(), Map.of(), new LinkState(Map.of(), Map.of()), Set.of());
+
+        /** Returns what remains valid after a pause, during which the other nodes may have evicted this one. */
+        Assignment onlyUncontested() {
+            return new Assignment(uncontested, exchanges, false, standbyHops, ownerMacs, nodeIdsByMac, links, uncontested);
+        }
     }
 
     /**
@@ -79,7 +86,7 @@ public interface FloatingHost {
 
     /**
      * Replaces the assignment, without blocking. The caller must repeat the call every second, because the host
-     * releases its addresses if the event loop hangs.
+     * releases the addresses that another node can take if the event loop hangs.
      */
     void assign(Assignment assignment);
 

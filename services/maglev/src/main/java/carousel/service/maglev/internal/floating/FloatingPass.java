@@ -49,13 +49,11 @@ import org.slf4j.LoggerFactory;
 final class FloatingPass {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
 
-    private static final long RENEWAL_NANOS = TimeUnit.MILLISECONDS.toNanos(700);
-
     /** How long a node stays out of the election after the kernel has rejected its address. */
     private static final long REJECTION_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** For this long after a change of the owner, the kernel of a killed owner may still answer. */
-    private static final long HANDOVER_NANOS = TimeUnit.SECONDS.toNanos(FloatingNetwork.LEASE_SECONDS + 2);
+    private static final long HANDOVER_NANOS = TimeUnit.SECONDS.toNanos(6);
 
     /** What the passes remember about one address. */
     private static final class Slot {
@@ -78,6 +76,7 @@ final class FloatingPass {
     static final class Memory {
         private final Map<InetAddress, Slot> slots = new ConcurrentHashMap<>();
         private final SubnetRoutes routes = new SubnetRoutes();
+        final AddressLeases leases = new AddressLeases();
         final NeighbourPorts ports = new NeighbourPorts((address, mac) -> {
             Slot slot = slots.get(address);
             if (slot != null) {
@@ -122,10 +121,11 @@ final class FloatingPass {
         this.readiness = readiness;
         this.assignment = assignment;
         ownMacs = new HashSet<>(network.macAddresses());
+        memory.leases.compare(network.leases(), nowNanos);
     }
 
     /** Handles one set of addresses. */
-    void visit(FloatingSettings floating, Verdict verdict) {
+    void visit(FloatingSettings floating, Verdict verdict, Lifetime lifetime) {
         Status requirements = verdict.status();
         int earlierProblems = problems.size();
         boolean hasFailed = requirements.level() == Level.BLOCKED && verdict.abstention() == Abstention.NONE;
@@ -141,7 +141,7 @@ final class FloatingPass {
                 obstacles.put(address.address(), requirements.reason());
             }
             try {
-                Level level = visit(floating, address, requirements.level());
+                Level level = visit(floating, address, requirements.level(), lifetime);
                 usable += level == Level.READY ? 1 : 0;
                 isPending |= level == Level.PENDING;
             } catch (IOException e) {
@@ -184,7 +184,7 @@ final class FloatingPass {
         problems.add(new Problem("floating " + AddressText.of(address.address()), message));
     }
 
-    private Level visit(FloatingSettings floating, Address address, Level requirements) throws IOException {
+    private Level visit(FloatingSettings floating, Address address, Level requirements, Lifetime lifetime) throws IOException {
         InetAddress ip = address.address();
         Slot slot = memory.slots.computeIfAbsent(ip, key -> new Slot());
         FloatingSettings.Interfaces interfaces = floating.interfacesOf(address);
@@ -210,7 +210,7 @@ final class FloatingPass {
         }
         boolean isOwner = level == Level.READY && isAssigned;
         if (isOwner) {
-            serve(address, place, slot);
+            serve(address, place, slot, lifetime);
         }
         try {
             if (isOwner) {
@@ -299,7 +299,7 @@ final class FloatingPass {
         return Level.BLOCKED;
     }
 
-    private void serve(Address address, Place place, Slot slot) throws IOException {
+    private void serve(Address address, Place place, Slot slot, Lifetime lifetime) throws IOException {
         InetAddress ip = address.address();
         boolean isNew = slot.served == null || slot.served.index() != place.index() || slot.served.mac() != place.mac();
         InetAddress hop = assignment.standbyHops().get(ip);
@@ -312,12 +312,12 @@ final class FloatingPass {
         }
         if (isLeased(address)) {
             Lease lease = Lease.of(ip, address.prefixLength(), place);
-            boolean wasMissing = lease(lease, place, slot);
+            boolean wasMissing = lease(lease, place, slot, lifetime);
             if (network.needsRoute(lease, address.prefixLength())) {
                 subnets.put(lease, address.prefixLength());
             }
             if (wasMissing && !isNew) {
-                LOG.warn("The floating address {} was missing on {}. Restored it.", AddressText.of(ip), place.name());
+                LOG.info("Restored the floating address {} on {}.", AddressText.of(ip), place.name());
                 slot.watch.restartAnnouncements();
             }
         }
@@ -334,15 +334,16 @@ final class FloatingPass {
     }
 
     /** Puts a plain address on its interface, or renews it. Returns whether it was missing. */
-    private boolean lease(Lease lease, Place place, Slot slot) throws IOException {
+    private boolean lease(Lease lease, Place place, Slot slot, Lifetime lifetime) throws IOException {
         boolean isMissing = !network.leases().contains(lease);
-        if (isMissing || nowNanos - slot.leaseNanos >= RENEWAL_NANOS) {
+        if (memory.leases.isDue(lease, lifetime, nowNanos)) {
             slot.leaseNanos = nowNanos;
             try {
                 if (network.precedesHostAddresses(lease)) {
                     network.end(lease); // the kernel appends a new address
                 }
-                network.renew(lease);
+                network.renew(lease, lifetime.seconds());
+                memory.leases.renewed(lease, lifetime, nowNanos);
                 slot.leaseError = "";
             } catch (IOException e) {
                 slot.leaseError = "Cannot add the address to " + place.name() + " (" + e.getMessage()
@@ -367,6 +368,8 @@ final class FloatingPass {
         problems.addAll(survey.problems());
         obstacles.putAll(survey.obstacles());
         attempt(memory.ports::endPass);
+        memory.leases.retain(leases);
+        problems.addAll(memory.leases.problems());
         for (Lease lease : network.leases()) {
             if (!leases.contains(lease)) {
                 attempt(() -> network.end(lease));
@@ -388,10 +391,9 @@ final class FloatingPass {
         }
     }
 
-    /** Returns whether a probe, an announcement or the renewal of a lease is due within a second. */
+    /** Returns whether a probe or an announcement is due within a second. */
     boolean isBusy() {
-        return !leases.isEmpty()
-                || survey.isInDoubt()
+        return survey.isInDoubt()
                 || fitness.values().stream().anyMatch(Fitness::isPending)
                 || memory.slots.values().stream().anyMatch(slot -> slot.served != null && slot.watch.isAnnouncing());
     }

@@ -168,6 +168,13 @@ final class OwnerElection {
         return best(name, entry -> !entry.member().equals(owners.get(name))).map(won -> candidacies.get(won.member()));
     }
 
+    /** Returns whether a member other than the owner is eligible, or may soon be. */
+    boolean hasContender(String name) {
+        return entries(name).stream()
+                .filter(entry -> !entry.member().equals(owners.get(name)))
+                .anyMatch(entry -> entry.bid().isEligible() || entry.bid().isPending());
+    }
+
     /** Returns a member's latest candidacy for the current membership. */
     Optional<OwnerCandidacy> candidacy(GroupMember member) {
         return Optional.ofNullable(candidacies.get(member));

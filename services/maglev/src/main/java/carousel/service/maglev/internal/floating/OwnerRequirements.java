@@ -213,7 +213,7 @@ public final class OwnerRequirements {
         return new Verdict(status, Abstention.NONE, priorityChange, isPending, warnings);
     }
 
-    private boolean isSingleton(String name) {
+    boolean isSingleton(String name) {
         List<ApplicationStatus> known = applications;
         return known != null
                 && known.stream().anyMatch(status -> status.name().equals(name) && status.singleton() != null);

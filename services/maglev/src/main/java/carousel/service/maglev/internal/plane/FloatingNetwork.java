@@ -22,9 +22,6 @@ import java.util.stream.Stream;
 
 /** A snapshot of the host's network, with the changes that floating addresses need. Not thread-safe. */
 public final class FloatingNetwork implements AutoCloseable {
-    /** The lifetime of a leased address. The kernel removes it after this time, so it cannot outlive a killed node. */
-    public static final int LEASE_SECONDS = 3;
-
     /** Marks the leased addresses. */
     static final int LEASE_METRIC = 0x4d01_0000;
 
@@ -243,14 +240,14 @@ public final class FloatingNetwork implements AutoCloseable {
         routes.set(netlink, prefixLengths);
     }
 
-    /** Adds an address, or restarts its lifetime. */
-    public void renew(Lease lease) throws IOException {
+    /** Adds an address, or restarts its lifetime. The kernel removes it after that time, also if the node is killed. */
+    public void renew(Lease lease, int lifetimeSeconds) throws IOException {
         // A preferred lifetime of 0 keeps the host's own IPv6 connections from using the address.
         boolean isV4 = lease.address() instanceof Inet4Address;
         netlink.replace(message(lease)
                 .with(HostNetwork.ADDRESS_METRIC, LEASE_METRIC)
                 .with(LocalBackends.ADDRESS_FLAGS, isV4 ? 0 : LocalBackends.NO_DAD)
-                .with(LocalBackends.ADDRESS_LIFETIMES, isV4 ? LEASE_SECONDS : 0, LEASE_SECONDS, 0, 0));
+                .with(LocalBackends.ADDRESS_LIFETIMES, isV4 ? lifetimeSeconds : 0, lifetimeSeconds, 0, 0));
     }
 
     /** Removes an address. */
