@@ -21,6 +21,8 @@ final class AddressTranslator {
     /** The addresses by the names that their interface has on the servers. */
     private final Map<List<String>, List<String>> addresses = new LinkedHashMap<>();
 
+    private boolean hasEntries;
+
     AddressTranslator(Translation result) {
         this.result = result;
     }
@@ -30,6 +32,7 @@ final class AddressTranslator {
         List<UnaryOperator<String>> interfaces =
                 counterparts.stream().map(AddressTranslator::interfacesOf).toList();
         for (Statement entry : entries(instance)) {
+            hasEntries = true;
             Optional<String> address = address(entry);
             if (address.isEmpty()) {
                 continue;
@@ -94,8 +97,14 @@ final class AddressTranslator {
         }
     }
 
-    boolean isEmpty() {
-        return addresses.isEmpty();
+    /** Returns whether the instances list addresses, and none of them could be translated. */
+    boolean areAllInvalid() {
+        return hasEntries && addresses.isEmpty();
+    }
+
+    /** Returns the number of interfaces that carry addresses on one server. */
+    int interfaceCount() {
+        return addresses.size();
     }
 
     Set<String> interfaces() {

@@ -27,6 +27,7 @@ final class Leftovers {
                             + "|cpu_affinity|netlink_.*)|.*process_names?|lvs_(id|flush.*|netlink_.*)|debug|log_.*|umask"
                             + "|dynamic_interfaces|linkbeat_.*|vrrp_(iptables|ipsets)|nftables.*|nat_mask|warmup|ha_suspend",
                     "It concerns keepalived's own process, and has no effect here."),
+            harmless("default_interface", "It applies only to static addresses, which are not translated."),
             harmless("init_fail|alpha", "The node always waits for the first result of a check."),
             different(
                     "vrrp_strict|strict_mode|no_accept",
@@ -49,7 +50,7 @@ final class Leftovers {
             different(
                     "sorry_server.*", "Connections fail while no backend is up, instead of going to the sorry server."),
             different(
-                    "notify_(up|down|deleted|master_rx_lower_pri|priority_changes)|quorum_(up|down)|omega"
+                    "notify_(up|down|deleted|priority_changes)|quorum_(up|down)|omega"
                             + "|(vrrp_|lvs_)?notify_fifo.*|(startup|shutdown)_script.*",
                     "No program runs for this event, so what it did is left undone."),
             different("quorum|hysteresis", "The address is served as long as one backend is up."),

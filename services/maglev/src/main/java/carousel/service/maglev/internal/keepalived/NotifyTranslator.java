@@ -23,6 +23,11 @@ final class NotifyTranslator {
         this.commands = commands;
     }
 
+    static boolean hasScripts(List<Statement> blocks) {
+        String[] keywords = KEYWORDS.toArray(String[]::new);
+        return blocks.stream().anyMatch(block -> !block.takeAll(keywords).isEmpty());
+    }
+
     /** Writes the commands of the floating address {@code name}. */
     void translate(String name, List<Statement> blocks) {
         GeneratedSection keys = result.maglev().section("command").section(name);
@@ -43,6 +48,24 @@ final class NotifyTranslator {
                     result.setText(keys, "notify_as", first.source(), CommandArguments.join(first.subject()));
                 }
             }
+        }
+        blocks.forEach(block -> block.takeAll("notify_master_rx_lower_pri").forEach(line -> repetition(line, blocks)));
+    }
+
+    /** The node repeats {@code notify_master} for this event, which is equivalent if both have the same command. */
+    private void repetition(Statement setting, List<Statement> blocks) {
+        Optional<List<String>> command = commands.ofLine(setting, NOT_RUN);
+        boolean isSame = blocks.stream()
+                .flatMap(block -> script(block, "notify_master").stream())
+                .anyMatch(script -> command.equals(Optional.of(script.command())));
+        if (isSame) {
+            result.remark(
+                    setting, "It is covered, because notify_master runs again after a second owner has appeared.");
+        } else {
+            result.note(
+                    setting,
+                    "This command does not run. After a second owner has appeared, notify_master runs again instead, so"
+                            + " call the command from there.");
         }
     }
 

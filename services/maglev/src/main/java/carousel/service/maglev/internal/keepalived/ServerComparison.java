@@ -11,9 +11,9 @@ import java.util.stream.Collectors;
 
 /** Finds what another server's file has that the translation of the first file lacks, and the reverse. */
 final class ServerComparison {
-    /** The keys that come from all files, or that only repeat the name of a section. */
+    /** The keys that come from all files or follow from others, or that only repeat the name of a section. */
     private static final Pattern NOT_COMPARED = Pattern.compile(
-            "floating\\.[^.]+\\.(priority|preempt|interface).*|vip\\.[^.]+\\.pool|pool\\.[^.]+\\.check");
+            "floating\\.[^.]+\\.(priority|preempt|interface|quorum|whole).*|vip\\.[^.]+\\.pool|pool\\.[^.]+\\.check");
 
     private static final int MAX_LISTED_KEYS = 10;
 

@@ -74,11 +74,21 @@ final class TrackerTranslator {
     /**
      * Writes the checks of a floating address.
      *
+     * @param primaries the settings {@code interface} that name an interface without an address
      * @param ownInterfaces the interfaces of its addresses, which the node always tracks
      * @param usesWeights false for a sync group in which keepalived ignores the weighted scripts of the instances
      */
-    void translate(List<Statement> blocks, Set<String> ownInterfaces, boolean usesWeights, GeneratedSection keys) {
+    void translate(
+            List<Statement> blocks,
+            List<Statement> primaries,
+            Set<String> ownInterfaces,
+            boolean usesWeights,
+            GeneratedSection keys) {
         Map<String, Weight> tracked = new LinkedHashMap<>();
+        for (Statement primary : primaries) {
+            Statement entry = new Statement(primary.location(), List.of(primary.word(1)));
+            track("track_interface", entry, ownInterfaces, false, tracked);
+        }
         for (Statement block : blocks) {
             for (Statement list : block.takeAll("track_script", "track_process", "track_interface")) {
                 for (Statement entry : list.takeEntries()) {

@@ -22,10 +22,15 @@ final class Translation {
     private static final List<String> GENERAL = List.of(
             "The ring replaces VRRP. A server that still runs keepalived is no peer, and totem.token takes the place of"
                     + " advert_int. Set totem.failure_detection to adaptive, or a takeover needs about twice that time.",
-            "A node without quorum gives up its addresses. For two servers, set quorum.two_node; both must then run for"
-                    + " the first start.",
+            "The addresses need no quorum. A server takes them when no other host answers for them, also while it is"
+                    + " alone. On a network that answers ARP itself, as in some clouds, set verify_link to no.",
+            "notify_master runs again whenever another server may have been the owner in between.",
             "A further node, such as one that only votes, has the priority 100 and can own the addresses. Give it the"
                     + " priority 0 to prevent that.",
+            "Scripts were read on this host, and only searched for known patterns. They run with a private /tmp and"
+                    + " in the sandbox of corosync.service.",
+            "A node that waits for keepalived to release an address runs notify_backup. If that stops the service,"
+                    + " disable it until the migration is complete.",
             "A script that exits with status 126 or 127, as for a missing program, is reported and does not count as"
                     + " failed. The addresses then stay.");
 
@@ -50,7 +55,7 @@ final class Translation {
         return List.copyOf(remarks);
     }
 
-    /** Returns whether the section serves no address. */
+    /** Returns whether the section has neither an election nor a virtual address. */
     boolean isEmpty() {
         return maglev.keys("").keySet().stream()
                 .noneMatch(key -> key.startsWith("floating.") || key.startsWith("vip."));

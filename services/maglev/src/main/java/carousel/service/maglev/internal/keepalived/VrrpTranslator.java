@@ -71,7 +71,12 @@ final class VrrpTranslator {
                     .flatMap(entry -> entry.words().stream())
                     .flatMap(name -> Optional.ofNullable(ungrouped.remove(name)).stream())
                     .toList();
-            floating(group, instances);
+            if (instances.isEmpty()) {
+                result.remark(group, "It lists no instance, so keepalived ignores it too.");
+                group.skipBlock();
+            } else {
+                floating(group, instances);
+            }
         }
         ungrouped.values().forEach(instance -> floating(instance, List.of(instance)));
         trackers.finish();
@@ -116,16 +121,25 @@ final class VrrpTranslator {
         }
         List<Statement> blocks =
                 Stream.concat(Stream.of(source), instances.stream()).distinct().toList();
-        if (addresses.isEmpty()) {
-            result.note(source, "It has no virtual address. No owner is elected, and its scripts do not run.");
+        boolean hasEffect = addresses.interfaceCount() > 0 || NotifyTranslator.hasScripts(blocks);
+        if (addresses.areAllInvalid() || !hasEffect) {
+            result.note(source, "It has nothing to serve. No owner is elected, and its scripts do not run.");
             blocks.forEach(Statement::skipBlock);
             return;
         }
         GeneratedSection keys = new GeneratedSection();
         addresses.write(source, keys);
+        // Like a VRRP router, a server must be able to take over while it is alone.
+        keys.set("quorum", "no");
+        if (addresses.interfaceCount() > 1 || (blocks.size() > 1 && addresses.interfaceCount() > 0)) {
+            keys.set("whole", "yes");
+        }
         boolean usesWeights =
                 source.take("sync_group_tracking_weight", "global_tracking").isPresent() || blocks.size() == 1;
-        trackers.translate(blocks, addresses.interfaces(), usesWeights, keys);
+        List<Statement> primaries = instances.stream()
+                .flatMap(instance -> primaryWithoutAddress(instance, addresses).stream())
+                .toList();
+        trackers.translate(blocks, primaries, addresses.interfaces(), usesWeights, keys);
         List<List<Candidate>> elections =
                 instances.stream().map(this::candidates).toList();
         if (elections.stream().distinct().count() > 1) {
@@ -135,6 +149,26 @@ final class VrrpTranslator {
         election(source, elections.get(0), keys);
         announcements(instances, keys);
         notifications.translate(result.maglev().section("floating").add(source.word(1), keys), blocks);
+    }
+
+    /** Returns the setting {@code interface} if keepalived tracks that interface although it carries no address. */
+    private Optional<Statement> primaryWithoutAddress(Statement instance, AddressTranslator addresses) {
+        Optional<Statement> primary = instance.take("interface")
+                .filter(setting -> !addresses.interfaces().contains(setting.word(1)));
+        if (primary.isEmpty() || instance.take("dont_track_primary").isPresent()) {
+            return Optional.empty();
+        }
+        boolean isCommon = counterparts(instance).stream()
+                .flatMap(Optional::stream)
+                .flatMap(other -> other.take("interface").stream())
+                .allMatch(setting -> setting.word(1).equals(primary.get().word(1)));
+        if (!isCommon) {
+            result.note(
+                    primary.get(),
+                    "It carries no address, and the servers use different names for it. The loss of its link does not"
+                            + " change the owner.");
+        }
+        return primary.filter(setting -> isCommon);
     }
 
     private List<Candidate> candidates(Statement instance) {

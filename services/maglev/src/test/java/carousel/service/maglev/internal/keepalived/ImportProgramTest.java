@@ -105,7 +105,7 @@ class ImportProgramTest {
 
         assertEquals(List.of(), result.notes());
         assertEquals(
-                "addr=192.0.2.10/24, interface=eth0 ens3, check=nginx, preempt=no, preempt_nodes=1, preempt_delay_ms=1500, "
+                "addr=192.0.2.10/24, interface=eth0 ens3, quorum=no, check=nginx, preempt=no, preempt_nodes=1, preempt_delay_ms=1500, "
                         + "priority.1=150, priority.2=90",
                 keys(result, "floating.LAN."));
         assertEquals("type=command, interval_ms=2000, timeout_ms=2000, rise=1, fall=3", keys(result, "check.nginx."));
@@ -140,7 +140,7 @@ class ImportProgramTest {
                 """);
 
         assertEquals(
-                "preempt=no, addr.1=10.0.0.1, addr.2=2001:db8::1/64, interface.1=eth0, interface.2=eth1, priority.1=100",
+                "quorum=no, whole=yes, preempt=no, addr.1=10.0.0.1, addr.2=2001:db8::1/64, interface.1=eth0, interface.2=eth1, priority.1=100",
                 keys(result, "floating.both."));
         assertTrue(result.notes().get(0).contains("differ in priority or preemption"), result::text);
     }
@@ -311,6 +311,7 @@ class ImportProgramTest {
         assertEquals(1, ImportProgram.run(List.of(empty.toString()), out, out));
         for (String useless : List.of(
                 "vrrp_script a { script true }\nvrrp_instance b { track_script { a } }",
+                "vrrp_sync_group a { group { absent }\nnotify /bin/true }",
                 "vrrp_instance b { virtual_ipaddress { $ADDRESS } }",
                 "virtual_server 192.0.2.1 80 { lb_kind DR }")) {
             assertEquals(

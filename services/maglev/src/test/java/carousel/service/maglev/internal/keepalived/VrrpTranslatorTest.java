@@ -84,6 +84,35 @@ class VrrpTranslatorTest {
                 translate(file.replace("OPTION", "sync_group_tracking_weight")));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            virtual_ipaddress { 10.0.0.1 }          | quorum=no
+            virtual_ipaddress { 10.0.0.1 dev eth1 } | quorum=no, whole=yes
+            """)
+    void instanceMovesWholeIfItHasSeveralInterfaces(String setting, String expected) throws IOException {
+        assertKeys(expected, "floating.a.(quorum|whole)", translate(instance("a", setting)));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            notify_master /bin/true                 | command.a.notify_master=/bin/true, check=link_eth0
+            notify /bin/true ~ dont_track_primary   | command.a.notify=/bin/true
+            virtual_ipaddress { 10.0.0.1 dev eth1 } | addr=10.0.0.1, check=link_eth0
+            """)
+    void tracksTheInterfaceOfAnInstanceThatHasNoAddressOnIt(String settings, String expected) throws IOException {
+        Translation result = translate("vrrp_instance a { interface eth0 ~" + settings + "}");
+
+        assertFalse(result.isEmpty());
+        assertKeys(expected, "floating.a.(addr|check)|command.a.*", result);
+    }
+
+    @Test
+    void repeatedNotifyMasterCoversALowerPriorityAdvertisement() throws IOException {
+        String settings = "notify_master \"/bin/true x\" ~ notify_master_rx_lower_pri \"/bin/true  x\"";
+
+        assertKeys("command.a.notify_master=/bin/true x", "command.*", translate(instance("a", settings)));
+    }
+
     @Test
     void tracksProcessesAndOtherInterfaces() throws IOException {
         String file = "vrrp_track_process p { process a.out ~ delay 2 }~"
@@ -120,11 +149,12 @@ class VrrpTranslatorTest {
         String file =
                 "global_defs { script_user nobody }~ vrrp_script s { script \"sh -c \\\"ss | grep :80\\\"\" ~ user root }~"
                         + instance(
-                                "a.1", "track_script { s }~ notify_master \"/bin/up 'a b'\" web www ~ notify /bin/any");
+                                "a.1",
+                                "track_script { s }~ notify_master \"/bin/true 'a b'\" web www ~ notify /bin/echo");
 
         assertKeys(
-                "command.s.quoted=sh -c 'ss | grep :80', command.a_1.notify_master=runuser -u web -g www -- /bin/up 'a b', "
-                        + "command.a_1.notify=runuser -u nobody -- /bin/any, command.a_1.notify_as=INSTANCE a.1",
+                "command.s.quoted=sh -c 'ss | grep :80', command.a_1.notify_master=runuser -u web -g www -- /bin/true 'a b', "
+                        + "command.a_1.notify=runuser -u nobody -- /bin/echo, command.a_1.notify_as=INSTANCE a.1",
                 "command.*",
                 translate(file));
     }
@@ -162,7 +192,7 @@ class VrrpTranslatorTest {
     void namesWhatOnlyAnotherServersFileHas() throws IOException {
         Translation result = translate(
                 instance("a", "priority 150"),
-                instance("a", "notify_master /bin/up ~ virtual_routes { 10.0.0.0/8 via 192.0.2.1 }")
+                instance("a", "notify_master /bin/true ~ virtual_routes { 10.0.0.0/8 via 192.0.2.1 }")
                         + instance("b", ""));
 
         assertEquals(2, result.notes().size(), result::text);
@@ -179,10 +209,11 @@ class VrrpTranslatorTest {
             use_vmac                                 | lose the address at a failover
             dont_track_primary                       | gives the address up
             track_file { f }                         | does not move the address
-            notify_master "awk {x}"                  | does not run when the owner changes
-            notify_master "a > b"                    | reach the program as arguments
+            notify_master "echo {x}"                  | does not run when the owner changes
+            notify_master "true > b"                    | reach the program as arguments
             virtual_ipaddress { 10.0.0.1 scope link } | ordinary one of global scope
             virtual_ipaddress { 10.0.0.1/x }         | No node serves this address
+            notify_master_rx_lower_pri /bin/true     | notify_master runs again instead
             @host priority 7                         | The line has no effect
             priority many                            | The default applies
             """)
@@ -195,7 +226,7 @@ class VrrpTranslatorTest {
 
     @Test
     void namesACheckThatOnlyAnotherInstanceOfTheFirstFileHas() throws IOException {
-        String script = "vrrp_script s { script /bin/check }~";
+        String script = "vrrp_script s { script /bin/true }~";
         String tracked = "priority 150 ~ track_script { s }";
         Translation result = translate(
                 script + instance("a", tracked) + instance("b", "priority 90"),
