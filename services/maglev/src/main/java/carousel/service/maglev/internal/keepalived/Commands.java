@@ -11,12 +11,14 @@ final class Commands {
     private static final Pattern SHELL_OPERATOR = Pattern.compile("\\|\\|?|&&|;|[0-9&]?[<>].*");
 
     private final Translation result;
+    private final ScriptReview scripts;
 
     /** The user and the optional group of {@code script_user}. */
     private final List<String> defaultUser;
 
     Commands(Translation result, Statement file) {
         this.result = result;
+        scripts = new ScriptReview(result);
         defaultUser = file.takeAll("global_defs").stream()
                 .flatMap(settings -> settings.take("script_user").stream())
                 .map(setting -> after(setting, 1))
@@ -69,6 +71,7 @@ final class Commands {
                     "Pipes and redirections reach the program as arguments, as in keepalived 2, so the command may"
                             + " always fail or always pass. To run it like keepalived 1, wrap it in sh -c.");
         }
+        scripts.review(setting, arguments);
         if (user.isEmpty()) {
             result.remark("Commands run as the node's user, also on a host that has the user keepalived_script.");
         }

@@ -21,6 +21,10 @@ public final class ImportProgram {
             translated. The others contribute their priorities, interfaces and preemption settings, and
             their other differences are listed.
 
+            Run it on one of the servers, because it reads the scripts that the files name. It never runs them. It lists
+            those that stop keepalived, use /tmp, need more than the node's sandbox allows, or cannot be read. It reads
+            up to 200 scripts of 256 KiB each.
+
             Exit status: 0 success, 1 a file cannot be read or has nothing to translate, 2 usage error.""";
 
     private ImportProgram() {}

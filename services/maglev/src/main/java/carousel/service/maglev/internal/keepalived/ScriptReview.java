@@ -1,0 +1,149 @@
+package carousel.service.maglev.internal.keepalived;
+
+import carousel.api.os.FileErrors;
+import carousel.text.SettingsEncoding;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Reads a command and the scripts that it calls on this host, and adds a note for each {@link ScriptText.Finding} and
+ * for each script that cannot be read. It runs nothing, and quotes no content, because scripts contain passwords.
+ */
+final class ScriptReview {
+    static final int MAX_SCRIPT_BYTES = 256 << 10;
+    static final int MAX_SCRIPTS = 200;
+
+    private static final String ELF_MAGIC = "\u007fELF";
+
+    /** The search path of a systemd service. Binaries in these directories are taken for ordinary tools. */
+    private static final List<String> SEARCH_PATH =
+            List.of("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin");
+
+    private static final Pattern INTERPRETER =
+            Pattern.compile("(.*/)?((ba|da|a|k|z)?sh|python[0-9.]*|perl|ruby|php|node|lua|expect|source)|\\.");
+    private static final Pattern SCRIPT_NAME = Pattern.compile("(?!.*://).*\\w\\.(sh|bash|py|pl|rb)");
+
+    private final Translation result;
+    private final Set<String> seen = new HashSet<>();
+
+    ScriptReview(Translation result) {
+        this.result = result;
+    }
+
+    /** Reviews the command of a setting. A script that several settings name is reported for the first one. */
+    void review(Statement setting, List<String> command) {
+        File root = new File("/"); // the working directory of keepalived and of the node
+        String program = command.get(0);
+        read(setting, program.contains("/") ? resolve(root, program) : onSearchPath(program), true);
+        // An existing file is read as a whole argument, because its name may contain spaces.
+        command.stream()
+                .skip(1)
+                .filter(argument -> argument.contains(" ") && new File(argument).isFile())
+                .forEach(argument -> read(setting, resolve(root, argument), false));
+        ScriptText text = new ScriptText(String.join(" ", command));
+        text.findings().keySet().forEach(found -> result.note(setting, "The command " + found.consequence()));
+        readCalledScripts(setting, text, root);
+    }
+
+    private static File resolve(File directory, String name) {
+        return name.startsWith("/") ? new File(name) : new File(directory, name);
+    }
+
+    private static File onSearchPath(String name) {
+        return SEARCH_PATH.stream()
+                .map(directory -> new File(directory, name))
+                .filter(File::exists)
+                .findFirst()
+                .orElse(new File(name));
+    }
+
+    private void readCalledScripts(Statement setting, ScriptText text, File directory) {
+        for (List<String> words : text.words()) {
+            boolean followsInterpreter = false;
+            for (String word : words) {
+                if (word.startsWith("-")) {
+                    continue;
+                }
+                if (word.startsWith("/")) {
+                    File file = new File(word);
+                    boolean isScript =
+                            followsInterpreter || SCRIPT_NAME.matcher(word).matches();
+                    if (isScript || (file.isFile() && file.canExecute())) {
+                        // After $(dirname $0), the word is only the end of a path.
+                        File sibling = new File(directory, word);
+                        read(setting, !file.exists() && sibling.exists() ? sibling : file, false);
+                    }
+                } else if (SCRIPT_NAME.matcher(word).matches()) {
+                    String name = new File(word).getName();
+                    File sibling = new File(directory, name);
+                    read(setting, sibling.exists() ? sibling : onSearchPath(name), false);
+                }
+                followsInterpreter = INTERPRETER.matcher(word).matches();
+            }
+        }
+    }
+
+    /** {@code isProgram} is true for the program that a setting names, and false for what that program calls. */
+    private void read(Statement setting, File file, boolean isProgram) {
+        if (!seen.add(file.getPath())) {
+            return;
+        }
+        if (seen.size() > MAX_SCRIPTS) {
+            result.note(
+                    "Only the first " + MAX_SCRIPTS + " scripts and programs were read. Review the others yourself.");
+            return;
+        }
+        try {
+            Optional<ScriptText> text = load(file);
+            if (text.isPresent()) {
+                text.get()
+                        .findings()
+                        .forEach((found, line) -> result.note(
+                                setting, "The script " + file + " (line " + line + ") " + found.consequence()));
+                readCalledScripts(setting, text.get(), new File(String.valueOf(file.getParent())));
+            } else if (isProgram && !SEARCH_PATH.contains(String.valueOf(file.getParent()))) {
+                throw new IOException("it is a binary");
+            }
+        } catch (IOException | InvalidPathException e) {
+            result.note(
+                    setting,
+                    "The script " + file + " cannot be read: " + FileErrors.reason(e)
+                            + ". Check that it exists on the servers, does not stop keepalived, and does not use /tmp.");
+        }
+    }
+
+    /** Returns the text of a script, or nothing for a binary. */
+    private static Optional<ScriptText> load(File file) throws IOException {
+        if (!file.isAbsolute()) {
+            throw new IOException("it is not on the search path");
+        }
+        Path path = file.toPath();
+        BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
+        // Opening a FIFO, a device or a file of the kernel, whose size is 0, can block or have effects.
+        if (!attributes.isRegularFile() || attributes.size() == 0) {
+            throw new IOException(attributes.isRegularFile() ? "it is empty" : "it is not a regular file");
+        }
+        byte[] content;
+        try (InputStream input = Files.newInputStream(path)) {
+            content = input.readNBytes(MAX_SCRIPT_BYTES + 1);
+        }
+        if (new String(content, StandardCharsets.ISO_8859_1).startsWith(ELF_MAGIC)) {
+            return Optional.empty();
+        }
+        if (content.length > MAX_SCRIPT_BYTES) {
+            throw new IOException("it exceeds the limit of " + (MAX_SCRIPT_BYTES >> 10) + " KiB");
+        }
+        return Optional.of(new ScriptText(SettingsEncoding.decode(content)));
+    }
+}
