@@ -94,7 +94,6 @@ public final class MaglevComponent {
         natPlane.unregister();
         plane.unregister();
         tun.close();
-        nat.close();
     }
 
     Installer installer() {

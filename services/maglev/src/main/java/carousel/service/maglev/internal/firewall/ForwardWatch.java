@@ -60,6 +60,7 @@ public final class ForwardWatch {
     private @Nullable ForwardingState state;
     private List<Passage> passages = List.of();
     private @Nullable WatchTable table;
+    private String listing = "";
     private List<Counts> counts = List.of();
     private int generation;
     private long probedNanos;
@@ -93,7 +94,7 @@ public final class ForwardWatch {
                 state = now;
                 probedNanos = nowNanos;
                 hasFailed = false;
-                refresh(now);
+                refresh(now, hasChanged);
             }
             if (hasChanged) { // only now, because refresh has counted the packets from before the change
                 records.values().forEach(PassageRecord::firewallChanged);
@@ -138,14 +139,15 @@ public final class ForwardWatch {
     }
 
     /** Brings the table in line with the state, and sends the probes. */
-    private void refresh(ForwardingState now) throws IOException {
+    private void refresh(ForwardingState now, boolean hasFirewallChanged) throws IOException {
         hasFirewall = findFirewall();
         passages = hasFirewall ? Passages.of(now, isLocal) : List.of();
         List<String> matches = passages.stream().map(Passage::match).toList();
         records.keySet().retainAll(Set.copyOf(matches));
         WatchTable wanted = new WatchTable(now.settings().device(), matches);
         WatchTable before = table;
-        if (!wanted.equals(before) || (hasFirewall && wanted.read().isEmpty())) {
+        // A firewall may have deleted the table, or loaded a saved copy of it.
+        if (!wanted.equals(before) || (hasFirewallChanged && !wanted.list().equals(listing)) || (hasFirewall && wanted.read().isEmpty())) {
             table = null;
             if (before != null && !before.name().equals(wanted.name())) {
                 before.delete();
@@ -156,6 +158,7 @@ public final class ForwardWatch {
                 wanted.delete(); // A killed node may have left it behind.
             }
             generation = generation(); // This change is not one of the firewall.
+            listing = wanted.list();
             table = wanted;
             counts = wanted.read();
         }

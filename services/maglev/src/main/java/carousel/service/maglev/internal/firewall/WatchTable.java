@@ -43,6 +43,11 @@ record WatchTable(String device, List<String> matches) {
         }
     }
 
+    /** Returns the rules as nft prints them, or an empty string if the table does not exist. */
+    String list() throws IOException {
+        return Netfilter.counters(name()).isEmpty() ? "" : Nft.run("list table inet " + name() + "\n");
+    }
+
     /** Creates or replaces the table. */
     void write() throws IOException {
         Nft.run(deleteScript() + "table inet " + name() + " {\n" + chain("entered", -PRIORITY, "accept")

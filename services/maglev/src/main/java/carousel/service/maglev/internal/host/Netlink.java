@@ -180,27 +180,9 @@ public final class Netlink implements AutoCloseable {
      */
     public void exchange(int requestType, int flags, ByteBuffer body, ResponseReader reader) throws IOException {
         bytes.clear();
-        append(new Request(requestType, flags, body));
+        bytes.putInt(HEADER_BYTES + body.remaining()).putShort((short) requestType);
+        bytes.putShort((short) (REQUEST | flags)).putLong(0).put(body);
         sendAndReceive(flags, reader);
-    }
-
-    /** A message for {@link #transact}. The length of the body must be a multiple of four. */
-    public record Request(int type, int flags, ByteBuffer body) {}
-
-    /**
-     * Sends several messages at once, of which exactly one has the flag {@link #ACKNOWLEDGE}.
-     *
-     * @throws RejectedException if the kernel rejects any of them. The socket must then be closed
-     */
-    public void transact(List<Request> requests) throws IOException {
-        bytes.clear();
-        requests.forEach(this::append);
-        sendAndReceive(ACKNOWLEDGE, body -> {});
-    }
-
-    private void append(Request request) {
-        bytes.putInt(HEADER_BYTES + request.body().remaining()).putShort((short) request.type());
-        bytes.putShort((short) (REQUEST | request.flags())).putLong(0).put(request.body());
     }
 
     private void sendAndReceive(int flags, ResponseReader reader) throws IOException {

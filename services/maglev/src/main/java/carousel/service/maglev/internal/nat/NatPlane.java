@@ -1,5 +1,6 @@
 package carousel.service.maglev.internal.nat;
 
+import java.util.OptionalInt;
 import carousel.api.config.AddressText;
 import carousel.api.maglev.Backend;
 import carousel.api.maglev.DataPlane;
@@ -32,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The data plane {@code nat}. It keeps one nftables table equal to the {@link Ruleset} for the current state. */
-public final class NatPlane implements DataPlane, AutoCloseable {
+public final class NatPlane implements DataPlane {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
 
     /** Each attempt starts a process, so a lasting failure is not retried on every pass of the reconcile loop. */
@@ -41,7 +42,7 @@ public final class NatPlane implements DataPlane, AutoCloseable {
     /**
      * The rules that the kernel had when the plane last looked.
      *
-     * @param listing the table as nft printed it
+     * @param listing the table as nft printed it; empty if the table must be written again
      * @param generation the kernel's generation before that listing
      */
     private record Installed(Ruleset rules, String listing, int generation) {}
@@ -53,11 +54,9 @@ public final class NatPlane implements DataPlane, AutoCloseable {
     private volatile @Nullable Installed installed;
     private String failure = "";
     private long failureNanos;
-    private @Nullable HookKeeper keeper;
-    private String keeperFailure = "";
 
-    /** Whether the plane has looked for the table of a killed node whose configuration had NAT. */
-    private boolean hasLookedForLeftovers;
+    /** The generation in which the plane, without NAT pools, last found no table of its own. */
+    private OptionalInt cleanGeneration = OptionalInt.empty();
 
     /** {@code poolUsesSnat} tells by a pool's name whether the balancer's address replaces the client's. */
     public NatPlane(Predicate<String> poolUsesSnat, LongSupplier clockNanos) {
@@ -87,7 +86,6 @@ public final class NatPlane implements DataPlane, AutoCloseable {
             removeUnwantedTable(rules);
             if (!rules.addresses().isEmpty()) {
                 writeTable(rules);
-                keepHooks(rules);
             }
             failure = "";
         } catch (IOException e) {
@@ -103,39 +101,21 @@ public final class NatPlane implements DataPlane, AutoCloseable {
                 && (rules.addresses().isEmpty() || !before.rules().table().equals(rules.table()))) {
             Nft.run(before.rules().deleteScript());
             installed = null;
-            close();
-        } else if (before == null && !hasLookedForLeftovers && rules.addresses().isEmpty()) {
-            hasLookedForLeftovers = true;
-            if (hasTable(rules)) {
-                Nft.run(rules.deleteScript());
-            }
+        } else if (before == null && rules.addresses().isEmpty() && hasLeftover(rules)) {
+            Nft.run(rules.deleteScript());
+            LOG.info("Deleted the nftables table {}, because no pool uses NAT.", rules.table());
         }
     }
 
-    private void keepHooks(Ruleset rules) {
+    /** Returns whether a killed node has left the table behind, or a firewall has loaded a saved copy of it. */
+    private boolean hasLeftover(Ruleset rules) {
         try {
-            if (keeper == null) {
-                keeper = new HookKeeper(rules.table() + "_hooks");
+            OptionalInt generation = OptionalInt.of(Netfilter.generation());
+            if (!generation.equals(cleanGeneration) && !Netfilter.counters(rules.table()).isEmpty()) {
+                return true;
             }
-            keeperFailure = "";
-        } catch (IOException e) {
-            keeperFailure = "A reload of the firewall with \"flush ruleset\" would break NAT connections, because the"
-                    + " kernel has rejected a table with the flag owner (" + e.getMessage() + "). It needs Linux 5.12.";
-        }
-    }
-
-    /** Releases the table that protects connections from a flush. The rules stay. */
-    @Override
-    public void close() {
-        if (keeper != null) {
-            keeper.close();
-        }
-        keeper = null;
-    }
-
-    private static boolean hasTable(Ruleset rules) {
-        try {
-            return !Netfilter.counters(rules.table()).isEmpty();
+            cleanGeneration = generation;
+            return false;
         } catch (IOException withoutNftables) {
             return false;
         }
@@ -147,13 +127,17 @@ public final class NatPlane implements DataPlane, AutoCloseable {
         if (before != null && isIntact && before.rules().definition().equals(rules.definition())) {
             return;
         }
+        int generationBefore = Netfilter.generation();
         Nft.run(before != null && isIntact ? rules.updateScript(before.rules()) : rules.createScript());
-        if (before != null && !isIntact) {
+        if (before != null && !isIntact && !before.listing().isEmpty()) {
             LOG.warn("Restored the nftables table {}, which another program had changed", rules.table());
         }
         Netfilter.deleteConnections(connection -> isStale(rules, connection));
         int generation = Netfilter.generation();
-        installed = new Installed(rules, list(rules), generation);
+        String listing = list(rules);
+        // A firewall that restarts may load a saved copy of the table just after its repair. The listing would include it.
+        boolean isReliable = isIntact || Netfilter.generation() == generationBefore + 1;
+        installed = isReliable ? new Installed(rules, listing, generation) : new Installed(rules, "", generationBefore);
     }
 
     /**
@@ -196,7 +180,7 @@ public final class NatPlane implements DataPlane, AutoCloseable {
             return PlaneStatus.IDLE;
         }
         try {
-            if (failure.isEmpty() ? before != null && !isIntact(before) : isRetryDue()) {
+            if (failure.isEmpty() ? needsRepair(rules, before) : isRetryDue()) {
                 follow(rules);
             }
             if (!failure.isEmpty()) {
@@ -206,6 +190,10 @@ public final class NatPlane implements DataPlane, AutoCloseable {
         } catch (IOException e) {
             return blocked(rules, String.valueOf(e.getMessage()));
         }
+    }
+
+    private boolean needsRepair(Ruleset rules, @Nullable Installed before) {
+        return before == null ? hasLeftover(rules) : !isIntact(before);
     }
 
     private static PlaneStatus blocked(Ruleset rules, String problem) {
@@ -227,9 +215,6 @@ public final class NatPlane implements DataPlane, AutoCloseable {
             Optional<String> problem = obstacle(address, rules.backendsInUse(address), host);
             problem.ifPresent(problems::add);
             (problem.isPresent() ? blocked : forwarded).add(address.address());
-        }
-        if (!keeperFailure.isEmpty()) {
-            problems.add(keeperFailure);
         }
         return new PlaneStatus(List.of(rules.table()), forwarded, blocked, List.copyOf(problems), false);
     }

@@ -101,6 +101,7 @@ class NatPlaneTest {
     private boolean usesSnat;
     private long nowNanos;
     private int flows;
+    private int webProtocol = 6;
     private @Nullable Affinity affinity;
     private final NatPlane plane = new NatPlane(pool -> usesSnat, () -> nowNanos);
     private ForwardingState state = new States().build();
@@ -155,6 +156,7 @@ class NatPlaneTest {
         test.affinityOutlastsAChangeOfThePool();
         test.snatHidesTheClient();
         test.connectionsSurviveAFlushOfTheRuleset();
+        test.savedRulesLoadAndAreCorrected();
         test.plane.stop(test.state);
         assertEquals("", run("nft", "list", "ruleset"));
         backends.destroy();
@@ -168,7 +170,7 @@ class NatPlaneTest {
                 1,
                 empty.settings(),
                 List.of(
-                        address("web", States.VIP, 6, "four"),
+                        address("web", States.VIP, webProtocol, "four"),
                         address("dns", States.VIP, 17, "four"),
                         address("any", States.VIP6, 0, "six")),
                 Map.of(
@@ -277,9 +279,7 @@ class NatPlaneTest {
             before.add(backendOf("idle" + i, "tcp"));
         }
         Netfilter.deleteConnections(connection -> true);
-        try (NatPlane other = new NatPlane(pool -> false, () -> 0)) {
-            other.install(state);
-        }
+        new NatPlane(pool -> false, () -> 0).install(state);
         for (int i = 0; i < 10; i++) {
             assertEquals(before.get(i), backendOf("idle" + i, "tcp"));
         }
@@ -332,7 +332,8 @@ class NatPlaneTest {
             before.add(responses.readLine());
         }
         assertEquals(List.of(FIRST + " 10.77.2.1", "2001:db8:2::11 2001:db8:2::1"), before);
-        run("nft", "flush ruleset");
+        // A firewall with a NAT chain and a rule that needs connection tracking keeps the kernel translating.
+        run("nft", "flush ruleset; table inet host { chain keep { type nat hook prerouting priority 0; ct mark 0; }; }");
         for (String when : List.of("without the rules", "after their repair")) {
             for (int i = 0; i < addresses.size(); i++) {
                 requests.println("reload tcp " + addresses.get(i));
@@ -340,5 +341,41 @@ class NatPlaneTest {
             }
             assertEquals(List.of(), plane.reconcile(state).problems());
         }
+    }
+
+    private static void load(String saved) throws Exception {
+        Path file = Files.writeString(Files.createTempFile("saved", ".nft"), saved);
+        try {
+            run("nft", "-f", file.toString());
+        } finally {
+            Files.delete(file);
+        }
+    }
+
+    private void savedRulesLoadAndAreCorrected() throws Exception {
+        String saved = "";
+        for (int protocol : new int[] {6, 0}) {
+            webProtocol = protocol;
+            affinity = protocol == 0 ? null : new Affinity(600, 24);
+            run("nft", "flush ruleset");
+            install(Backend.State.UP, Backend.State.DOWN);
+            assertEquals(FIRST, backendOf("saved" + protocol, "tcp"));
+            saved = run("nft", "list", "ruleset");
+            load(saved);
+            load("flush ruleset\n" + saved);
+        }
+        install(Backend.State.DOWN, Backend.State.UP);
+        for (String outdated : List.of(saved, "flush ruleset\n" + saved)) {
+            load(outdated);
+            assertEquals(List.of(), plane.reconcile(state).problems());
+            assertFalse(run("nft", "list", "ruleset").contains(FIRST));
+        }
+        ForwardingState withoutNat = new States().build();
+        plane.install(withoutNat);
+        plane.reconcile(withoutNat);
+        load(saved);
+        plane.reconcile(withoutNat);
+        assertEquals("", run("nft", "list", "ruleset"));
+        install(Backend.State.UP, Backend.State.UP);
     }
 }

@@ -251,6 +251,14 @@ class HostPathTest {
         }
     }
 
+    /** Saves and loads the rules as a firewall does. The node must replace a copy of its table that is outdated. */
+    private void assertSavedRulesLoad() throws Exception {
+        run("sh", "-ec", "saved=$(nft list ruleset); printf 'flush ruleset\\n%s\\n' \"$saved\" | sed 's/ttl 1/ttl 77/' | nft -f -");
+        assertTrue(run("nft", "list ruleset").contains("ttl 77"));
+        installer.requestReconcile();
+        assertEquals(-1, run("nft", "list ruleset").indexOf("ttl 77"));
+    }
+
     private void leavesAHostWithoutFirewallAlone() throws Exception {
         configure("direct", 2);
         assertServed("remote", 80);
@@ -273,6 +281,7 @@ class HostPathTest {
             assertServed(network == 1 ? "local" : "remote", 80);
             assertEvidence(Evidence.NONE);
         }
+        assertSavedRulesLoad();
     }
 
     private void believesClientsMoreThanProbes() throws Exception {
