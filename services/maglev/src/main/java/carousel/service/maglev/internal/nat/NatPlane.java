@@ -54,6 +54,7 @@ public final class NatPlane implements DataPlane {
     private volatile @Nullable Installed installed;
     private String failure = "";
     private long failureNanos;
+    private String guardFailure = "";
 
     /** The generation in which the plane, without NAT pools, last found no table of its own. */
     private OptionalInt cleanGeneration = OptionalInt.empty();
@@ -76,12 +77,13 @@ public final class NatPlane implements DataPlane {
 
     @Override
     public void install(ForwardingState state) throws IOException {
-        Ruleset rules = new Ruleset(state, poolUsesSnat);
+        Ruleset rules = new Ruleset(state, poolUsesSnat, ResetGuard.lastPort());
         desired = rules;
         follow(rules);
     }
 
     private void follow(Ruleset rules) throws IOException {
+        guard(rules);
         try {
             removeUnwantedTable(rules);
             if (!rules.addresses().isEmpty()) {
@@ -95,12 +97,26 @@ public final class NatPlane implements DataPlane {
         }
     }
 
+    /** Sets the routing rules of the {@link ResetGuard}. NAT also works without them. */
+    private void guard(Ruleset rules) {
+        try {
+            ResetGuard.set(rules.table(), rules.guardRules());
+            guardFailure = "";
+        } catch (IOException | LinkageError e) {
+            guardFailure = rules.guardRules().isEmpty() ? "" : "A reload of the firewall with \"flush ruleset\" can reset NAT"
+                    + " connections, because the kernel has rejected a routing rule (" + e.getMessage() + ").";
+        }
+    }
+
     private void removeUnwantedTable(Ruleset rules) throws IOException {
         Installed before = installed;
         if (before != null
                 && (rules.addresses().isEmpty() || !before.rules().table().equals(rules.table()))) {
             Nft.run(before.rules().deleteScript());
             installed = null;
+            if (!before.rules().table().equals(rules.table()) && !before.rules().guardRules().isEmpty()) {
+                ResetGuard.set(before.rules().table(), Set.of());
+            }
         } else if (before == null && rules.addresses().isEmpty() && hasLeftover(rules)) {
             Nft.run(rules.deleteScript());
             LOG.info("Deleted the nftables table {}, because no pool uses NAT.", rules.table());
@@ -180,6 +196,13 @@ public final class NatPlane implements DataPlane {
             return PlaneStatus.IDLE;
         }
         try {
+            if (!rules.addresses().isEmpty() && rules.lastSourcePort() != ResetGuard.lastPort()) {
+                install(state);
+                return reconcile(state);
+            }
+            if (!rules.guardRules().isEmpty()) {
+                guard(rules); // Network managers delete the rules that they do not know.
+            }
             if (failure.isEmpty() ? needsRepair(rules, before) : isRetryDue()) {
                 follow(rules);
             }
@@ -215,6 +238,9 @@ public final class NatPlane implements DataPlane {
             Optional<String> problem = obstacle(address, rules.backendsInUse(address), host);
             problem.ifPresent(problems::add);
             (problem.isPresent() ? blocked : forwarded).add(address.address());
+        }
+        if (!guardFailure.isEmpty()) {
+            problems.add(guardFailure);
         }
         return new PlaneStatus(List.of(rules.table()), forwarded, blocked, List.copyOf(problems), false);
     }

@@ -1,5 +1,6 @@
 package carousel.service.maglev.internal.nat;
 
+import carousel.service.maglev.internal.packet.ip.Protocol;
 import carousel.api.config.AddressText;
 import carousel.api.maglev.Affinity;
 import carousel.api.maglev.Backend;
@@ -47,7 +48,13 @@ final class Ruleset {
     /** A counter of the packets from clients, or of new flows, and its key for {@code DataPlane.counters}. */
     record Statistic(String counter, String keyPrefix, boolean countsFlows) {}
 
+    private record Port(boolean isV4, int number) {}
+
+    /** The backends of the masqueraded TCP connections that the {@link ResetGuard} protects. */
+    private final Map<Port, List<InetAddress>> guarded = new LinkedHashMap<>();
+
     private final ForwardingState state;
+    private final int lastSourcePort;
     private final String table;
     private final List<VirtualAddress> addresses;
     private final List<Statistic> statistics = new ArrayList<>();
@@ -55,8 +62,10 @@ final class Ruleset {
     /** The definitions of the counters, sets and chains, by kind and name, such as {@code chain select}. */
     private final Map<String, StringBuilder> objects = new LinkedHashMap<>();
 
-    Ruleset(ForwardingState state, Predicate<String> poolUsesSnat) {
+    /** {@code lastSourcePort} is that of {@link ResetGuard#lastPort}. */
+    Ruleset(ForwardingState state, Predicate<String> poolUsesSnat, int lastSourcePort) {
         this.state = state;
+        this.lastSourcePort = lastSourcePort;
         table = "carousel_" + state.settings().device().replaceAll("\\W", "_");
         addresses = state.addresses().stream()
                 .filter(address -> state.poolOf(address).isTranslated())
@@ -86,6 +95,16 @@ final class Ruleset {
 
     List<Statistic> statistics() {
         return statistics;
+    }
+
+    int lastSourcePort() {
+        return lastSourcePort;
+    }
+
+    Set<ResetGuard.Rule> guardRules() {
+        Set<ResetGuard.Rule> rules = new HashSet<>();
+        guarded.forEach((port, backends) -> rules.add(ResetGuard.Rule.covering(backends, port.number(), lastSourcePort)));
+        return rules;
     }
 
     /** Returns the backends that may receive packets. */
@@ -177,6 +196,11 @@ final class Ruleset {
         String translated = "ct status dnat ct original " + destination(address.address()) + protocol(address)
                 + (address.port() == 0 ? "" : " ct original proto-dst " + address.port());
         rule("observe", "ct direction original " + translated + " goto " + observe);
+        if (usesSnat && guard(address)) {
+            rule("source", "ct status dnat ct original " + destination(address.address()) + " meta l4proto tcp"
+                    + (address.port() == 0 ? "" : " ct original proto-dst " + address.port())
+                    + " masquerade to :" + ResetGuard.FIRST_PORT + "-" + lastSourcePort);
+        }
         rule("source", translated + (usesSnat ? " masquerade" : " accept"));
         rule(select, counter("vip." + address.name() + ".", true));
         rule(observe, counter("vip." + address.name() + ".", false));
@@ -193,6 +217,23 @@ final class Ruleset {
             rule(observe, toBackend + " " + counter(backendKey(pool, backend), false) + remember + " accept");
         }
         selectByHash(select, address, pool);
+    }
+
+    /**
+     * Adds the backends of an address to the guarded ones, and returns whether there are any. A port above the guard's
+     * range is left out, because a backend may use it as the source port of a connection to a server on this host.
+     */
+    private boolean guard(VirtualAddress address) {
+        boolean isGuarded = false;
+        for (Backend backend : state.poolOf(address).backends()) {
+            int port = backend.port() != 0 ? backend.port() : address.port();
+            if ((address.protocol() == 0 || address.protocol() == Protocol.TCP) && port != 0 && port <= lastSourcePort) {
+                guarded.computeIfAbsent(new Port(backend.address() instanceof Inet4Address, port), unused -> new ArrayList<>())
+                        .add(backend.address());
+                isGuarded = true;
+            }
+        }
+        return isGuarded;
     }
 
     private static String backendKey(Pool pool, Backend backend) {

@@ -156,9 +156,11 @@ class NatPlaneTest {
         test.affinityOutlastsAChangeOfThePool();
         test.snatHidesTheClient();
         test.connectionsSurviveAFlushOfTheRuleset();
+        test.hostSendsNoResetWhileNatIsOff();
         test.savedRulesLoadAndAreCorrected();
         test.plane.stop(test.state);
         assertEquals("", run("nft", "list", "ruleset"));
+        assertFalse(run("sh", "-c", "ip rule; ip -6 rule").contains("blackhole"));
         backends.destroy();
         client.destroy();
     }
@@ -341,6 +343,30 @@ class NatPlaneTest {
             }
             assertEquals(List.of(), plane.reconcile(state).problems());
         }
+    }
+
+    /** Returns whether the host would send a TCP packet from a port to the service of a backend. */
+    private static boolean maySend(int sourcePort, String backend) throws Exception {
+        return run("sh", "-c", "ip route get " + backend + " ipproto tcp sport " + sourcePort + " dport 8080 || true")
+                .contains("dev backends");
+    }
+
+    private void hostSendsNoResetWhileNatIsOff() throws Exception {
+        assertTrue(run("nft", "list", "ruleset").contains("masquerade to :1024-32767"));
+        run("nft", "flush ruleset");
+        for (String backend : List.of(FIRST, SECOND, "2001:db8:2::11")) {
+            assertFalse(maySend(32_767, backend), backend);
+            assertTrue(maySend(32_768, backend), backend);
+        }
+        run("sysctl", "-w", "net.ipv4.ip_local_port_range=1024 65535");
+        assertEquals(List.of(), plane.reconcile(state).problems());
+        assertTrue(maySend(2000, FIRST), "the host's own connections now use this port");
+        run("sysctl", "-w", "net.ipv4.ip_local_port_range=32768 60999");
+        plane.reconcile(state);
+        String rules = run("ip", "rule");
+        plane.reconcile(state);
+        assertEquals(rules, run("ip", "rule"));
+        assertFalse(maySend(2000, FIRST));
     }
 
     private static void load(String saved) throws Exception {
