@@ -49,6 +49,9 @@ public final class AddressReadiness {
 
     private static final Status NO_BACKEND = Status.blocked("No backend is up. Repair or enable a backend.");
 
+    private static final Status ONLY_DRAINING =
+            Status.blocked("No backend is up, and only the flows of draining backends continue. Enable a backend.");
+
     private final ForwardingState state;
     private final MaglevSettings configuration;
     private final Map<String, HealthFinding> findings;
@@ -75,15 +78,19 @@ public final class AddressReadiness {
         this.findings = findings;
         Set<InetAddress> forwardable = PlaneStatus.forwardable(planes);
         Map<InetAddress, List<Pool>> pools = new LinkedHashMap<>();
+        Map<InetAddress, List<Pool>> draining = new HashMap<>();
         for (VirtualAddress address : state.addresses()) {
             List<Pool> ofAddress = pools.computeIfAbsent(address.address(), key -> new ArrayList<>());
             servingPool(state.poolOf(address)).ifPresent(ofAddress::add);
+            if (isDraining(state.poolOf(address))) {
+                draining.computeIfAbsent(address.address(), key -> new ArrayList<>()).add(state.poolOf(address));
+            }
         }
         Map<String, Status> byPool = new HashMap<>();
         pools.forEach((address, serving) -> addresses.put(
                 address,
                 forwardable.contains(address)
-                        ? worst(serving, byPool)
+                        ? worst(serving.isEmpty() ? draining.getOrDefault(address, List.of()) : serving, byPool)
                         : Status.blocked("No data plane can forward it. Fix the problems of the data planes.")));
     }
 
@@ -95,6 +102,12 @@ public final class AddressReadiness {
         return Optional.ofNullable(pool.fallback())
                 .map(state.pools()::get)
                 .filter(fallback -> fallback.table().size() > 0);
+    }
+
+    /** Returns whether a pool takes no new flows, but still needs the address for those of a draining backend. */
+    private static boolean isDraining(Pool pool) {
+        return pool.table().size() == 0
+                && pool.backends().stream().anyMatch(backend -> backend.state() == Backend.State.DRAINING);
     }
 
     /**
@@ -114,8 +127,9 @@ public final class AddressReadiness {
         }
         boolean isPending = false;
         String example = "";
+        Backend.State needed = isDraining(pool) ? Backend.State.DRAINING : Backend.State.UP;
         for (Backend backend : pool.backends()) {
-            if (backend.state() == Backend.State.UP) {
+            if (backend.state() == needed) {
                 Optional<HealthFinding> finding = finding(pool, backend);
                 if (finding.isEmpty()) {
                     isPending = true;
@@ -153,13 +167,14 @@ public final class AddressReadiness {
         return addresses.getOrDefault(address, Status.blocked("This node does not balance the address."));
     }
 
-    /** Returns the readiness of one port. Unlike that of its address, it is blocked if its own pool is down. */
+    /** Returns the readiness of one port. Unlike that of its address, it is blocked if its pool takes no new flows. */
     public Status of(VirtualAddress service) {
         Status status = of(service.address());
-        return status.level() != Level.BLOCKED
-                        && servingPool(state.poolOf(service)).isEmpty()
-                ? NO_BACKEND
-                : status;
+        Pool pool = state.poolOf(service);
+        if (status.level() == Level.BLOCKED || servingPool(pool).isPresent()) {
+            return status;
+        }
+        return isDraining(pool) ? ONLY_DRAINING : NO_BACKEND;
     }
 
     /** Returns what suggests that the firewall drops the packets of an address that is otherwise ready. */
@@ -203,7 +218,7 @@ public final class AddressReadiness {
         });
         for (VirtualAddress service : state.addresses()) {
             if (!of(service).equals(of(service.address()))) {
-                problems.add(new Problem("vip " + service.name(), "Not served. " + NO_BACKEND.reason()));
+                problems.add(new Problem("vip " + service.name(), "Not served. " + of(service).reason()));
             }
         }
         for (String name : configuration.pools().keySet()) {

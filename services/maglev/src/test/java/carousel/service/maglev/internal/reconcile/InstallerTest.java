@@ -271,4 +271,20 @@ class InstallerTest {
 
         assertEquals(List.of("tun 1", "tun 0"), log);
     }
+
+    @Test
+    void addressStaysForTheFlowsOfTheLastDrainingBackend() throws InvalidConfigurationException {
+        installer.add(new Plane("a"), 0, 1);
+        installer.announcer().setHook("true");
+        install("pool.web.backends", "10.77.0.11", "pool.web.backend.10.77.0.11.state", "draining");
+        assertAnnouncement(Announcement.ANNOUNCED);
+        assertEquals(AddressReadiness.Status.READY, readiness().forOwner(WEB));
+        assertTrue(problems().get(0).message().contains("only the flows of draining backends continue"));
+        install("pool.web.backends", "10.77.0.11", "pool.web.backend.10.77.0.11.state", "disabled");
+        assertAnnouncement(Announcement.WITHDRAWN);
+    }
+
+    private AddressReadiness readiness() {
+        return Objects.requireNonNull(installer.condition()).readiness();
+    }
 }
