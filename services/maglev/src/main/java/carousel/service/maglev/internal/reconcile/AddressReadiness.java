@@ -56,6 +56,10 @@ public final class AddressReadiness {
     private final MaglevSettings configuration;
     private final Map<String, HealthFinding> findings;
     private final Map<InetAddress, Evidence> firewall;
+
+    /** The addresses that need the plane tun, which does not receive their packets. */
+    private final Set<InetAddress> withoutTun;
+
     private final Map<InetAddress, Status> addresses = new LinkedHashMap<>();
 
     AddressReadiness(
@@ -63,7 +67,7 @@ public final class AddressReadiness {
             MaglevSettings configuration,
             Map<String, HealthFinding> findings,
             Collection<PlaneStatus> planes) {
-        this(state, configuration, findings, planes, Map.of());
+        this(state, configuration, findings, planes, Map.of(), Set.of());
     }
 
     AddressReadiness(
@@ -71,7 +75,9 @@ public final class AddressReadiness {
             MaglevSettings configuration,
             Map<String, HealthFinding> findings,
             Collection<PlaneStatus> planes,
-            Map<InetAddress, Evidence> firewall) {
+            Map<InetAddress, Evidence> firewall,
+            Set<InetAddress> withoutTun) {
+        this.withoutTun = withoutTun;
         this.firewall = firewall;
         this.state = state;
         this.configuration = configuration;
@@ -185,10 +191,14 @@ public final class AddressReadiness {
     /**
      * Returns whether this node should own an address only if no other node can. The evidence against a firewall can be
      * wrong, so it must never leave an address without an owner. Neither must a failure of the balancer, if the host
-     * serves other ports of the address.
+     * serves other ports of the address, or a failure of the plane tun, if another plane forwards most packets.
      */
     public boolean isLastResort(InetAddress address) {
-        return firewall(address) != Evidence.NONE || servesOnlyOtherPorts(address);
+        return firewall(address) != Evidence.NONE || servesOnlyOtherPorts(address) || lacksTun(address);
+    }
+
+    private boolean lacksTun(InetAddress address) {
+        return withoutTun.contains(address) && of(address).level() != Level.BLOCKED;
     }
 
     /** Returns whether this node can own a floating address. It differs from {@link #of} as {@link #isLastResort} says. */
@@ -214,6 +224,9 @@ public final class AddressReadiness {
         addresses.forEach((address, status) -> {
             if (status.level() == Level.BLOCKED) {
                 problems.add(new Problem(AddressText.of(address), "Not served by this node. " + status.reason()));
+            } else if (lacksTun(address)) {
+                problems.add(new Problem(AddressText.of(address), "Without the plane tun, ICMP errors and fragments are lost, so this"
+                        + " node owns a floating address only if no other node can. Fix the problems of that plane."));
             }
         });
         for (VirtualAddress service : state.addresses()) {

@@ -1,5 +1,7 @@
 package carousel.service.maglev.internal.reconcile;
 
+import carousel.api.maglev.VirtualAddress;
+import java.util.stream.Collectors;
 import carousel.api.maglev.DataPlane;
 import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.PlaneStatus;
@@ -145,7 +147,7 @@ public final class Installer {
         List<Problem> problems = new ArrayList<>();
         Map<InetAddress, Evidence> filtered = checkFirewall(now.state(), statuses, problems);
         AddressReadiness readiness =
-                new AddressReadiness(now.state(), now.configuration(), findings, statuses.values(), filtered);
+                new AddressReadiness(now.state(), now.configuration(), findings, statuses.values(), filtered, withoutTun(now.state(), statuses));
         statuses.forEach((name, status) -> status.problems().forEach(text -> problems.add(new Problem(name, text))));
         problems.addAll(readiness.problems());
         if (now.state().settings().persistent() && !now.state().addresses().isEmpty() && !planes.outliveNode()) {
@@ -161,6 +163,15 @@ public final class Installer {
                 announcer.announcements(),
                 now.inputs().standby());
         logChanges(before == null ? List.of() : before.problems(), problems);
+    }
+
+    private static Set<InetAddress> withoutTun(ForwardingState state, Map<String, PlaneStatus> statuses) {
+        PlaneStatus tun = statuses.get("tun");
+        return state.addresses().stream()
+                .filter(service -> !state.poolOf(service).isTranslated())
+                .map(VirtualAddress::address)
+                .filter(address -> tun != null && !tun.forwarded().contains(address))
+                .collect(Collectors.toSet());
     }
 
     /** Reports the firewall's problems, and returns the evidence for the addresses that depend on the forward hook. */

@@ -1,6 +1,7 @@
 package carousel.service.maglev.internal.reconcile;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.maglev.DataPlane;
@@ -286,5 +287,22 @@ class InstallerTest {
 
     private AddressReadiness readiness() {
         return Objects.requireNonNull(installer.condition()).readiness();
+    }
+
+    @Test
+    void nodeWithFailedTunIsTheLastResort() throws InvalidConfigurationException {
+        Plane tun = new Plane("tun");
+        tun.status = PlaneStatus.failed("There is no device.");
+        Plane xdp = new Plane("xdp");
+        xdp.status = forwarding(false);
+        installer.add(tun, 0, 1);
+        installer.add(xdp, 1, 2);
+        install();
+        assertEquals(AddressReadiness.Status.READY, readiness().forOwner(WEB));
+        assertTrue(readiness().isLastResort(WEB));
+        tun.status = forwarding(false);
+        installer.requestReconcile();
+        assertFalse(readiness().isLastResort(WEB));
+        assertEquals(List.of(), problems());
     }
 }
