@@ -1,5 +1,7 @@
 package carousel.service.maglev.internal.agreement;
 
+import carousel.service.maglev.internal.config.MapKeys;
+import java.util.stream.Collectors;
 import carousel.api.cpg.GroupMember;
 import carousel.service.maglev.internal.agreement.BalancerMessages.Change;
 import carousel.service.maglev.internal.agreement.BalancerMessages.Health;
@@ -58,6 +60,13 @@ public final class StateAgreement {
 
         /** Called when a proposal was discarded because another change came first. It may be proposed again. */
         void proposalDiscarded();
+
+        /**
+         * Called for each change that this node had applied, and that a merge has undone.
+         *
+         * @param isLost false if the other side may have replaced the change on purpose
+         */
+        default void changeUndone(String message, boolean isLost) {}
     }
 
     private final LongSupplier nanoTime;
@@ -83,6 +92,7 @@ public final class StateAgreement {
     private List<GroupMember> viewMembers = List.of();
 
     private final HealthVotes votes = new HealthVotes();
+    private final ChangeHistory history = new ChangeHistory();
 
     private HealthResults localResults = HealthResults.NONE;
 
@@ -283,6 +293,7 @@ public final class StateAgreement {
         State newest = all.entrySet().stream().max(NEWEST).orElseThrow().getValue();
         sinceNanos = nanoTime.getAsLong() - TimeUnit.MILLISECONDS.toNanos(newest.ageMillis());
         long epoch = all.values().stream().mapToLong(State::epoch).max().orElseThrow();
+        reportUndoneChanges(all, newest);
         votes.retainOnly(List.of());
         all.forEach((member, state) -> votes.put(member, state.results()));
         try {
@@ -294,6 +305,21 @@ public final class StateAgreement {
         publish(new AgreedState(
                 epoch + EPOCHS_PER_VIEW, newest.version(), newest.keys(), newest.steps(), votes.dead(), votes.nodes()));
         castVote();
+    }
+
+    private void reportUndoneChanges(Map<GroupMember, State> all, State newest) {
+        if (newest.version() < agreed.version()) {
+            return; // The exchange has missed this node's state, so the node proposes its keys again.
+        }
+        Set<GroupMember> winners = all.entrySet().stream()
+                .filter(entry -> entry.getValue().keys().equals(newest.keys()))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+        history.replaced(agreed.keys(), newest.keys(), winners)
+                .forEach(change -> listener.changeUndone(change.message(), change.isLost()));
+        // The node that made a change may leave before the next merge, so the nodes that adopt it remember it too.
+        history.changed(MapKeys.difference(agreed.keys(), newest.keys()).keySet(), members);
+        history.exchanged(members);
     }
 
     private void apply(GroupMember sender, Message message) {
@@ -345,6 +371,7 @@ public final class StateAgreement {
             MaglevSettings after = ConfigurationParser.parse(keys);
             Set<String> dead = agreed.dead();
             SortedMap<String, Integer> steps = SlowStart.next(agreed.steps(), configuration, dead, after, dead);
+            history.changed(MapKeys.difference(agreed.keys(), keys).keySet(), members);
             configuration = after;
             isConfigurationValid = true;
             publish((isSame ? agreed.adopted() : agreed.withKeys(keys)).withStepsInSameEpoch(steps));

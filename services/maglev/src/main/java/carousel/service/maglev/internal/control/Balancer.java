@@ -341,6 +341,15 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     }
 
     @Override
+    public void changeUndone(String message, boolean isLost) {
+        if (isLost) {
+            LOG.warn("{}", message);
+        } else {
+            LOG.info("{}", message);
+        }
+    }
+
+    @Override
     public void agreed(AgreedState now) {
         StateAgreement current = agreement;
         if (current == null) {

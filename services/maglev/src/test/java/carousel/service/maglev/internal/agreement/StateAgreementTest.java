@@ -24,6 +24,7 @@ class StateAgreementTest {
         final GroupMember id;
         final List<ByteBuffer> sent = new ArrayList<>();
         final StateAgreement agreement;
+        final List<String> lost = new ArrayList<>();
         int overtaken;
 
         Member(int nodeId, String mtu) throws InvalidConfigurationException {
@@ -39,6 +40,13 @@ class StateAgreementTest {
         @Override
         public void proposalDiscarded() {
             overtaken++;
+        }
+
+        @Override
+        public void changeUndone(String message, boolean isLost) {
+            if (isLost) {
+                lost.add(message);
+            }
         }
 
         void propose(String mtu) {
@@ -196,5 +204,28 @@ class StateAgreementTest {
         deliver(first, late);
         assertEquals(Set.of(1, 2), first.agreement.agreed().nodes());
         assertEquals(first.agreement.agreed(), late.agreement.agreed());
+    }
+
+    @Test
+    void reportsEachChangeThatAMergeDiscards() throws InvalidConfigurationException {
+        Member first = new Member(1, "1500");
+        Member second = new Member(2, "1500");
+        changeMembership(true, first, second);
+        first.propose("1450");
+        deliver(first, second);
+        changeMembership(false, first);
+        changeMembership(false, second);
+        String secret = "0123456789abcdef0123456789abcdef";
+        second.agreement.propose(new TreeMap<>(Map.of("hash_key", Optional.of(secret), "check.web.port", Optional.of("81"))));
+        deliver(second);
+        first.propose("1400");
+        first.propose("1300");
+        deliver(first);
+        changeMembership(true, first, second);
+        assertEquals("1300", second.mtu());
+        assertEquals(List.of(), first.lost);
+        assertEquals(2, second.lost.size(), second.lost::toString);
+        assertTrue(second.lost.get(0).contains("discarded the change of maglev.check.web.port (81 here, now not set)"));
+        assertTrue(second.lost.get(1).contains("maglev.hash_key (set here, now not set)"));
     }
 }
