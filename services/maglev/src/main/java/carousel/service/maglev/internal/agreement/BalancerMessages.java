@@ -26,6 +26,7 @@ import java.util.TreeSet;
  *            kind 5 (settle)   view i32
  *            kind 6 (candidacy)  see CandidacyFormat; release 0.2.0 ignores it
  *            kind 7 (links)    see CandidacyFormat; releases up to 0.3.0 ignore it
+ *            kind 8 (flows)    see FlowReport; releases up to 0.4.0 ignore it
  *            results           dead (string), complete u8
  * </pre>
  */
@@ -38,11 +39,12 @@ public final class BalancerMessages {
     private static final int SETTLE = 5;
     private static final int CANDIDACY = 6;
     private static final int LINKS = 7;
+    private static final int FLOWS = 8;
     private static final int MAX_TEXT_BYTES = 65_536;
 
     private BalancerMessages() {}
 
-    public sealed interface Message permits State, Change, Health, Steps, Settle, ElectionMessage {}
+    public sealed interface Message permits State, Change, Health, Steps, Settle, ElectionMessage, FlowReport {}
 
     /** A message about the owners of the floating addresses. */
     public sealed interface ElectionMessage extends Message permits OwnerCandidacy, LinkReport {}
@@ -122,6 +124,9 @@ public final class BalancerMessages {
         } else if (message instanceof LinkReport report) {
             output.putByte(LINKS);
             CandidacyFormat.write(output, report);
+        } else if (message instanceof FlowReport report) {
+            output.putByte(FLOWS);
+            report.write(output);
         } else {
             output.putByte(STEPS);
             write(output, ((Steps) message).steps());
@@ -150,6 +155,11 @@ public final class BalancerMessages {
         return kind == CANDIDACY || kind == LINKS;
     }
 
+    /** Returns whether a message is a {@link FlowReport}, without decoding it. */
+    public static boolean isFlowReport(ByteBuffer message) {
+        return message.remaining() > 1 && message.get(message.position() + 1) == FLOWS;
+    }
+
     /** Decodes a message, or returns nothing if it is malformed. Drops keys that nodes must not share. */
     public static Optional<Message> decode(ByteBuffer message) {
         Decoder input = new Decoder(message);
@@ -173,6 +183,7 @@ public final class BalancerMessages {
                 case SETTLE -> new Settle(input.getInt());
                 case CANDIDACY -> CandidacyFormat.read(input);
                 case LINKS -> CandidacyFormat.readReport(input);
+                case FLOWS -> FlowReport.read(input);
                 default -> throw new IllegalArgumentException("unknown message kind");
             };
             return input.hasRemaining() ? Optional.empty() : Optional.of(decoded);

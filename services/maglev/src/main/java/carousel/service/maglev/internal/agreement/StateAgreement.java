@@ -134,6 +134,11 @@ public final class StateAgreement {
         return isConfigurationValid;
     }
 
+    /** Returns whether a member of the group is a balancer, and not a client that only observes it. */
+    public boolean isMember(GroupMember member) {
+        return members.contains(member);
+    }
+
     /** Returns whether the state exchange is complete, so that changes may be proposed. */
     public boolean isSettled() {
         return states == null && !members.isEmpty();

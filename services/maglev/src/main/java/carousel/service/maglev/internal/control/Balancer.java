@@ -1,5 +1,7 @@
 package carousel.service.maglev.internal.control;
 
+import carousel.service.maglev.internal.agreement.FlowReport;
+import java.util.stream.Collectors;
 import carousel.api.cmap.CmapEvent;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.Icmap;
@@ -144,6 +146,10 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
         stateTimeout = loop.newTimer(this::settle);
         stateForObservers = loop.newTimer(this::sendStateToObservers);
         session = new RejoiningSession(this, RejoiningSession.Scheduler.on(loop), LOG);
+        installer.drainingFlows().connect(loop::nanoTime, report -> {
+            ByteBuffer message = BalancerMessages.encode(report);
+            loop.tryExecute(() -> send(message));
+        });
         track = map.trackAll(
                 MapKeys.PREFIX, EnumSet.allOf(CmapEvent.Kind.class), loop, event -> proposal.start(BATCH_DELAY_NANOS));
         if (!keys.read().isEmpty()) {
@@ -184,7 +190,13 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
         if (agreement == null) {
             return;
         }
-        if (!BalancerMessages.isForElection(message)) {
+        if (BalancerMessages.isFlowReport(message)) {
+            if (sender.nodeId() != nodeId
+                    && agreement.isMember(sender)
+                    && BalancerMessages.decode(message).orElse(null) instanceof FlowReport report) {
+                installer.drainingFlows().delivered(sender.nodeId(), report);
+            }
+        } else if (!BalancerMessages.isForElection(message)) {
             agreement.delivered(sender, message);
             updatePlacement();
         } else if (BalancerMessages.decode(message).orElse(null) instanceof ElectionMessage decoded) {
@@ -205,6 +217,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
             elector.membershipChanged(List.of(), false);
         } else if (change.concernsParticipants()) {
             if (change.changesParticipants()) {
+                installer.drainingFlows().membershipChanged(balancers.stream().map(GroupMember::nodeId).collect(Collectors.toSet()));
                 elector.membershipChanged(balancers, hasOldNodes);
             }
             current.membershipChanged(balancers, change.commonView(), change.startsStateExchange());

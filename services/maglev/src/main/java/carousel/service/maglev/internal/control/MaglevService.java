@@ -89,6 +89,7 @@ public final class MaglevService extends AbstractClusterService implements Local
                 this::isQuorate,
                 ability -> withElector(elector -> elector.abilityChanged(ability)),
                 installer::requestReconcile);
+        keeper.beforeTakeover(installer.drainingFlows()::takeOver);
         installer.addStep(keeper);
         bindPermission = new BindPermission(disk);
         installer.addStep(bindPermission);

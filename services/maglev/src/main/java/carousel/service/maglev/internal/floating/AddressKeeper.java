@@ -77,6 +77,11 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
     /** Confined to the installer thread. */
     private @Nullable Thread thread;
 
+    private volatile Runnable takeoverListener = () -> {};
+
+    /** The sets of the last pass. Confined to the keeper's thread. */
+    private Set<String> owned = Set.of();
+
     /** When the last pass began. Confined to the keeper's thread. */
     private long passedNanos = System.nanoTime();
 
@@ -97,6 +102,11 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
     public void configure(ClusterConfiguration configuration) {
         names = NodeNames.of(configuration);
         commands.configure(configuration.keys());
+    }
+
+    /** Sets an action that runs on the keeper's thread before the node serves a set that it has won. */
+    public void beforeTakeover(Runnable listener) {
+        takeoverListener = listener;
     }
 
     /** Sets the map in which the node publishes the addresses that it serves. */
@@ -177,6 +187,10 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
         Assignment valid = validAssignment();
         try (FloatingNetwork network = FloatingNetwork.open()) {
             FloatingPass pass = new FloatingPass(nodeId, names, memory, network, now, valid);
+            if (!owned.containsAll(valid.owned())) {
+                takeoverListener.run();
+            }
+            owned = valid.owned();
             wanted.forEach(floating -> pass.visit(floating, requirements.of(floating, nodeId, now.findings()), lifetime(floating, valid)));
             pass.finish();
             if (pass.servesBalancedAddress()) {

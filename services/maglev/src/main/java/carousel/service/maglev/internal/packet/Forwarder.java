@@ -1,5 +1,8 @@
 package carousel.service.maglev.internal.packet;
 
+import carousel.service.maglev.internal.packet.selection.KnownFlow;
+import java.util.ArrayList;
+import java.util.List;
 import carousel.api.maglev.DropReason;
 import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.SharedFlows;
@@ -268,5 +271,32 @@ public final class Forwarder {
                     target -> flows.merge(target.pool + "." + target.backend.name(), counts[target.id], Integer::sum));
         }
         return flows;
+    }
+
+    /** See {@link FlowStore#drainingFlows}. Blocks packets only while it scans one part of the table. */
+    public List<KnownFlow> drainingFlows(int limit, long nowNanos) {
+        List<KnownFlow> found = new ArrayList<>();
+        synchronized (controlLock) {
+            int parts = (selector.connections().capacity() + ENTRIES_PER_SCAN - 1) / ENTRIES_PER_SCAN;
+            synchronized (this) {
+                selector.tick(nowNanos);
+            }
+            for (int part = 0; part < parts; part++) {
+                synchronized (this) {
+                    selector.forEachDraining(part, ENTRIES_PER_SCAN, flow -> {
+                        if (found.size() < limit) {
+                            found.add(flow);
+                        }
+                    });
+                }
+            }
+        }
+        return found;
+    }
+
+    /** See {@link FlowStore#adopt}. */
+    public synchronized int adopt(List<KnownFlow> others, long nowNanos) {
+        selector.tick(nowNanos);
+        return selector.adopt(others);
     }
 }

@@ -1,5 +1,7 @@
 package carousel.service.maglev.internal.plane;
 
+import carousel.service.maglev.internal.packet.FlowStore;
+import carousel.service.maglev.internal.packet.selection.KnownFlow;
 import carousel.api.maglev.DataPlane;
 import carousel.api.maglev.DropReason;
 import carousel.api.maglev.FlowKeeper;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * A data plane that takes packets from its caller and returns the results. All other data planes must behave like this
  * reference implementation.
  */
-public final class MemoryPlane implements DataPlane, FlowKeeper {
+public final class MemoryPlane implements DataPlane, FlowKeeper, FlowStore {
     private final Forwarder forwarder = new Forwarder();
     private final LongSupplier nanoTime;
 
@@ -90,5 +92,15 @@ public final class MemoryPlane implements DataPlane, FlowKeeper {
     @Override
     public boolean isLocal(InetAddress backend) {
         return false;
+    }
+
+    @Override
+    public List<KnownFlow> drainingFlows(int limit) {
+        return forwarder.drainingFlows(limit, nanoTime.getAsLong());
+    }
+
+    @Override
+    public int adopt(List<KnownFlow> flows) {
+        return forwarder.adopt(flows, nanoTime.getAsLong());
     }
 }

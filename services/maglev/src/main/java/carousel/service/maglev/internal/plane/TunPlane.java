@@ -1,5 +1,7 @@
 package carousel.service.maglev.internal.plane;
 
+import carousel.service.maglev.internal.packet.FlowStore;
+import carousel.service.maglev.internal.packet.selection.KnownFlow;
 import carousel.api.maglev.DataPlane;
 import carousel.api.maglev.FlowKeeper;
 import carousel.api.maglev.ForwardingSettings;
@@ -26,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Forwards the packets that the kernel routes to a TUN device. It works on any Linux and handles every kind of packet.
  */
-public final class TunPlane implements DataPlane, FlowKeeper, AutoCloseable {
+public final class TunPlane implements DataPlane, FlowKeeper, FlowStore, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
 
     private final Forwarder forwarder = new Forwarder();
@@ -243,5 +245,15 @@ public final class TunPlane implements DataPlane, FlowKeeper, AutoCloseable {
     @Override
     public boolean isLocal(InetAddress backend) {
         return paths.getOrDefault(backend, BackendPath.UNKNOWN).isLocal();
+    }
+
+    @Override
+    public List<KnownFlow> drainingFlows(int limit) {
+        return forwarder.drainingFlows(limit, nanoTime.getAsLong());
+    }
+
+    @Override
+    public int adopt(List<KnownFlow> flows) {
+        return forwarder.adopt(flows, nanoTime.getAsLong());
     }
 }

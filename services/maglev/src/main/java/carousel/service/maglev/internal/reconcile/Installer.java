@@ -53,6 +53,7 @@ public final class Installer {
     private final Executor thread;
     private final RouteAnnouncer announcer;
     private final Planes planes = new Planes();
+    private final DrainingFlows drainingFlows = new DrainingFlows(planes::all, this::requestReconcile);
     private final List<ReconcileStep> steps = new CopyOnWriteArrayList<>();
     private final AtomicReference<@Nullable Request> next = new AtomicReference<>();
     private final AtomicBoolean isPassScheduled = new AtomicBoolean();
@@ -73,7 +74,12 @@ public final class Installer {
     public Installer(Executor thread, RouteAnnouncer announcer) {
         this.thread = thread;
         this.announcer = announcer;
+        steps.add(drainingFlows);
         steps.add(announcer);
+    }
+
+    public DrainingFlows drainingFlows() {
+        return drainingFlows;
     }
 
     public RouteAnnouncer announcer() {

@@ -1,5 +1,9 @@
 package carousel.service.maglev.internal.packet.selection;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import carousel.api.maglev.Affinity;
 import carousel.api.maglev.ConnectionHash;
 import carousel.api.maglev.DropReason;
@@ -114,6 +118,25 @@ public final class BackendSelector {
                     flows,
                     affinities);
         }
+    }
+
+    /** Passes the established flows to draining backends in one part of the table; see {@link FlowTable#count}. */
+    public void forEachDraining(int part, int partEntries, Consumer<KnownFlow> action) {
+        connections.forEachDraining(part, partEntries, seconds, action);
+    }
+
+    /** Adds another balancer's flows whose backends exist here. Returns the number that did not fit. */
+    public int adopt(List<KnownFlow> flows) {
+        Map<List<String>, Target> byName = new HashMap<>();
+        targets.forEach(target -> byName.put(List.of(target.pool, target.backend.name()), target));
+        int rejected = 0;
+        for (KnownFlow flow : flows) {
+            Target target = byName.get(List.of(flow.pool(), flow.backend()));
+            if (target != null && !connections.adopt(flow, target, seconds)) {
+                rejected++;
+            }
+        }
+        return rejected;
     }
 
     /** Makes the path MTUs that either plane has learned known to both. */

@@ -1,5 +1,6 @@
 package carousel.service.maglev.internal.packet.selection;
 
+import java.util.function.IntConsumer;
 import carousel.api.maglev.Affinity;
 import carousel.api.maglev.SharedFlows.Phase;
 import java.util.BitSet;
@@ -249,6 +250,16 @@ public final class FlowTable {
         return phase != Phase.SYN;
     }
 
+    /** Passes the index of each live entry in one part of the table to the action; see {@link #count}. */
+    void forEach(int part, int partEntries, int nowSeconds, IntConsumer action) {
+        int end = Math.min(entries.length, (part + 1) * partEntries * LONGS);
+        for (int at = part * partEntries * LONGS; at < end; at += LONGS) {
+            if (isLive(at, nowSeconds)) {
+                action.accept(at);
+            }
+        }
+    }
+
     /**
      * Counts the live flows per target in one part of the table, which may be too large to scan in one go.
      *
@@ -256,11 +267,6 @@ public final class FlowTable {
      * @param counts incremented by target id; must cover every target
      */
     public void count(int part, int partEntries, int nowSeconds, int[] counts) {
-        int end = Math.min(entries.length, (part + 1) * partEntries * LONGS);
-        for (int at = part * partEntries * LONGS; at < end; at += LONGS) {
-            if (isLive(at, nowSeconds)) {
-                counts[target(at)]++;
-            }
-        }
+        forEach(part, partEntries, nowSeconds, at -> counts[target(at)]++);
     }
 }
