@@ -193,15 +193,17 @@ final class Ruleset {
         String observe = name("observe", address.name());
         String port = address.port() == 0 ? "" : " th dport " + address.port();
         rule("select", destination(address.address()) + protocol(address) + port + " goto " + select);
-        String translated = "ct status dnat ct original " + destination(address.address()) + protocol(address)
-                + (address.port() == 0 ? "" : " ct original proto-dst " + address.port());
-        rule("observe", "ct direction original " + translated + " goto " + observe);
         if (usesSnat && guard(address)) {
-            rule("source", "ct status dnat ct original " + destination(address.address()) + " meta l4proto tcp"
-                    + (address.port() == 0 ? "" : " ct original proto-dst " + address.port())
-                    + " masquerade to :" + ResetGuard.FIRST_PORT + "-" + lastSourcePort);
+            rule("source", translated(address, " meta l4proto tcp") + " masquerade to :" + ResetGuard.FIRST_PORT + "-" + lastSourcePort);
         }
-        rule("source", translated + (usesSnat ? " masquerade" : " accept"));
+        // Unless the rule has one protocol, nft lists a connection's port in a form that it cannot load again.
+        List<String> protocols = address.protocol() == 0 && address.port() != 0
+                ? List.of(" meta l4proto tcp", " meta l4proto udp", " meta l4proto sctp")
+                : List.of(protocol(address));
+        for (String protocol : protocols) {
+            rule("observe", "ct direction original " + translated(address, protocol) + " goto " + observe);
+            rule("source", translated(address, protocol) + (usesSnat ? " masquerade" : " accept"));
+        }
         rule(select, counter("vip." + address.name() + ".", true));
         rule(observe, counter("vip." + address.name() + ".", false));
         for (Backend backend : backendsInUse(address)) {
@@ -217,6 +219,12 @@ final class Ruleset {
             rule(observe, toBackend + " " + counter(backendKey(pool, backend), false) + remember + " accept");
         }
         selectByHash(select, address, pool);
+    }
+
+    /** Returns the expression for the connections to an address that have been translated. */
+    private static String translated(VirtualAddress address, String protocol) {
+        return "ct status dnat ct original " + destination(address.address()) + protocol
+                + (address.port() == 0 ? "" : " ct original proto-dst " + address.port());
     }
 
     /**

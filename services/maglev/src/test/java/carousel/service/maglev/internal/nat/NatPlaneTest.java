@@ -12,6 +12,7 @@ import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.PlaneStatus;
 import carousel.api.maglev.Pool;
 import carousel.api.maglev.VirtualAddress;
+import carousel.service.maglev.internal.firewall.ForwardWatch;
 import carousel.service.maglev.internal.packet.Packets;
 import carousel.service.maglev.internal.packet.States;
 import carousel.service.maglev.internal.table.MaglevTable;
@@ -157,6 +158,7 @@ class NatPlaneTest {
         test.snatHidesTheClient();
         test.connectionsSurviveAFlushOfTheRuleset();
         test.hostSendsNoResetWhileNatIsOff();
+        test.listingOfEveryKindOfServiceLoads();
         test.savedRulesLoadAndAreCorrected();
         test.plane.stop(test.state);
         assertEquals("", run("nft", "list", "ruleset"));
@@ -376,6 +378,39 @@ class NatPlaneTest {
         } finally {
             Files.delete(file);
         }
+    }
+
+    /** Includes the table that watches the firewall, with its rules for NAT. */
+    private void listingOfEveryKindOfServiceLoads() throws Exception {
+        List<VirtualAddress> services = new ArrayList<>();
+        for (String address : List.of(States.VIP, States.VIP6)) {
+            for (int protocol : new int[] {0, 6, 17, 132, 47}) {
+                for (int port : protocol == 47 ? new int[] {0} : new int[] {0, 80}) {
+                    int index = services.size();
+                    services.add(new VirtualAddress(
+                            "s" + index,
+                            Packets.address(address),
+                            protocol,
+                            port,
+                            address.equals(States.VIP) ? "four" : "six",
+                            VirtualAddress.FlowKey.values()[index % VirtualAddress.FlowKey.values().length],
+                            true,
+                            true,
+                            VirtualAddress.Echo.FORWARD,
+                            index % 5 == 0 ? new Affinity(60, 20) : null));
+                }
+            }
+        }
+        ForwardingState all = new ForwardingState(1, state.settings(), services, state.pools(), state.balancers());
+        plane.install(all);
+        run("nft", "table inet host { chain passing { type filter hook forward priority 0; }; }");
+        ForwardWatch watch = new ForwardWatch(packet -> {}, address -> false, () -> 0);
+        assertEquals(List.of(), watch.check(all).problems());
+        String saved = run("nft", "list", "ruleset");
+        assertTrue(saved.contains("carousel_maglev_watch"));
+        load("flush ruleset\n" + saved);
+        assertEquals(saved, run("nft", "list", "ruleset"));
+        watch.stop();
     }
 
     private void savedRulesLoadAndAreCorrected() throws Exception {
