@@ -98,6 +98,23 @@ public record FloatingSettings(
         return interfacesByAddress.values().stream().map(Interfaces::names).collect(Collectors.toSet());
     }
 
+    /** Returns the number of addresses for the election, in which a set without any counts as one. */
+    public int size() {
+        return Math.max(1, addresses.size());
+    }
+
+    /** Returns whether the nodes probe for the addresses. */
+    public boolean isProbed() {
+        return verifiesLink && !addresses.isEmpty();
+    }
+
+    /** Returns what the weights add to the priority while every check has its good result. */
+    public int bestPriorityChange() {
+        return checks.stream()
+                .mapToInt(check -> Math.max(check.priorityChange(true), check.priorityChange(false)))
+                .sum();
+    }
+
     /** Returns whether any node preempts. */
     public boolean preempt() {
         return preemption.isForAllNodes() || !preemption.nodeIds().isEmpty();

@@ -34,7 +34,10 @@ import org.slf4j.LoggerFactory;
 public final class AddressKeeper implements ReconcileStep, FloatingHost {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
 
-    /** The interval of the passes while the node probes, announces or watches an application. */
+    /** The interval of the passes while a takeover waits for the response to a probe. */
+    private static final long URGENT_INTERVAL_MILLIS = 50;
+
+    /** The interval while the node probes, announces or watches an application. */
     private static final long BUSY_INTERVAL_MILLIS = 250;
 
     /** The interval while the node only probes the other nodes. */
@@ -184,7 +187,7 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
         if (hasApplication) {
             requirements.poll();
         }
-        Assignment valid = validAssignment();
+        Assignment valid = validAssignment(wanted);
         try (FloatingNetwork network = FloatingNetwork.open()) {
             FloatingPass pass = new FloatingPass(nodeId, names, memory, network, now, valid);
             if (!owned.containsAll(valid.owned())) {
@@ -203,18 +206,21 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
                     .map(FloatingSettings::name)
                     .collect(Collectors.toSet())));
             publish(pass.ability(), all);
+            if (pass.isUrgent()) {
+                return URGENT_INTERVAL_MILLIS;
+            }
             if (hasApplication || pass.isBusy()) {
                 return BUSY_INTERVAL_MILLIS;
             }
             return pass.isProbingNodes() ? PROBING_INTERVAL_MILLIS : IDLE_INTERVAL_MILLIS;
         } catch (IOException | RuntimeException | LinkageError e) {
             LOG.debug("A pass over the floating addresses has failed", e);
-            memory.ports.closeAll();
+            memory.reset();
             removeAddresses();
             Map<String, Fitness> unfit = wanted.stream()
                     .collect(Collectors.toMap(
                             FloatingSettings::name,
-                            floating -> new Fitness(0, floating.addresses().size(), false)));
+                            floating -> new Fitness(0, floating.size(), false)));
             commands.update(wanted.stream()
                     .collect(Collectors.toMap(
                             FloatingSettings::name, floating -> new Standing(State.FAULT, floating.priority(nodeId)))));
@@ -230,23 +236,31 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
      * Returns the assignment without the sets that another node may have taken, because this node's event loop hangs or
      * its process was paused. After a pause, the event loop can repeat an assignment before it learns of the eviction.
      */
-    private Assignment validAssignment() {
+    private Assignment validAssignment(List<FloatingSettings> wanted) {
         long nowNanos = System.nanoTime();
         long silentNanos = Math.max(nowNanos - assignedNanos, nowNanos - passedNanos);
         passedNanos = nowNanos;
         Assignment last = assignment;
         if (!last.owned().isEmpty() && !isQuorate.getAsBoolean()) {
-            return Assignment.NONE;
+            // The address of a singleton needs quorum even if its key was set without "carousel check".
+            last = last.only(name -> wanted.stream()
+                    .anyMatch(floating -> floating.name().equals(name)
+                            && !floating.needsQuorum()
+                            && !requirements.isSingleton(floating.application())));
         }
         long validNanos = Math.max(MIN_ASSIGNMENT_NANOS, Lifetime.untilEviction(lease.times()).nanos());
-        return silentNanos < validNanos ? last : last.onlyUncontested();
+        return silentNanos < validNanos ? last : last.only(name -> !isContested(name, assignment));
+    }
+
+    private boolean isContested(String name, Assignment current) {
+        return !current.uncontested().contains(name) || memory.hasContender(name);
     }
 
     private Lifetime lifetime(FloatingSettings floating, Assignment valid) {
         return Lifetime.of(
                 floating,
                 requirements.isSingleton(floating.application()),
-                !valid.uncontested().contains(floating.name()),
+                isContested(floating.name(), valid),
                 lease,
                 System.nanoTime());
     }

@@ -13,6 +13,7 @@ import carousel.service.maglev.internal.floating.FloatingHost.Ability;
 import carousel.service.maglev.internal.floating.FloatingHost.Abstention;
 import carousel.service.maglev.internal.floating.FloatingHost.Assignment;
 import carousel.service.maglev.internal.floating.FloatingHost.Fitness;
+import carousel.service.maglev.internal.floating.FloatingHost.Peers;
 import carousel.service.maglev.internal.floating.FloatingStatus.Role;
 import java.net.InetAddress;
 import java.util.HashMap;
@@ -56,15 +57,13 @@ public final class Elector {
     private final Consumer<ElectionMessage> group;
     private final FloatingHost host;
     private final OwnerElection election = new OwnerElection();
+    private final Incumbents incumbents = new Incumbents();
     private final Reachability reachability;
     private final LoopTimer refreshTimer;
     private final LoopTimer exchangeTimeout;
 
     /** By name, since when this node has been able to serve without interruption. */
     private final Map<String, Long> eligibleSinceNanos = new HashMap<>();
-
-    /** By name and node id, the MAC addresses of the present and former owners. */
-    private final Map<String, Map<Integer, Set<Long>>> ownerMacs = new HashMap<>();
 
     /** By node id, the MAC addresses of the present and former members. */
     private final Map<Integer, Set<Long>> memberMacs = new HashMap<>();
@@ -73,9 +72,10 @@ public final class Elector {
     private List<FloatingSettings> settings = List.of();
     private Ability ability = Ability.NONE;
     private Assignment assignment = Assignment.NONE;
-    private boolean isMember;
+    private Set<Integer> memberIds = Set.of();
     private boolean isStopped;
-    private long exchanges;
+    private boolean isMerging;
+    private long merges;
 
     /** When the membership or the configuration last changed. */
     private long changedNanos;
@@ -105,7 +105,6 @@ public final class Elector {
             changedNanos = loop.nanoTime();
             Set<String> names = now.stream().map(FloatingSettings::name).collect(Collectors.toSet());
             eligibleSinceNanos.keySet().retainAll(names);
-            ownerMacs.keySet().retainAll(names);
             loggedOwners.keySet().retainAll(names);
             refresh();
         }
@@ -119,7 +118,11 @@ public final class Elector {
     /** Starts an exchange. {@code members} is empty if this node has left the group. */
     public void membershipChanged(List<GroupMember> members, boolean hasOldNodes) {
         election.membershipChanged(members);
-        isMember = !members.isEmpty();
+        Set<Integer> ids = members.stream().map(GroupMember::nodeId).collect(Collectors.toUnmodifiableSet());
+        // A node can leave and join in one change.
+        isMerging |= ids.size() >= memberIds.size() || !memberIds.containsAll(ids);
+        memberIds = ids;
+        incumbents.membershipChanged(ids);
         reachability.membershipChanged(members);
         sent = null;
         sentReport = null;
@@ -153,27 +156,19 @@ public final class Elector {
     }
 
     private void apply(GroupMember sender, OwnerCandidacy candidacy) {
-        boolean wasExchanging = election.isExchanging();
         election.delivered(sender, candidacy);
-        if (wasExchanging && !election.isExchanging()) {
-            exchanges++;
+        if (isMerging && !election.isExchanging()) {
+            isMerging = false;
+            merges++;
         }
-        candidacy.bids().forEach((name, bid) -> {
-            if (bid.tenure() == Tenure.THIS_NODE) {
-                rememberOwner(name, sender, candidacy);
-            }
-        });
         // A candidacy for an earlier membership may have lost the report that preceded it.
         if (election.isMember(sender) && candidacy.view() == election.view()) {
             reachability.delivered(sender, candidacy);
             memberMacs.put(sender.nodeId(), candidacy.presence().macAddresses());
+            if (sender.nodeId() != nodeId) {
+                incumbents.delivered(sender.nodeId(), candidacy, loop.nanoTime());
+            }
         }
-    }
-
-    private void rememberOwner(String name, GroupMember owner, OwnerCandidacy candidacy) {
-        ownerMacs
-                .computeIfAbsent(name, key -> new HashMap<>())
-                .put(owner.nodeId(), candidacy.presence().macAddresses());
     }
 
     /** Updates the host's assignment and this node's candidacy. Call it when quorum changes. */
@@ -191,11 +186,11 @@ public final class Elector {
         host.assign(assignment);
         SortedMap<String, Bid> bids = new TreeMap<>();
         for (FloatingSettings floating : settings) {
-            bids.put(floating.name(), bid(floating, hasQuorum));
-            logOwner(floating, hasQuorum);
+            bids.put(floating.name(), bid(floating, mayOwn(floating, hasQuorum)));
+            logOwner(floating, mayOwn(floating, hasQuorum));
         }
         OwnerCandidacy candidacy = new OwnerCandidacy(election.view(), false, bids, ability.presence());
-        if (!isMember || (sent == null && bids.isEmpty())) {
+        if (memberIds.isEmpty() || (sent == null && bids.isEmpty())) {
             return;
         }
         if (!ability.links().equals(sentReport)) {
@@ -211,28 +206,45 @@ public final class Elector {
     private Assignment assign(boolean hasQuorum) {
         Set<String> owned = new HashSet<>();
         Map<InetAddress, InetAddress> hops = new HashMap<>();
-        Map<String, Set<Long>> macs = new HashMap<>();
         for (FloatingSettings floating : settings) {
             String name = floating.name();
-            Optional<GroupMember> owner = election.owner(name);
-            owner.ifPresent(member -> election.candidacy(member).ifPresent(own -> rememberOwner(name, member, own)));
             // While the members are in doubt, a node may keep addresses but must not take any.
-            boolean mayServe =
-                    hasQuorum && (!election.isExchanging() || assignment.owned().contains(name));
-            if (mayServe && owner.filter(member -> member.nodeId() == nodeId).isPresent()) {
+            boolean mayServe = mayOwn(floating, hasQuorum)
+                    && (!election.isExchanging() || assignment.owned().contains(name));
+            if (mayServe && election.owner(name).filter(member -> member.nodeId() == nodeId).isPresent()) {
                 owned.add(name);
                 election.standby(name).ifPresent(standby -> addHops(floating, standby, hops));
             }
-            macs.put(
+        }
+        boolean isSettled = !memberIds.isEmpty() && !election.isExchanging();
+        return new Assignment(owned, merges, isSettled, hops, peers(hasQuorum), reachability.state(), uncontested(owned));
+    }
+
+    private static boolean mayOwn(FloatingSettings floating, boolean hasQuorum) {
+        return hasQuorum || !floating.needsQuorum();
+    }
+
+    private Peers peers(boolean hasQuorum) {
+        Map<String, Set<Long>> ownerMacs = new HashMap<>();
+        Set<String> handedOver = new HashSet<>();
+        for (FloatingSettings floating : settings) {
+            String name = floating.name();
+            Set<Integer> owners = new HashSet<>(incumbents.of(name, loop.nanoTime()));
+            // An owner that has just joined may win the exchange, and keep the addresses.
+            if (!owners.isEmpty()
+                    && (!election.isExchanging() || assignment.peers().handedOver().contains(name))) {
+                handedOver.add(name);
+            }
+            election.owner(name).filter(election::isMember).ifPresent(member -> owners.add(member.nodeId()));
+            ownerMacs.put(
                     name,
-                    ownerMacs.getOrDefault(name, Map.of()).values().stream()
-                            .flatMap(Set::stream)
+                    owners.stream()
+                            .flatMap(id -> memberMacs.getOrDefault(id, Set.of()).stream())
                             .collect(Collectors.toUnmodifiableSet()));
         }
         Map<Long, Integer> nodeIdsByMac = new HashMap<>();
         memberMacs.forEach((id, ofMember) -> ofMember.forEach(mac -> nodeIdsByMac.put(mac, id)));
-        boolean isSettled = isMember && hasQuorum && !election.isExchanging();
-        return new Assignment(owned, exchanges, isSettled, hops, macs, nodeIdsByMac, reachability.state(), uncontested(owned));
+        return new Peers(hasQuorum, memberIds, nodeIdsByMac, ownerMacs, handedOver);
     }
 
     /** Returns the sets that no other member could take over. During an exchange, the previous result stays. */
@@ -254,7 +266,7 @@ public final class Elector {
     private Fitness fitness(FloatingSettings floating) {
         return ability.fitness()
                 .getOrDefault(
-                        floating.name(), new Fitness(0, floating.addresses().size(), true));
+                        floating.name(), new Fitness(0, floating.size(), true));
     }
 
     /** Returns how many addresses of a set this node offers to serve. */
@@ -283,31 +295,32 @@ public final class Elector {
                         >= TimeUnit.MILLISECONDS.toNanos(floating.preemption().delayMillis());
     }
 
-    private Bid bid(FloatingSettings floating, boolean hasQuorum) {
+    private Bid bid(FloatingSettings floating, boolean mayOwn) {
         String name = floating.name();
         long now = loop.nanoTime();
         Fitness fitness = fitness(floating);
-        int usable = hasQuorum ? usable(floating) : 0;
+        int usable = mayOwn ? usable(floating) : 0;
         boolean mayPreempt = mayPreempt(floating, usable, now);
         int priority = priority(floating);
         boolean isPending =
-                priority > 0 && (fitness.isPending() || !hasQuorum) && now - changedNanos < MAX_PENDING_NANOS;
+                priority > 0 && (fitness.isPending() || !mayOwn) && now - changedNanos < MAX_PENDING_NANOS;
         Tenure elsewhere = election.owner(name).isPresent() ? Tenure.OTHER_NODE : Tenure.VACANT;
-        Tenure tenure = assignment.owned().contains(name) ? Tenure.THIS_NODE : elsewhere;
+        Tenure tenure = assignment.owned().contains(name) && !fitness.isIdle() ? Tenure.THIS_NODE : elsewhere;
         return new Bid(priority, usable, fitness.total(), isPending, mayPreempt, tenure);
     }
 
-    private OptionalInt owner(FloatingSettings floating, boolean hasQuorum) {
-        return election.owner(floating.name()).filter(member -> hasQuorum).stream()
+    private OptionalInt owner(FloatingSettings floating, boolean mayOwn) {
+        return election.owner(floating.name()).filter(member -> mayOwn).stream()
                 .mapToInt(GroupMember::nodeId)
                 .findAny();
     }
 
-    private void logOwner(FloatingSettings floating, boolean hasQuorum) {
-        if (election.isExchanging() && hasQuorum) {
+    private void logOwner(FloatingSettings floating, boolean mayOwn) {
+        boolean isProbing = assignment.owned().contains(floating.name()) && fitness(floating).isIdle();
+        if (isProbing || (election.isExchanging() && mayOwn)) {
             return;
         }
-        OptionalInt owner = owner(floating, hasQuorum);
+        OptionalInt owner = owner(floating, mayOwn);
         OptionalInt before = loggedOwners.put(floating.name(), owner);
         if (owner.isPresent() && !owner.equals(before)) {
             LOG.info(
@@ -316,50 +329,50 @@ public final class Elector {
                     owner.getAsInt() == nodeId ? " (this node)" : "",
                     floating.name());
         } else if (owner.isEmpty() && before != null && before.isPresent()) {
-            if (hasQuorum && fitness(floating).abstention() == Abstention.SINGLETON) {
+            if (mayOwn && fitness(floating).abstention() == Abstention.SINGLETON) {
                 LOG.info("The floating address {} has no owner until its application runs.", floating.name());
                 return;
             }
             LOG.warn(
                     "The floating address {} has no owner {}.",
                     floating.name(),
-                    hasQuorum ? "because no node can serve it" : "in this partition, because it has no quorum");
+                    mayOwn ? "because no node can serve it" : "in this partition, because it has no quorum");
         }
     }
 
     public List<FloatingStatus> statuses() {
         boolean hasQuorum = isQuorate.getAsBoolean();
-        return settings.stream().map(floating -> status(floating, hasQuorum)).toList();
+        return settings.stream().map(floating -> status(floating, mayOwn(floating, hasQuorum))).toList();
     }
 
-    private FloatingStatus status(FloatingSettings floating, boolean hasQuorum) {
+    private FloatingStatus status(FloatingSettings floating, boolean mayOwn) {
         List<InetAddress> addresses = floating.addresses().stream()
                 .map(FloatingSettings.Address::address)
                 .toList();
         Map<InetAddress, String> obstacles = new HashMap<>();
         for (InetAddress address : addresses) {
-            String reason = hasQuorum ? ability.obstacles().get(address) : "This node has no quorum.";
+            String reason = mayOwn ? ability.obstacles().get(address) : "This node has no quorum.";
             if (reason != null) {
                 obstacles.put(address, reason);
             }
         }
-        OptionalInt owner = owner(floating, hasQuorum);
+        OptionalInt owner = owner(floating, mayOwn);
         return new FloatingStatus(
                 floating.name(),
                 addresses,
                 owner,
                 owner.isPresent() ? host.nodeNames().name(owner.getAsInt()) : "",
                 priority(floating),
-                role(floating, hasQuorum),
+                role(floating, mayOwn),
                 obstacles);
     }
 
-    private Role role(FloatingSettings floating, boolean hasQuorum) {
+    private Role role(FloatingSettings floating, boolean mayOwn) {
         Fitness fitness = fitness(floating);
         if (floating.priority(nodeId) == 0) {
             return Role.EXCLUDED;
         }
-        if (!hasQuorum) {
+        if (!mayOwn) {
             return Role.NO_QUORUM;
         }
         if (fitness.abstention() != Abstention.NONE) {
@@ -368,14 +381,20 @@ public final class Elector {
         if (usable(floating) == 0) {
             return fitness.isPending() ? Role.PENDING : Role.BLOCKED;
         }
-        return assignment.owned().contains(floating.name()) ? Role.OWNER : Role.STANDBY;
+        if (!assignment.owned().contains(floating.name())) {
+            return Role.STANDBY;
+        }
+        return fitness.isIdle() ? Role.PENDING : Role.OWNER;
     }
 
-    /** Releases all addresses. The other members elect new owners when this node leaves the group. */
+    /** Releases all addresses. A last candidacy without bids lets the other members take them without probes. */
     public void stop() {
         isStopped = true;
         refreshTimer.cancel();
         exchangeTimeout.cancel();
         host.assign(Assignment.NONE);
+        if (sent != null) {
+            group.accept(new OwnerCandidacy(election.view(), false, new TreeMap<>(), ability.presence()));
+        }
     }
 }

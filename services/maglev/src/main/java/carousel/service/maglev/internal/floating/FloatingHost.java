@@ -6,6 +6,8 @@ import carousel.service.maglev.internal.agreement.OwnerCandidacy.Presence;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** The part of a node that serves the floating addresses that the node has won. */
 @FunctionalInterface
@@ -13,31 +15,49 @@ public interface FloatingHost {
     /**
      * The result of the election for this node.
      *
-     * @param owned the names of the sets that this node must serve
-     * @param exchanges the number of completed exchanges. A former partition may have had another owner, so the node
-     *     announces its addresses again when this changes
-     * @param isSettled whether this node has quorum and knows the owners
+     * @param owned the names of the sets that this node must serve, once no other host answers for their addresses
+     * @param merges the number of completed exchanges with a new member, which may have been an owner
+     * @param isSettled whether this node knows the owners in its ring
      * @param standbyHops for owned addresses, another balancer that can take their packets if this node is killed
-     * @param ownerMacs by name, the MAC addresses of present and former owners, whose responses are expected while the
-     *     addresses move
-     * @param nodeIdsByMac the present and former members
      * @param uncontested the names of the owned sets that no other member could take over
      */
     record Assignment(
             Set<String> owned,
-            long exchanges,
+            long merges,
             boolean isSettled,
             Map<InetAddress, InetAddress> standbyHops,
-            Map<String, Set<Long>> ownerMacs,
-            Map<Long, Integer> nodeIdsByMac,
+            Peers peers,
             LinkState links,
             Set<String> uncontested) {
         public static final Assignment NONE =
-                new Assignment(Set.of(), 0, false, Map.of(), Map.of(), Map.of(), new LinkState(Map.of(), Map.of()), Set.of());
+                new Assignment(Set.of(), 0, false, Map.of(), Peers.NONE, new LinkState(Map.of(), Map.of()), Set.of());
 
-        /** Returns what remains valid after a pause, during which the other nodes may have evicted this one. */
-        Assignment onlyUncontested() {
-            return new Assignment(uncontested, exchanges, false, standbyHops, ownerMacs, nodeIdsByMac, links, uncontested);
+        /** Returns the assignment without the owned sets whose names {@code isKept} rejects. */
+        Assignment only(Predicate<String> isKept) {
+            Set<String> kept = owned.stream().filter(isKept).collect(Collectors.toUnmodifiableSet());
+            return new Assignment(kept, merges, isSettled, standbyHops, peers, links, uncontested);
+        }
+    }
+
+    /**
+     * What this node knows about the others.
+     *
+     * @param memberIds the present members, including this node
+     * @param nodeIdsByMac the present and former members
+     * @param ownerMacs by name, the MAC addresses of the member that is elected and of the {@link Incumbents}
+     * @param handedOver the names of the sets that have such an incumbent, so that a takeover needs no probes
+     */
+    record Peers(
+            boolean hasQuorum,
+            Set<Integer> memberIds,
+            Map<Long, Integer> nodeIdsByMac,
+            Map<String, Set<Long>> ownerMacs,
+            Set<String> handedOver) {
+        static final Peers NONE = new Peers(false, Set.of(), Map.of(), Map.of(), Set.of());
+
+        /** Returns whether nodes may be running outside this ring. */
+        boolean mayBePartitioned() {
+            return !hasQuorum || memberIds.size() == 1 || !memberIds.containsAll(nodeIdsByMac.values());
         }
     }
 
@@ -62,10 +82,11 @@ public interface FloatingHost {
      * Whether this node can serve a set of addresses. The first three components are those of {@code OwnerCandidacy.Bid}.
      *
      * @param priorityChange the sum of the weights that the checks' results add to the priority
+     * @param isIdle whether the node does not serve the set, which an elected node does only after its probes
      */
-    record Fitness(int usable, int total, boolean isPending, int priorityChange, Abstention abstention) {
+    record Fitness(int usable, int total, boolean isPending, int priorityChange, Abstention abstention, boolean isIdle) {
         public Fitness(int usable, int total, boolean isPending) {
-            this(usable, total, isPending, 0, Abstention.NONE);
+            this(usable, total, isPending, 0, Abstention.NONE, false);
         }
     }
 

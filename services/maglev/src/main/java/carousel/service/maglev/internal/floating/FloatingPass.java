@@ -6,6 +6,7 @@ import carousel.service.maglev.internal.agreement.LinkReport;
 import carousel.service.maglev.internal.agreement.OwnerCandidacy.Presence;
 import carousel.service.maglev.internal.config.FloatingSettings;
 import carousel.service.maglev.internal.config.FloatingSettings.Address;
+import carousel.service.maglev.internal.floating.AddressProbes.Target;
 import carousel.service.maglev.internal.floating.FloatingHost.Ability;
 import carousel.service.maglev.internal.floating.FloatingHost.Abstention;
 import carousel.service.maglev.internal.floating.FloatingHost.Assignment;
@@ -13,7 +14,12 @@ import carousel.service.maglev.internal.floating.FloatingHost.Fitness;
 import carousel.service.maglev.internal.floating.NotifyCommands.Standing;
 import carousel.service.maglev.internal.floating.NotifyCommands.State;
 import carousel.service.maglev.internal.floating.OwnerRequirements.Verdict;
-import carousel.service.maglev.internal.host.NeighbourPort;
+import carousel.service.maglev.internal.floating.Ownership.Candidate;
+import carousel.service.maglev.internal.floating.Ownership.Condition;
+import carousel.service.maglev.internal.floating.Ownership.Decision;
+import carousel.service.maglev.internal.floating.ProbeBudget.Offer;
+import carousel.service.maglev.internal.floating.ProbeBudget.Pace;
+import carousel.service.maglev.internal.floating.ProbeBudget.Purpose;
 import carousel.service.maglev.internal.plane.FloatingNetwork;
 import carousel.service.maglev.internal.plane.FloatingNetwork.Lease;
 import carousel.service.maglev.internal.plane.FloatingNetwork.Place;
@@ -25,14 +31,13 @@ import carousel.service.maglev.internal.reconcile.Problem;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -52,37 +57,47 @@ final class FloatingPass {
     /** How long a node stays out of the election after the kernel has rejected its address. */
     private static final long REJECTION_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** For this long after a change of the owner, the kernel of a killed owner may still answer. */
-    private static final long HANDOVER_NANOS = TimeUnit.SECONDS.toNanos(6);
-
     /** What the passes remember about one address. */
     private static final class Slot {
-        final AddressWatch watch = new AddressWatch();
-
         /** Where this node serves the address; null if it does not. */
         @Nullable
         Place served;
-
-        long exchanges;
-
-        /** When this node gained the address, or when the last exchange confirmed it. */
-        long electedNanos;
 
         long leaseNanos;
         String leaseError = "";
     }
 
+    /** An address whose interface works. */
+    private record Site(Address address, Place place, NeighbourPorts.Entry entry, AddressWatch watch) {}
+
     /** The state that outlives a pass. */
     static final class Memory {
-        private final Map<InetAddress, Slot> slots = new ConcurrentHashMap<>();
+        private final Map<InetAddress, Slot> slots = new HashMap<>();
+        private final Map<InetAddress, AddressWatch> watches = new ConcurrentHashMap<>();
+        private final Map<String, Ownership> ownerships = new HashMap<>();
+
+        /** By name, the stand-ins for the sections without an address. */
+        private final Map<String, AddressWatch> standIns = new HashMap<>();
+
         private final SubnetRoutes routes = new SubnetRoutes();
+        private final ProbeBudget budget = new ProbeBudget();
+        private final NeighbourPorts ports = new NeighbourPorts(watches);
         final AddressLeases leases = new AddressLeases();
-        final NeighbourPorts ports = new NeighbourPorts((address, mac) -> {
-            Slot slot = slots.get(address);
-            if (slot != null) {
-                slot.watch.claimed(mac, System.nanoTime());
-            }
-        });
+
+        /** Returns whether a node outside this ring would take the addresses of a section. */
+        boolean hasContender(String name) {
+            Ownership ownership = ownerships.get(name);
+            return ownership != null && ownership.hasContender();
+        }
+
+        /** Stops responding and forgets what this node has served, after a pass has failed. */
+        void reset() {
+            ports.closeAll();
+            budget.discard();
+            watches.clear();
+            standIns.clear();
+            ownerships.clear();
+        }
     }
 
     private final int nodeId;
@@ -105,6 +120,8 @@ final class FloatingPass {
     private final Map<InetAddress, InetAddress> standbyHops = new HashMap<>();
     private final Map<String, Fitness> fitness = new HashMap<>();
     private final List<Problem> problems = new ArrayList<>();
+    private boolean isUrgent;
+    private boolean isBusy;
 
     FloatingPass(
             int nodeId,
@@ -121,58 +138,74 @@ final class FloatingPass {
         this.readiness = readiness;
         this.assignment = assignment;
         ownMacs = new HashSet<>(network.macAddresses());
+        memory.ports.drain();
         memory.leases.compare(network.leases(), nowNanos);
     }
 
     /** Handles one set of addresses. */
     void visit(FloatingSettings floating, Verdict verdict, Lifetime lifetime) {
+        String name = floating.name();
         Status requirements = verdict.status();
         int earlierProblems = problems.size();
         boolean hasFailed = requirements.level() == Level.BLOCKED && verdict.abstention() == Abstention.NONE;
         if (hasFailed) {
-            problems.add(new Problem("floating " + floating.name(), requirements.reason()));
+            problems.add(new Problem("floating " + name, requirements.reason()));
+            floating.addresses().forEach(address -> obstacles.put(address.address(), requirements.reason()));
         }
-        verdict.warnings().forEach(warning -> problems.add(new Problem("floating " + floating.name(), warning)));
-        int usable = 0;
-        boolean isPending = false;
+        verdict.warnings().forEach(warning -> problems.add(new Problem("floating " + name, warning)));
+        List<Site> sites = new ArrayList<>();
+        List<Candidate> candidates = new ArrayList<>();
         for (Address address : floating.addresses()) {
-            seen.add(address.address());
-            if (hasFailed) {
-                obstacles.put(address.address(), requirements.reason());
-            }
-            try {
-                Level level = visit(floating, address, requirements.level(), lifetime);
-                usable += level == Level.READY ? 1 : 0;
-                isPending |= level == Level.PENDING;
-            } catch (IOException e) {
-                block(address, String.valueOf(e.getMessage()));
-            }
+            candidates.add(inspect(floating, address, requirements.level(), sites));
         }
+        if (candidates.isEmpty()) {
+            AddressWatch standIn = memory.standIns.computeIfAbsent(name, key -> new AddressWatch());
+            candidates.add(new Candidate(standIn, Condition.of(requirements.level()), false));
+        }
+        Ownership ownership = memory.ownerships.computeIfAbsent(name, key -> new Ownership(nodeId));
+        Decision decision =
+                ownership.decide(floating, assignment, verdict.priorityChange(), ownMacs, candidates, nowNanos);
+        boolean isRejected = false;
+        for (Site site : sites) {
+            isRejected |= !apply(floating, site, lifetime);
+        }
+        if (floating.isProbed()) {
+            List<Target> targets = sites.stream().map(this::target).toList();
+            AddressProbes.offer(ownership, targets, assignment.peers(), memory.budget, nowNanos);
+            isUrgent |= ownership.isTaking();
+        }
+        isBusy |= decision.isWaiting()
+                || (decision.isMaster() && assignment.peers().mayBePartitioned());
+        boolean isMaster = decision.isMaster()
+                && (!isRejected || sites.stream().anyMatch(site -> site.watch().isServed()));
         boolean hasProblem = problems.size() > earlierProblems;
-        Fitness result = new Fitness(
-                usable,
-                floating.addresses().size(),
-                isPending || (usable > 0 && verdict.isPending()),
-                verdict.priorityChange(),
-                hasProblem && verdict.abstention() == Abstention.SINGLETON ? Abstention.NONE : verdict.abstention());
-        fitness.put(floating.name(), result);
-        recordStanding(floating, result);
+        fitness.put(
+                name,
+                new Fitness(
+                        decision.usable(),
+                        floating.size(),
+                        decision.isPending() || (decision.usable() > 0 && verdict.isPending()),
+                        verdict.priorityChange(),
+                        hasProblem && verdict.abstention() == Abstention.SINGLETON
+                                ? Abstention.NONE
+                                : verdict.abstention(),
+                        !isMaster));
+        recordStanding(floating, decision.isWaiting(), ownership.claims());
     }
 
-    private void recordStanding(FloatingSettings floating, Fitness result) {
+    private void recordStanding(FloatingSettings floating, boolean isWaiting, long claims) {
+        Fitness result = Objects.requireNonNull(fitness.get(floating.name()));
         List<InetAddress> all =
                 floating.addresses().stream().map(Address::address).toList();
-        List<InetAddress> own = all.stream().filter(served::contains).toList();
-        boolean isBlocked = result.abstention() == Abstention.NONE
-                && ((result.usable() == 0 && !result.isPending())
-                        || assignment.links().cutOff().keySet().containsAll(all));
-        State state = isBlocked ? State.FAULT : State.BACKUP;
-        if (!own.isEmpty()) {
+        boolean isCutOff = !all.isEmpty() && assignment.links().cutOff().keySet().containsAll(all);
+        boolean isFaulty = result.abstention() == Abstention.NONE && ((result.usable() == 0 && !isWaiting) || isCutOff);
+        State state = isFaulty ? State.FAULT : State.BACKUP;
+        if (!result.isIdle()) {
             state = State.MASTER;
-            servedByName.put(floating.name(), own);
+            servedByName.put(floating.name(), all.stream().filter(served::contains).toList());
         }
-        standings.put(
-                floating.name(), new Standing(state, floating.effectivePriority(nodeId, result.priorityChange())));
+        int priority = floating.effectivePriority(nodeId, result.priorityChange());
+        standings.put(floating.name(), new Standing(state, priority, claims));
     }
 
     private void block(Address address, String message) {
@@ -184,65 +217,104 @@ final class FloatingPass {
         problems.add(new Problem("floating " + AddressText.of(address.address()), message));
     }
 
-    private Level visit(FloatingSettings floating, Address address, Level requirements, Lifetime lifetime) throws IOException {
+    /** Finds out whether this host could serve an address. Adds it to {@code sites} if its interface works. */
+    private Candidate inspect(FloatingSettings floating, Address address, Level requirements, List<Site> sites) {
         InetAddress ip = address.address();
-        Slot slot = memory.slots.computeIfAbsent(ip, key -> new Slot());
+        seen.add(ip);
+        AddressWatch watch = memory.watches.computeIfAbsent(ip, key -> new AddressWatch());
+        watch.setAnsweredByKernel(isLeased(address));
         FloatingSettings.Interfaces interfaces = floating.interfacesOf(address);
-        Place place = network.place(ip, interfaces.names(), interfaces.key());
-        ownMacs.add(place.mac());
-        NeighbourPorts.Entry entry = memory.ports.use(place, ip);
-        NeighbourPort port = entry.port();
+        Site site;
+        try {
+            Place place = network.place(ip, interfaces.names(), interfaces.key());
+            ownMacs.add(place.mac());
+            site = new Site(address, place, memory.ports.use(place, ip), watch);
+        } catch (IOException e) {
+            block(address, String.valueOf(e.getMessage()));
+            watch.forget();
+            return new Candidate(watch, Condition.BROKEN, false);
+        }
+        sites.add(site);
         if (floating.verifiesLink()) {
-            survey.add(entry, place, ip);
+            survey.add(site.entry(), site.place(), ip);
         }
+        Condition condition = Condition.of(address.isBalanced() ? worse(requirements, balancing(address)) : requirements);
         if (isLeased(address)) {
-            checkLeasable(address, slot);
+            condition = worse(condition, leasability(address));
         }
-        Level level = address.isBalanced() ? worse(requirements, balancing(address)) : requirements;
-        boolean isAssigned = assignment.owned().contains(floating.name());
-        Set<Long> owners = isAssigned && isHandedOver(slot)
-                ? Set.of()
-                : assignment.ownerMacs().getOrDefault(floating.name(), Set.of());
-        slot.watch.update(mac -> ownMacs.contains(mac) || owners.contains(mac), assignment.isSettled(), nowNanos);
-        level = worse(level, exclusivity(address, place, slot));
-        if (level == Level.READY && address.isBalanced()) {
-            place.ownAddress().ifPresent(own -> ownHops.put(ip, own));
+        if (condition == Condition.READY && address.isBalanced()) {
+            site.place().ownAddress().ifPresent(own -> ownHops.put(ip, own));
         }
-        boolean isOwner = level == Level.READY && isAssigned;
-        if (isOwner) {
-            serve(address, place, slot, lifetime);
-        }
-        try {
-            if (isOwner) {
-                announce(port, ip, slot.watch, floating.announcements());
-            }
-            if (slot.watch.takeProbe(isOwner, nowNanos)) {
-                port.probe(ip, place.ownAddress().orElse(InetAddress.getByAddress(new byte[ip.getAddress().length])));
-            }
-        } catch (IOException e) {
-            report(address, "Cannot send on " + place.name() + " (" + e.getMessage() + "). Check the interface.");
-        }
-        return level;
+        boolean isMissing =
+                isLeased(address) && !network.leases().contains(Lease.of(ip, address.prefixLength(), site.place()));
+        return new Candidate(watch, condition, isMissing);
     }
 
-    private void announce(
-            NeighbourPort port, InetAddress ip, AddressWatch watch, FloatingSettings.Announcements settings)
-            throws IOException {
-        try {
-            for (int left = watch.takeAnnouncements(settings, nowNanos); left > 0; left--) {
-                port.announce(ip);
+    /** Serves an address if that was decided, and reports its other holders. Returns false if the kernel rejects it. */
+    private boolean apply(FloatingSettings floating, Site site, Lifetime lifetime) {
+        AddressWatch watch = site.watch();
+        isBusy |= !watch.holders().isEmpty();
+        if (watch.isLasting()) {
+            String message = HolderMessages.describe(floating, site.address(), site.place(), watch, assignment, names);
+            report(site.address(), message);
+            if (!watch.isServed()) {
+                obstacles.putIfAbsent(site.address().address(), message);
             }
-        } catch (IOException e) {
-            watch.restartAnnouncements(); // the announcements of many addresses can fill the send buffer
-            throw e;
         }
+        if (!watch.isServed()) {
+            return true;
+        }
+        try {
+            serve(site, lifetime);
+        } catch (IOException e) {
+            watch.setServed(false);
+            block(site.address(), String.valueOf(e.getMessage()));
+            return false;
+        }
+        announce(site, floating.announcements());
+        return true;
     }
 
-    /** Returns whether this node has served an address for so long that no former owner may still answer. */
-    private boolean isHandedOver(Slot slot) {
-        return slot.served != null
-                && slot.exchanges == assignment.exchanges()
-                && nowNanos - slot.electedNanos >= HANDOVER_NANOS;
+    private Target target(Site site) {
+        InetAddress ip = site.address().address();
+        boolean isNodeMissing = site.entry().watch().missesNode(nowNanos);
+        return new Target(site.watch(), site.entry().key(), isNodeMissing, tag -> send(site, () -> {
+            InetAddress unspecified = InetAddress.getByAddress(new byte[ip.getAddress().length]);
+            site.entry().port().probe(ip, site.place().ownAddress().orElse(unspecified), tag);
+        }));
+    }
+
+    private void announce(Site site, FloatingSettings.Announcements settings) {
+        AnnouncementSchedule schedule = site.watch().announcements;
+        Change frame = () -> site.entry().port().announce(site.address().address());
+        for (int left = schedule.takeFirstFrames(settings, nowNanos); left > 0; left--) {
+            if (!send(site, frame)) {
+                schedule.restart(); // the announcements of many addresses can fill the send buffer
+                break;
+            }
+        }
+        Offer refresh = new Offer(Pace.ROUTINE, Purpose.ANNOUNCEMENT, schedule.idleNanos(nowNanos), sentNanos -> {
+            if (send(site, frame)) {
+                schedule.refreshed(sentNanos);
+            }
+        });
+        for (int left = schedule.dueRefreshFrames(settings, site.watch().isLasting(), nowNanos); left > 0; left--) {
+            memory.budget.offer(site.place().index(), refresh);
+        }
+        isBusy |= schedule.isAnnouncing();
+    }
+
+    /** Sends a frame, and returns whether that has succeeded. */
+    private boolean send(Site site, Change frame) {
+        try {
+            frame.apply();
+            return true;
+        } catch (IOException e) {
+            report(
+                    site.address(),
+                    "Cannot send on " + site.place().name() + " (" + e.getMessage() + "). Check the interface.");
+            return false;
+        }
     }
 
     /** Returns whether the owner puts an address on its interface, because the host itself must get packets. */
@@ -253,7 +325,7 @@ final class FloatingPass {
                                 service.otherPortsLocal() && service.address().equals(address.address()));
     }
 
-    private static Level worse(Level first, Level second) {
+    private static <T extends Comparable<T>> T worse(T first, T second) {
         return first.compareTo(second) <= 0 ? first : second;
     }
 
@@ -265,42 +337,28 @@ final class FloatingPass {
         return status.level();
     }
 
-    private void checkLeasable(Address address, Slot slot) throws IOException {
+    private Condition leasability(Address address) {
         Optional<String> holder = network.otherHolder(address.address(), address.isBalanced());
         if (holder.isPresent()) {
-            throw new IOException("The address is already configured on " + holder.get()
-                    + ". Remove it there, and stop any other program that manages it, such as keepalived.");
+            block(
+                    address,
+                    "The address is already configured on " + holder.get()
+                            + ". Remove it there, and stop any other program that manages it, such as keepalived.");
+            return Condition.TAKEN;
         }
-        if (!slot.leaseError.isEmpty() && nowNanos - slot.leaseNanos < REJECTION_NANOS) {
-            throw new IOException(slot.leaseError);
+        Slot slot = memory.slots.get(address.address());
+        if (slot != null && !slot.leaseError.isEmpty() && nowNanos - slot.leaseNanos < REJECTION_NANOS) {
+            block(address, slot.leaseError);
+            return Condition.BROKEN;
         }
+        return Condition.READY;
     }
 
-    private Level exclusivity(Address address, Place place, Slot slot) {
-        AddressWatch watch = slot.watch;
-        if (watch.rival().isEmpty()) {
-            return watch.isFree() ? Level.READY : Level.PENDING;
-        }
-        long mac = watch.rival().getAsLong();
-        byte[] bytes = ByteBuffer.allocate(Long.BYTES).putLong(mac).array();
-        String where = HexFormat.ofDelimiter(":").formatHex(bytes, 2, Long.BYTES) + " on " + place.name();
-        Integer node = assignment.nodeIdsByMac().get(mac);
-        String message = node != null && slot.served != null
-                ? "Conflict: the address has two owners, this node and " + names.describe(node) + " with " + where
-                        + ". If the ring is partitioned, repair its network. Otherwise remove the address there."
-                : "Another host (" + where
-                        + ") already answers for the address. Remove the address there, or choose an unused one.";
-        message += address.isBalanced() ? " If that host is a backend, set arp_ignore = 1 on it." : "";
-        if (watch.isFree()) {
-            report(address, message);
-            return Level.READY;
-        }
-        block(address, message);
-        return Level.BLOCKED;
-    }
-
-    private void serve(Address address, Place place, Slot slot, Lifetime lifetime) throws IOException {
+    private void serve(Site site, Lifetime lifetime) throws IOException {
+        Address address = site.address();
+        Place place = site.place();
         InetAddress ip = address.address();
+        Slot slot = memory.slots.computeIfAbsent(ip, key -> new Slot());
         boolean isNew = slot.served == null || slot.served.index() != place.index() || slot.served.mac() != place.mac();
         InetAddress hop = assignment.standbyHops().get(ip);
         if (hop != null && place.ownAddress().isPresent()) {
@@ -312,30 +370,21 @@ final class FloatingPass {
         }
         if (isLeased(address)) {
             Lease lease = Lease.of(ip, address.prefixLength(), place);
-            boolean wasMissing = lease(lease, place, slot, lifetime);
+            lease(lease, place, slot, lifetime);
             if (network.needsRoute(lease, address.prefixLength())) {
                 subnets.put(lease, address.prefixLength());
-            }
-            if (wasMissing && !isNew) {
-                LOG.info("Restored the floating address {} on {}.", AddressText.of(ip), place.name());
-                slot.watch.restartAnnouncements();
             }
         }
         if (isNew) {
             LOG.info("Serving the floating address {} on {}.", AddressText.of(ip), place.name());
-        }
-        if (isNew || slot.exchanges != assignment.exchanges()) {
-            slot.watch.restartAnnouncements();
-            slot.electedNanos = nowNanos;
+            site.watch().announcements.restart();
         }
         slot.served = place;
-        slot.exchanges = assignment.exchanges();
         served.add(ip);
     }
 
-    /** Puts a plain address on its interface, or renews it. Returns whether it was missing. */
-    private boolean lease(Lease lease, Place place, Slot slot, Lifetime lifetime) throws IOException {
-        boolean isMissing = !network.leases().contains(lease);
+    /** Puts a plain address on its interface, or renews it. */
+    private void lease(Lease lease, Place place, Slot slot, Lifetime lifetime) throws IOException {
         if (memory.leases.isDue(lease, lifetime, nowNanos)) {
             slot.leaseNanos = nowNanos;
             try {
@@ -352,7 +401,6 @@ final class FloatingPass {
             }
         }
         leases.add(lease);
-        return isMissing;
     }
 
     /** Releases every address that no {@link #visit} has served. */
@@ -364,9 +412,10 @@ final class FloatingPass {
             }
         });
         memory.slots.keySet().retainAll(seen);
-        attempt(() -> survey.run(nodeId, seen, served, nowNanos));
-        problems.addAll(survey.problems());
-        obstacles.putAll(survey.obstacles());
+        memory.watches.keySet().retainAll(seen);
+        memory.ownerships.keySet().retainAll(fitness.keySet());
+        memory.standIns.keySet().retainAll(fitness.keySet());
+        attempt(() -> survey.offerProbes(nodeId, seen, memory.budget, nowNanos));
         attempt(memory.ports::endPass);
         memory.leases.retain(leases);
         problems.addAll(memory.leases.problems());
@@ -375,6 +424,11 @@ final class FloatingPass {
                 attempt(() -> network.end(lease));
             }
         }
+        // After the release, so that a waiting node finds the address free when a probe of this node reaches it.
+        memory.budget.send(System.nanoTime());
+        survey.evaluate(served);
+        problems.addAll(survey.problems());
+        obstacles.putAll(survey.obstacles());
         attempt(() -> network.setSubnetRoutes(memory.routes, subnets));
         attempt(() -> network.setStandbyRoutes(readiness.state().settings().device(), standbyHops));
     }
@@ -391,11 +445,14 @@ final class FloatingPass {
         }
     }
 
-    /** Returns whether a probe or an announcement is due within a second. */
+    /** Returns whether a takeover, or the end of a conflict, waits for the response to a probe. */
+    boolean isUrgent() {
+        return isUrgent || memory.watches.values().stream().anyMatch(AddressWatch::isInDoubt);
+    }
+
+    /** Returns whether a probe or an announcement is due within a second, or another holder may appear or vanish. */
     boolean isBusy() {
-        return survey.isInDoubt()
-                || fitness.values().stream().anyMatch(Fitness::isPending)
-                || memory.slots.values().stream().anyMatch(slot -> slot.served != null && slot.watch.isAnnouncing());
+        return isBusy || survey.isInDoubt() || fitness.values().stream().anyMatch(Fitness::isPending);
     }
 
     /** Returns whether the node probes other nodes. */

@@ -80,14 +80,21 @@ final class LinkSurvey {
                 .add(address);
     }
 
-    /** Sends the probes that are due. {@code floating} has all floating addresses, and {@code served} this node's. */
-    void run(int nodeId, Set<InetAddress> floating, Set<InetAddress> served, long nowNanos) throws IOException {
+    /** Offers the probes that are due. {@code floating} has all floating addresses. */
+    void offerProbes(int nodeId, Set<InetAddress> floating, ProbeBudget budget, long nowNanos) throws IOException {
+        for (Segment segment : segments.values()) {
+            HostView view = new HostView(network, segment, floating);
+            segment.entry()
+                    .watch()
+                    .dueProbes(nodeId, peers(segment), view, request -> send(segment, request), nowNanos)
+                    .forEach(offer -> budget.offer(segment.place().index(), offer));
+        }
+    }
+
+    /** Collects the results. {@code served} has this node's addresses. */
+    void evaluate(Set<InetAddress> served) {
         for (Segment segment : segments.values()) {
             LinkWatch watch = segment.entry().watch();
-            for (LinkWatch.Request request :
-                    watch.takeProbes(nodeId, peers(segment), new HostView(network, segment, floating), nowNanos)) {
-                send(segment, request);
-            }
             // On an interface without a permanent address, only the owner can be probed.
             Optional<InetAddress> own = network.sourceFor(
                             segment.first(), segment.place().index())
@@ -110,15 +117,15 @@ final class LinkSurvey {
         return peers;
     }
 
-    private void send(Segment segment, LinkWatch.Request request) throws IOException {
+    private void send(Segment segment, LinkWatch.Request request) {
         int length = segment.first().getAddress().length;
         if (request.address().getAddress().length != length) {
             return; // from a malformed report
         }
-        InetAddress source = network.sourceFor(
-                        request.address(), segment.place().index())
-                .orElse(InetAddress.getByAddress(new byte[length]));
         try {
+            InetAddress source = network.sourceFor(
+                            request.address(), segment.place().index())
+                    .orElse(InetAddress.getByAddress(new byte[length]));
             segment.entry().port().request(request.address(), source, request.mac());
         } catch (IOException e) {
             // The probe counts as unanswered, because an interface that cannot send serves no client either.

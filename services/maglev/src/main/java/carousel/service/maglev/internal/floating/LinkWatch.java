@@ -2,6 +2,9 @@ package carousel.service.maglev.internal.floating;
 
 import carousel.service.maglev.internal.agreement.LinkReport.Link;
 import carousel.service.maglev.internal.agreement.LinkReport.Reach;
+import carousel.service.maglev.internal.floating.ProbeBudget.Offer;
+import carousel.service.maglev.internal.floating.ProbeBudget.Pace;
+import carousel.service.maglev.internal.floating.ProbeBudget.Purpose;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
@@ -19,6 +22,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -40,6 +44,9 @@ final class LinkWatch {
     // The intervals of the rounds. They are a little shorter than those of the passes, so that no pass misses a round.
     private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(450);
     private static final long QUICK_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** How long a probe waits for its response. */
+    private static final long RESPONSE_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
     /** While a gateway responds, a node that stays silent is probed only in one of so many rounds. */
     private static final int BACKOFF_ROUNDS = 4;
@@ -68,7 +75,20 @@ final class LinkWatch {
 
     private static final class Target {
         OptionalLong mac = OptionalLong.empty();
+        OptionalLong probedNanos = OptionalLong.empty();
         int unanswered;
+        boolean isDue;
+
+        /** Whether another silent host has responded since this one's last probe. */
+        boolean mayHaveReturned;
+
+        long idleNanos(long nowNanos) {
+            return probedNanos.isPresent() ? nowNanos - probedNanos.getAsLong() : Long.MAX_VALUE;
+        }
+
+        boolean hasMissed(long nowNanos) {
+            return unanswered > 1 || (unanswered == 1 && idleNanos(nowNanos) >= RESPONSE_NANOS);
+        }
 
         boolean isSilent() {
             return unanswered >= SILENT_PROBES;
@@ -93,6 +113,11 @@ final class LinkWatch {
     synchronized void received(InetAddress sender, long mac, boolean isResponse) {
         Target target = targets.get(sender);
         if (target != null && isResponse) {
+            if (target.isSilent()) {
+                // The nodes must notice the repair of a switch together, or the slower one would seem to be cut off.
+                targets.values().forEach(other -> other.mayHaveReturned = other.isSilent());
+                target.mayHaveReturned = false;
+            }
             target.mac = OptionalLong.of(mac);
             target.unanswered = 0;
         }
@@ -106,52 +131,85 @@ final class LinkWatch {
     }
 
     /**
-     * Returns the probes that are due, and counts them as sent.
+     * Returns the probes that are due, for the {@link ProbeBudget}. A probe stays due until it is sent.
      *
      * @param peers the other nodes' reports on this network, by node id
      */
-    synchronized List<Request> takeProbes(
-            int nodeId, SortedMap<Integer, Link> peers, Surroundings surroundings, long nowNanos) throws IOException {
+    synchronized List<Offer> dueProbes(
+            int nodeId,
+            SortedMap<Integer, Link> peers,
+            Surroundings surroundings,
+            Consumer<Request> sender,
+            long nowNanos)
+            throws IOException {
         boolean isMissed =
                 peers.values().stream().anyMatch(peer -> peer.silentNodeIds().contains(nodeId));
-        boolean isDue = rounds == 0
+        if (rounds == 0
                 || (isMissed && !isSearching)
-                || nowNanos - roundNanos >= (isInDoubt() ? QUICK_ROUND_NANOS : ROUND_NANOS);
-        if (!isDue) {
-            return List.of();
+                || nowNanos - roundNanos >= (isInDoubt() ? QUICK_ROUND_NANOS : ROUND_NANOS)) {
+            startRound(nodeId, peers, isMissed, surroundings, nowNanos);
         }
+        List<Offer> offers = new ArrayList<>();
+        targets.forEach((address, target) -> {
+            long idleNanos = target.idleNanos(nowNanos);
+            if (target.isDue && idleNanos >= RESPONSE_NANOS) {
+                boolean isInDoubt = target.mayHaveReturned
+                        || (!target.isSilent() && (target.unanswered > 0 || target.mac.isEmpty()));
+                offers.add(new Offer(
+                        isInDoubt ? Pace.DOUBT : Pace.ROUTINE,
+                        nodes.containsValue(address) || gateways.contains(address)
+                                ? Purpose.NODE_OR_GATEWAY
+                                : Purpose.NEIGHBOUR,
+                        idleNanos,
+                        sentNanos -> sender.accept(take(address, target, sentNanos))));
+            }
+        });
+        return offers;
+    }
+
+    private synchronized Request take(InetAddress address, Target target, long nowNanos) {
+        Request request = new Request(address, target.unanswered == 0 ? target.mac : OptionalLong.empty());
+        target.unanswered = Math.min(target.unanswered + 1, LASTING_PROBES);
+        target.probedNanos = OptionalLong.of(nowNanos);
+        target.isDue = false;
+        target.mayHaveReturned = false;
+        return request;
+    }
+
+    private void startRound(
+            int nodeId, SortedMap<Integer, Link> peers, boolean isMissed, Surroundings surroundings, long nowNanos)
+            throws IOException {
         rounds++;
         roundNanos = nowNanos;
         nodes.clear();
-        peers.forEach((id, peer) -> peer.ownAddress()
-                .filter(address -> nodes.size() < MAX_NODES)
-                .ifPresent(address -> nodes.put(id, address)));
-        isSearching = isMissed || any(nodes.values(), target -> target.unanswered > 0);
-        selectWitnesses(peers.values(), surroundings);
+        // Each node probes those that follow it, so that none has to respond to all members of a large ring.
+        Stream.concat(peers.tailMap(nodeId).entrySet().stream(), peers.headMap(nodeId).entrySet().stream())
+                .forEachOrdered(peer -> peer.getValue()
+                        .ownAddress()
+                        .filter(address -> nodes.size() < MAX_NODES)
+                        .ifPresent(address -> nodes.put(peer.getKey(), address)));
+        isSearching = isMissed || any(nodes.values(), target -> target.hasMissed(nowNanos));
+        selectWitnesses(peers.values(), surroundings, nowNanos);
         Set<InetAddress> wanted = new HashSet<>(nodes.values());
         wanted.addAll(gateways);
         wanted.addAll(neighbours);
         targets.keySet().retainAll(wanted);
         boolean backsOff = reach() == Reach.GATEWAY && rounds % BACKOFF_ROUNDS != 0;
-        List<Request> requests = new ArrayList<>();
         for (InetAddress address : wanted) {
             Target target = targets.computeIfAbsent(address, key -> new Target());
-            if (!backsOff || target.unanswered < LASTING_PROBES) {
-                requests.add(new Request(address, target.unanswered == 0 ? target.mac : OptionalLong.empty()));
-                target.unanswered = Math.min(target.unanswered + 1, LASTING_PROBES);
-            }
+            target.isDue |= !backsOff || target.unanswered < LASTING_PROBES;
         }
-        return requests;
     }
 
-    private void selectWitnesses(Collection<Link> peers, Surroundings surroundings) throws IOException {
+    private void selectWitnesses(Collection<Link> peers, Surroundings surroundings, long nowNanos)
+            throws IOException {
         Predicate<InetAddress> isWitness = address -> !surroundings.isFloating(address);
         ownGateways = isSearching ? first(MAX_OWN_WITNESSES, surroundings.gateways().stream(), isWitness) : Set.of();
         Stream<InetAddress> sharedGateways = peers.stream().flatMap(peer -> peer.gateways().stream());
         gateways = isSearching
                 ? first(MAX_WITNESSES, Stream.concat(ownGateways.stream(), sharedGateways), isWitness)
                 : Set.of();
-        if (!isSearching || any(gateways, target -> target.unanswered == 0)) {
+        if (!isSearching || any(gateways, target -> !target.hasMissed(nowNanos))) {
             ownNeighbours = Set.of();
             neighbours = Set.of();
             return;
@@ -196,6 +254,11 @@ final class LinkWatch {
     synchronized boolean isInDoubt() {
         return targets.values().stream()
                 .anyMatch(target -> !target.isSilent() && (target.unanswered > 1 || target.mac.isEmpty()));
+    }
+
+    /** Returns whether a node has missed a probe. */
+    synchronized boolean missesNode(long nowNanos) {
+        return any(nodes.values(), target -> target.hasMissed(nowNanos));
     }
 
     /** Returns the nodes that have long been silent. It is empty if a gateway responds, as in a private VLAN. */

@@ -1,6 +1,7 @@
 package carousel.service.maglev.internal.floating;
 
 import carousel.service.maglev.internal.host.NeighbourPort;
+import carousel.service.maglev.internal.host.ProbeTag;
 import carousel.service.maglev.internal.plane.FloatingNetwork.Place;
 import java.io.IOException;
 import java.net.Inet6Address;
@@ -10,7 +11,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.ObjLongConsumer;
 
 /** Keeps one {@link NeighbourPort} open for each interface and IP version that a pass has used. Not thread-safe. */
 final class NeighbourPorts {
@@ -24,14 +24,40 @@ final class NeighbourPorts {
     /** An open port, and what is known about the hosts that it reaches. */
     record Entry(Key key, NeighbourPort port, LinkWatch watch) {}
 
-    private final ObjLongConsumer<InetAddress> claims;
+    private record Receiver(LinkWatch link, Map<InetAddress, AddressWatch> addresses)
+            implements NeighbourPort.Listener {
+        @Override
+        public void claimed(InetAddress address, long mac, boolean isResponse) {
+            AddressWatch watch = addresses.get(address);
+            if (watch != null && isResponse) {
+                watch.claimed(mac, System.nanoTime());
+            }
+            link.received(address, mac, isResponse);
+        }
+
+        @Override
+        public void probed(InetAddress address, long mac, ProbeTag tag) {
+            AddressWatch watch = addresses.get(address);
+            if (watch != null) {
+                watch.probedBy(mac, tag, System.nanoTime());
+            }
+        }
+    }
+
+    private final Map<InetAddress, AddressWatch> addresses;
     private final Map<Key, Entry> ports = new HashMap<>();
 
     /** The ports that the current pass has used, with the addresses to answer for. */
     private final Map<Key, Set<InetAddress>> used = new HashMap<>();
 
-    NeighbourPorts(ObjLongConsumer<InetAddress> claims) {
-        this.claims = claims;
+    /** The ports' threads read {@code addresses}. */
+    NeighbourPorts(Map<InetAddress, AddressWatch> addresses) {
+        this.addresses = addresses;
+    }
+
+    /** Passes all frames that have arrived to the watches. */
+    void drain() {
+        ports.values().forEach(entry -> entry.port().drain());
     }
 
     /** Returns the port for an address, and opens it if necessary. */
@@ -40,10 +66,7 @@ final class NeighbourPorts {
         Entry entry = ports.get(key);
         if (entry == null) {
             LinkWatch watch = new LinkWatch();
-            NeighbourPort.Listener listener = (sender, mac, isResponse) -> {
-                claims.accept(sender, mac);
-                watch.received(sender, mac, isResponse);
-            };
+            NeighbourPort.Listener listener = new Receiver(watch, addresses);
             try {
                 entry = new Entry(key, new NeighbourPort(key.link(), key.mac(), key.isV6(), listener), watch);
             } catch (IOException e) {
@@ -69,14 +92,14 @@ final class NeighbourPorts {
         used.clear();
         IOException failure = null;
         for (Entry entry : List.copyOf(ports.values())) {
-            Set<InetAddress> addresses = wanted.get(entry.key());
-            if (addresses == null) {
+            Set<InetAddress> answered = wanted.get(entry.key());
+            if (answered == null) {
                 entry.port().close();
                 ports.remove(entry.key());
                 continue;
             }
             try {
-                entry.port().answerFor(addresses);
+                entry.port().answerFor(answered);
             } catch (IOException e) {
                 failure = new IOException("Cannot join an IPv6 multicast group: " + e.getMessage(), e);
             }

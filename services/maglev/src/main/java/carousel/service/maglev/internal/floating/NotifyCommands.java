@@ -40,13 +40,13 @@ final class NotifyCommands {
     /** The first arguments that {@code notify} gets. */
     static final Key NOTIFY_AS = KEYS.add(Key.text("notify_as").defaultIs("`INSTANCE NAME`"));
 
-    /** A command that runs when the node has begun to serve the addresses. */
+    /** A command that runs when the node has begun to serve the addresses, and after another may have. */
     static final Key NOTIFY_MASTER = KEYS.add(Key.text("notify_master"));
 
-    /** A command that runs when the node is starting, is a standby, or has no quorum. */
+    /** A command that runs when the node is starting, is a standby, waits for another holder, or lacks quorum. */
     static final Key NOTIFY_BACKUP = KEYS.add(Key.text("notify_backup"));
 
-    /** A command that runs when the node gets the role {@code blocked}. */
+    /** A command that runs when a problem of this node keeps it from serving the addresses. */
     static final Key NOTIFY_FAULT = KEYS.add(Key.text("notify_fault"));
 
     /** A command that runs when the node stops, the section was removed, or the node's priority became 0. */
@@ -63,8 +63,16 @@ final class NotifyCommands {
         STOP
     }
 
-    /** A state, with this node's priority in it. */
-    record Standing(State state, int priority) {}
+    /**
+     * A state, with this node's priority in it.
+     *
+     * @param claims changes when the owner must report its state again, because another node may have done so too
+     */
+    record Standing(State state, int priority, long claims) {
+        Standing(State state, int priority) {
+            this(state, priority, 0);
+        }
+    }
 
     /** A state to report, with the keys of its set as they were, without the prefix and the name. */
     private record Change(Standing standing, Map<String, String> commands) {}
@@ -107,6 +115,11 @@ final class NotifyCommands {
             Change before = latest.put(name, change);
             if (before == null || before.standing().state() != standing.state()) {
                 enqueue(name, change);
+            } else if (standing.state() == State.MASTER && before.standing().claims() != standing.claims()) {
+                Deque<Change> queue = queues.get(name);
+                if (queue == null || queue.isEmpty()) { // otherwise the commands of this state are still to run
+                    enqueue(name, change);
+                }
             } else if (change.commands().isEmpty()) {
                 // A reload removes the commands a moment before it removes their set, which still needs STOP.
                 latest.put(name, new Change(standing, before.commands()));

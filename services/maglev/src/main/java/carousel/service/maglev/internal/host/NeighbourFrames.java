@@ -29,6 +29,7 @@ final class NeighbourFrames {
     private static final int ARP_OPERATION = 20;
     private static final int ARP_SENDER_MAC = 22;
     private static final int ARP_SENDER = 28;
+    private static final int ARP_TARGET_MAC = 32;
     private static final int ARP_TARGET = 38;
     private static final int PAYLOAD_LENGTH = 18;
     private static final int HOP_LIMIT = 21;
@@ -59,6 +60,11 @@ final class NeighbourFrames {
     private static final int SOLICITED = UNSOLICITED | 0x4000_0000;
     private static final int SOURCE_MAC_OPTION = 1;
     private static final int TARGET_MAC_OPTION = 2;
+
+    /** The start of a nonce option (RFC 3971) of 16 bytes that ends with a tag: its type, its length and "carousel". */
+    private static final byte[] TAG_OPTION = {14, 2, 'c', 'a', 'r', 'o', 'u', 's', 'e', 'l'};
+
+    private static final int TAG_BYTES = 6;
     private static final byte[] ALL_NODES = {-1, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1};
 
     /**
@@ -147,6 +153,33 @@ final class NeighbourFrames {
         }
         byte[] group = solicitedNodeGroup(address);
         return icmp(multicastMac(group), mac, source.getAddress(), group, SOLICITATION, 0, address.getAddress());
+    }
+
+    /** Adds a tag to a {@link #probe}, as the target MAC address of ARP or as the last option of a solicitation. */
+    static byte[] withTag(byte[] probe, ProbeTag tag) {
+        if (ByteBuffer.wrap(probe).getChar(ETHER_TYPE) == ETHER_TYPE_ARP) {
+            return put48(ByteBuffer.wrap(probe.clone()).position(ARP_TARGET_MAC), tag.encode())
+                    .array();
+        }
+        ByteBuffer frame = ByteBuffer.allocate(probe.length + TAG_OPTION.length + TAG_BYTES);
+        put48(frame.put(probe).put(TAG_OPTION), tag.encode());
+        int icmpBytes = frame.capacity() - ICMP;
+        frame.putShort(PAYLOAD_LENGTH, (short) icmpBytes).putShort(ICMP_CHECKSUM, (short) 0);
+        return frame.putShort(ICMP_CHECKSUM, (short) checksum(frame, icmpBytes)).array();
+    }
+
+    /** Returns the tag of a request that {@link #parse} has accepted, if it is a node's probe. */
+    static Optional<ProbeTag> tag(byte[] request) {
+        ByteBuffer frame = ByteBuffer.wrap(request);
+        if (frame.getChar(ETHER_TYPE) == ETHER_TYPE_ARP) {
+            return frame.getInt(ARP_SENDER) == 0 ? ProbeTag.decode(mac(frame, ARP_TARGET_MAC)) : Optional.empty();
+        }
+        int end = ICMP + frame.getChar(PAYLOAD_LENGTH);
+        int option = end - TAG_BYTES - TAG_OPTION.length;
+        return option >= ICMP + ICMP_BYTES
+                        && Arrays.equals(request, option, end - TAG_BYTES, TAG_OPTION, 0, TAG_OPTION.length)
+                ? ProbeTag.decode(frame.getLong(end - Long.BYTES) & BROADCAST)
+                : Optional.empty();
     }
 
     /**

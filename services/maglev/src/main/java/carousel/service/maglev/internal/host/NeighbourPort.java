@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -23,6 +24,7 @@ public final class NeighbourPort implements AutoCloseable {
 
     private static final int CLOSE_DELAY_MILLIS = 1000;
     private static final int MAX_FRAME_BYTES = 1514;
+    private static final int MAX_DRAINED_FRAMES = 2000;
     private static final int SOCKET_ADDRESS_BYTES = 20;
 
     // The offsets at which a socket filter reads the kernel's information about a frame.
@@ -37,10 +39,13 @@ public final class NeighbourPort implements AutoCloseable {
     private static final int JOIN_GROUP = 20;
     private static final int LEAVE_GROUP = 21;
 
-    /** Receives, on the port's thread, each address that another host states to have. */
+    /** Receives, on the port's thread or during {@link #drain}, each address that another host states to have. */
     public interface Listener {
         /** {@code isResponse} is false for a request, which does not show that the host receives this one's frames. */
         void claimed(InetAddress address, long mac, boolean isResponse);
+
+        /** Receives another node's probe for an address. */
+        void probed(InetAddress address, long mac, ProbeTag tag);
     }
 
     private final int linkIndex;
@@ -52,6 +57,10 @@ public final class NeighbourPort implements AutoCloseable {
 
     private final Set<ByteBuffer> groups = new HashSet<>();
     private final Listener listener;
+
+    /** Guarded by this. */
+    private final byte[] buffer = new byte[MAX_FRAME_BYTES];
+
     private volatile Set<InetAddress> answered = Set.of();
     private volatile boolean isClosed;
 
@@ -91,29 +100,53 @@ public final class NeighbourPort implements AutoCloseable {
     }
 
     private void run() {
-        byte[] buffer = new byte[MAX_FRAME_BYTES];
-        try (socket) {
+        try {
             while (!isClosed) {
-                try {
-                    int length = socket.receive(buffer);
-                    if (length < 0) {
-                        NativeSocket.await(List.of(socket), CLOSE_DELAY_MILLIS);
-                    }
-                    Frame frame = NeighbourFrames.parse(buffer, length).orElse(null);
-                    if (frame != null) {
-                        handle(frame);
-                    }
-                } catch (IOException e) {
-                    LOG.debug("The network interface {} is down or congested", linkIndex, e);
+                if (!receive()) {
+                    NativeSocket.await(List.of(socket), CLOSE_DELAY_MILLIS);
                 }
             }
+        } finally {
+            closeSocket();
+        }
+    }
+
+    private synchronized void closeSocket() {
+        isClosed = true;
+        socket.close();
+    }
+
+    /** Handles the frames that have arrived, so that a delay of the port's thread is not mistaken for silence. */
+    public void drain() {
+        int left = MAX_DRAINED_FRAMES;
+        while (left > 0 && receive()) {
+            left--;
+        }
+    }
+
+    /** Handles one frame or error, and returns false if there was none. */
+    private synchronized boolean receive() {
+        try {
+            int length = isClosed ? -1 : socket.receive(buffer);
+            Frame frame = NeighbourFrames.parse(buffer, length).orElse(null);
+            if (frame != null) {
+                handle(frame);
+            }
+            return length >= 0;
+        } catch (IOException e) {
+            LOG.debug("The network interface {} is down or congested", linkIndex, e);
+            return true;
         }
     }
 
     private void handle(Frame frame) throws IOException {
         listener.claimed(frame.claimed(), frame.senderMac(), frame.wanted().isEmpty());
         InetAddress wanted = frame.wanted().orElse(null);
-        if (wanted != null && answered.contains(wanted)) {
+        if (wanted == null) {
+            return;
+        }
+        NeighbourFrames.tag(buffer).ifPresent(tag -> listener.probed(wanted, frame.senderMac(), tag));
+        if (answered.contains(wanted)) {
             socket.send(NeighbourFrames.response(mac, wanted, frame));
         }
     }
@@ -154,8 +187,9 @@ public final class NeighbourPort implements AutoCloseable {
     }
 
     /** Requests a response from every host that has the address. {@code source} may be the unspecified address. */
-    public void probe(InetAddress address, InetAddress source) throws IOException {
-        socket.send(NeighbourFrames.probe(mac, address, source));
+    public void probe(InetAddress address, InetAddress source, Optional<ProbeTag> tag) throws IOException {
+        byte[] probe = NeighbourFrames.probe(mac, address, source);
+        socket.send(tag.map(own -> NeighbourFrames.withTag(probe, own)).orElse(probe));
     }
 
     /** Requests a response from one neighbour. The request is broadcast unless its MAC address is known. */

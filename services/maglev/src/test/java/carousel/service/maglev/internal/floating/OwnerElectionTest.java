@@ -81,7 +81,7 @@ class OwnerElectionTest {
     }
 
     private static void weigh(TestElectors network, int id, int change) {
-        network.node(id).setFitness("a", new Fitness(1, 1, false, change, Abstention.NONE));
+        network.node(id).setFitness("a", new Fitness(1, 1, false, change, Abstention.NONE, false));
     }
 
     @Test
@@ -190,12 +190,14 @@ class OwnerElectionTest {
         network.group.partition(Set.of(1));
         network.settle();
         assertEquals(List.of(1, 2), network.owners("a"));
-        long exchanges = network.node(1).assignment.exchanges();
+        long merges = network.node(1).assignment.merges();
         network.group.heal();
         network.settle();
         assertEquals(List.of(1), network.owners("a"));
-        assertTrue(network.node(1).assignment.exchanges() > exchanges, "the owner announces again");
-        assertEquals(Map.of("a", Set.of(1L, 2L)), network.node(1).assignment.ownerMacs());
+        assertTrue(network.node(1).assignment.merges() > merges, "the owner announces again");
+        assertEquals(Map.of("a", Set.of(1L, 2L)), network.node(1).assignment.peers().ownerMacs());
+        network.pass(3000);
+        assertEquals(Map.of("a", Set.of(1L)), network.node(1).assignment.peers().ownerMacs());
     }
 
     @Test

@@ -36,6 +36,7 @@ class ReachabilityTest {
 
     private TestElectors network = new TestElectors(1, 1, List.of());
     private final Map<Integer, LinkWatch> watches = new HashMap<>();
+    private ProbeBudget budget = new ProbeBudget();
 
     /** The partition of the switch that each host is in, by the last byte of its address. The default is 0. */
     private final Map<Integer, Integer> segments = new HashMap<>();
@@ -73,6 +74,7 @@ class ReachabilityTest {
 
     /** Starts the nodes, of which the first is preferred. */
     private void start(long seed, int count, String preempt) throws IOException {
+        budget = new ProbeBudget();
         network = new TestElectors(
                 seed,
                 1,
@@ -112,7 +114,10 @@ class ReachabilityTest {
                 .reports()
                 .forEach((id, report) -> report.linkOf(FLOATING).ifPresent(link -> peers.put(id, link)));
         Knowledge knowledge = new Knowledge(known(gatewayOfNode, node.id), known(neighbourOfNode, node.id));
-        List<LinkWatch.Request> requests = watch.takeProbes(node.id, peers, knowledge, network.loop.nanoTime());
+        List<LinkWatch.Request> requests = new ArrayList<>();
+        watch.dueProbes(node.id, peers, knowledge, requests::add, network.loop.nanoTime())
+                .forEach(offer -> budget.offer(node.id, offer));
+        budget.send(network.loop.nanoTime());
         Link link = watch.report(Set.of(FLOATING), Optional.of(address(node.id)));
         node.links = new LinkReport(List.of(link), withFirewall.contains(node.id) ? Set.of(FLOATING) : Set.of());
         node.report();

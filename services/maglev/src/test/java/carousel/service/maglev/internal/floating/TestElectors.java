@@ -86,7 +86,8 @@ final class TestElectors {
         }
 
         private void assigned(Assignment next) {
-            if (!assignment.owned().containsAll(next.owned()) && memberCount < quorum) {
+            boolean needsQuorum = settings.stream().anyMatch(FloatingSettings::needsQuorum);
+            if (needsQuorum && !assignment.owned().containsAll(next.owned()) && memberCount < quorum) {
                 throw new AssertionError("node " + id + " takes " + next.owned() + " without quorum");
             }
             assignment = next;
