@@ -356,16 +356,26 @@ class FloatingAddressIT {
     @Soak.Slice3
     @Test
     @Order(7)
-    void twoOwnersAreReportedAsAConflict() throws Exception {
+    void cutRingKeepsOneOwnerAndTwoOwnersResolveTheirConflict() throws Exception {
         filterInSwitch("udp dport 5405 drop");
-        awaitStatus(1, "192.0.2.20: Conflict: the address has two owners, this node and server2");
-        awaitStatus(2, "192.0.2.20: Conflict: the address has two owners, this node and server1");
-        filterInSwitch("");
+        for (String address : PLAIN) {
+            awaitStatus(2, address + ": This node waits, because server1");
+        }
         awaitNoPlainAddress(2);
+
+        filterInSwitch("iifname server1 drop; oifname server1 drop");
+        for (String address : PLAIN) {
+            awaitServedBy(address, 2);
+        }
+        filterInSwitch("udp dport 5405 drop");
+        awaitNoPlainAddress(2);
+        for (String address : PLAIN) {
+            awaitAnnouncement(address, 1);
+        }
+
+        filterInSwitch("");
+        awaitStatus(2, "plain .* server1 +100 +standby");
         awaitServedBy(PLAIN.get(0), 1);
-        await(
-                "the conflict is over",
-                () -> assertFalse(lab.node(1).shell("carousel:maglev").contains("Conflict")));
     }
 
     private static void filterInSwitch(String rules) throws IOException, InterruptedException {

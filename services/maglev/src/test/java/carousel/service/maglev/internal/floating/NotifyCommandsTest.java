@@ -66,6 +66,19 @@ class NotifyCommandsTest {
     }
 
     @Test
+    void repeatsOnlyMasterAfterAnotherNodeMayHaveClaimedTheAddress() throws Exception {
+        commands.configure(Map.of("maglev.command.web.notify", recorder()));
+        for (State state : List.of(State.BACKUP, State.MASTER)) {
+            for (long claims : List.of(0L, 0L, 1L)) {
+                commands.update(Map.of("web", new Standing(state, 100, claims)));
+                assertTrue(commands.awaitIdle(TIMEOUT));
+            }
+        }
+        assertEquals(
+                List.of("INSTANCE,web,BACKUP,100", "INSTANCE,web,MASTER,100", "INSTANCE,web,MASTER,100"), calls());
+    }
+
+    @Test
     void blockedCommandKeepsBoundedQueueThatEndsWithPresentState() throws Exception {
         Path release = directory.resolve("release");
         commands.configure(Map.of(

@@ -35,6 +35,19 @@ class NeighbourFramesTest {
         assertEquals(probe, parse(NeighbourFrames.request(PEER, address, source, OptionalLong.of(OWNER))));
     }
 
+    @ParameterizedTest
+    @CsvSource({"192.0.2.10, 0.0.0.0", "2001:db8::10, 2001:db8::2", "2001:db8::10, ::"})
+    void tagDoesNotChangeTheMeaningOfProbe(String address, String source) {
+        byte[] probe = NeighbourFrames.probe(PEER, Packets.address(address), Packets.address(source));
+        assertEquals(Optional.empty(), NeighbourFrames.tag(probe));
+        for (ProbeTag.Role role : ProbeTag.Role.values()) {
+            ProbeTag tag = new ProbeTag(role, 255, -2);
+            byte[] tagged = NeighbourFrames.withTag(probe, tag);
+            assertEquals(parse(probe), parse(tagged));
+            assertEquals(Optional.of(tag), NeighbourFrames.tag(tagged));
+        }
+    }
+
     @Test
     void rejectsTruncatedForwardedAndCorruptedFrames() {
         byte[] valid = NeighbourFrames.announcement(OWNER, Packets.address("2001:db8::10"));
