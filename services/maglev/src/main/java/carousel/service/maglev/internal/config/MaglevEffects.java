@@ -117,6 +117,9 @@ final class MaglevEffects {
         if (now.preempt() && mayPreferOtherNode) {
             effects.add(disruptive(subject + " moves to the working node with the highest priority."));
         }
+        if (now.isWhole() && !old.isWhole()) {
+            effects.add(disruptive(subject + " is released unless its owner can serve every address."));
+        }
         boolean needsOtherApplication =
                 !now.application().isEmpty() && !now.application().equals(old.application());
         if (needsOtherApplication) {
@@ -173,9 +176,8 @@ final class MaglevEffects {
     }
 
     private static String describe(FloatingSettings floating) {
-        return addresses(floating).stream()
-                .map(AddressText::of)
-                .collect(Collectors.joining(", ", "Floating address " + floating.name() + " (", ")"));
+        String addresses = addresses(floating).stream().map(AddressText::of).collect(Collectors.joining(", "));
+        return "Floating address " + floating.name() + " (" + (addresses.isEmpty() ? "no address" : addresses) + ")";
     }
 
     private static String describe(VirtualAddress address) {

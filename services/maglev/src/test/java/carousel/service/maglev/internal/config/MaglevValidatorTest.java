@@ -43,6 +43,24 @@ class MaglevValidatorTest {
     }
 
     @Test
+    void reportsSectionThatDoesNothingAndSingletonWithoutQuorum() {
+        assertEquals(
+                List.of("maglev: maglev.floating.wbe has neither an address nor a notify command. Set its key addr, or"
+                        + " correct the name"),
+                validator.validate(with("floating.wbe.preempt", "yes")));
+        Map<String, String> keys = new HashMap<>(VALID);
+        keys.putAll(Map.of("maglev.floating.web.quorum", "no", "maglev.floating.cloud.quorum", "no"));
+        keys.put("maglev.command.cloud.notify_master", "/bin/true");
+        assertEquals(List.of(), validator.validate(file(keys)));
+        assertEquals(List.of(), validator.errors(file(keys)));
+        keys.put("sam.application.0.singleton", "yes");
+        assertEquals(
+                List.of("maglev: maglev.floating.web.quorum is no, but the application web is a singleton, which runs"
+                        + " only with quorum. Remove that key"),
+                validator.errors(file(keys)));
+    }
+
+    @Test
     void acceptsNamesThatExist() {
         assertEquals(List.of(), validator.validate(file(VALID)));
         assertEquals(List.of(), validator.validate(with("command.web.notify_master", "/bin/true")));
@@ -68,6 +86,8 @@ class MaglevValidatorTest {
             floating.web.priority.1           | 0          | true  | Floating address web moves if a owns it.
             floating.web.preempt              | yes        | true  | Floating address web moves to the working node with the highest priority.
             floating.web.application          | db         | true  | Floating address web is released unless its owner runs db.
+            floating.web.whole                | yes        | true  | Floating address web is released unless its owner can serve every address.
+            floating.db.preempt               | yes        | false | Floating address db (no address) starts on one node.
             floating.db.addr                  | 192.0.2.21 | false | Floating address db (192.0.2.21) starts on one node.
             pool.shop.backends                | 10.0.0.1   | true  | Backend 10.0.0.2 of pool shop is removed.
             pool.shop.backend.10.0.0.1.weight | 0          | false | Backend 10.0.0.1 of pool shop drains.
