@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -28,7 +29,8 @@ public final class FloatingKeys {
     private static final int MAX_REPEAT = 100;
     private static final Pattern WEIGHT = Pattern.compile("[+-]?[0-9]{1,3}");
     private static final Pattern NEWER_THAN_030 = Pattern.compile("vip\\.[^.]+\\.other_ports|floating\\.[^.]+\\."
-            + "((addr|interface|weight)\\..+|reverse|preempt_nodes|garp_.+|verify_link|quorum|whole)");
+            + "((addr|interface|weight)\\..+|reverse|preempt_nodes|garp_.+|verify_link)");
+    private static final Pattern NEWER_THAN_040 = Pattern.compile("floating\\.[^.]+\\.(quorum|whole)");
     private static final Pattern PREFIX_LENGTH = Pattern.compile("[1-9][0-9]{0,2}");
     private static final Pattern APPLICATION = Pattern.compile("[!-~]{0,255}");
 
@@ -114,6 +116,17 @@ public final class FloatingKeys {
     /** Returns whether a balancer of release 0.3.0 rejects a configuration with this key. */
     public static boolean isNewerThan030(String key) {
         return NEWER_THAN_030.matcher(key).matches();
+    }
+
+    /** Describes a setting that a balancer of release 0.4.0 rejects. {@code sections} is the result of the keys. */
+    public static Optional<String> newerThan040(Set<String> keys, List<FloatingSettings> sections) {
+        return keys.stream()
+                .filter(key -> NEWER_THAN_040.matcher(key).matches())
+                .findFirst()
+                .or(() -> sections.stream()
+                        .filter(floating -> floating.addresses().isEmpty())
+                        .map(floating -> "floating." + floating.name() + " without an address")
+                        .findFirst());
     }
 
     List<FloatingSettings> parse() throws InvalidConfigurationException {

@@ -276,8 +276,9 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
                 return;
             }
         }
+        MaglevSettings wanted;
         try {
-            ConfigurationParser.parse(desired);
+            wanted = ConfigurationParser.parse(desired);
         } catch (InvalidConfigurationException e) {
             reportProblem(e.reason());
             return;
@@ -290,12 +291,19 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
                         && agreed.keys().keySet().stream().noneMatch(FloatingKeys::isNewerThan030)
                 ? desired.keySet().stream().filter(FloatingKeys::isNewerThan030).findFirst()
                 : Optional.empty();
+        Optional<String> newerThan040 = elector.hasRelease040()
+                        && FloatingKeys.newerThan040(agreed.keys().keySet(), current.configuration().floating()).isEmpty()
+                ? FloatingKeys.newerThan040(desired.keySet(), wanted.floating())
+                : Optional.empty();
         if (tooNew.isPresent()) {
             reportProblem("A balancer runs release 0.2.0, which would reject " + MapKeys.PREFIX + tooNew.get()
                     + ". The change will be applied when all balancers are upgraded.");
         } else if (newerThan030.isPresent()) {
             reportProblem("A balancer runs release 0.3.0, which would reject " + MapKeys.PREFIX + newerThan030.get()
                     + ". The change will be applied when all balancers are upgraded.");
+        } else if (newerThan040.isPresent()) {
+            reportProblem("A balancer runs release 0.4.0 or earlier, which would reject " + MapKeys.PREFIX
+                    + newerThan040.get() + ". The change will be applied when all balancers are upgraded.");
         } else if (isQuorate.getAsBoolean()) {
             current.propose(changes);
             problem = "";

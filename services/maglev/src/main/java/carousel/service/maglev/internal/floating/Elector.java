@@ -146,6 +146,11 @@ public final class Elector {
         return reachability.hasRelease030();
     }
 
+    /** The same for release 0.4.0 or 0.3.0. */
+    public boolean hasRelease040() {
+        return reachability.hasRelease040();
+    }
+
     public void delivered(GroupMember sender, ElectionMessage message) {
         if (message instanceof OwnerCandidacy candidacy) {
             apply(sender, candidacy);
@@ -164,7 +169,7 @@ public final class Elector {
         // A candidacy for an earlier membership may have lost the report that preceded it.
         if (election.isMember(sender) && candidacy.view() == election.view()) {
             reachability.delivered(sender, candidacy);
-            memberMacs.put(sender.nodeId(), candidacy.presence().macAddresses());
+            memberMacs.put(sender.nodeId(), candidacy.presence().withMark(false).macAddresses());
             if (sender.nodeId() != nodeId) {
                 incumbents.delivered(sender.nodeId(), candidacy, loop.nanoTime());
             }
@@ -189,7 +194,7 @@ public final class Elector {
             bids.put(floating.name(), bid(floating, mayOwn(floating, hasQuorum)));
             logOwner(floating, mayOwn(floating, hasQuorum));
         }
-        OwnerCandidacy candidacy = new OwnerCandidacy(election.view(), false, bids, ability.presence());
+        OwnerCandidacy candidacy = new OwnerCandidacy(election.view(), false, bids, ability.presence().withMark(true));
         if (memberIds.isEmpty() || (sent == null && bids.isEmpty())) {
             return;
         }
@@ -394,7 +399,7 @@ public final class Elector {
         exchangeTimeout.cancel();
         host.assign(Assignment.NONE);
         if (sent != null) {
-            group.accept(new OwnerCandidacy(election.view(), false, new TreeMap<>(), ability.presence()));
+            group.accept(new OwnerCandidacy(election.view(), false, new TreeMap<>(), sent.presence()));
         }
     }
 }

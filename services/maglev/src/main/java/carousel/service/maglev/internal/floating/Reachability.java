@@ -70,6 +70,12 @@ final class Reachability {
         return !reports.keySet().containsAll(candidacies.keySet());
     }
 
+    /** Returns whether a member runs release 0.4.0 or 0.3.0. */
+    boolean hasRelease040() {
+        return candidacies.values().stream()
+                .anyMatch(candidacy -> !candidacy.presence().isNewerThan040());
+    }
+
     /** Compares this node's report with the others. */
     void update(List<FloatingSettings> settings, LinkReport own, long nowNanos) {
         Map<InetAddress, Long> since = new HashMap<>();

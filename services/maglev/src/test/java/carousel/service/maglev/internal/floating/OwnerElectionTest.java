@@ -139,6 +139,16 @@ class OwnerElectionTest {
     }
 
     @Test
+    void recognisesRelease040() {
+        TestElectors network = three(2, floating("a", Map.of(), NO_PREEMPTION));
+        assertFalse(network.node(1).elector.hasRelease040());
+        network.start(4).isRelease040 = true;
+        network.settle();
+        assertTrue(network.node(1).elector.hasRelease040());
+        assertFalse(network.node(1).elector.hasRelease030());
+    }
+
+    @Test
     void spreadsAddressesAndRebalancesOnlyWithPreemption() {
         for (int preemptMillis : List.of(NO_PREEMPTION, 0)) {
             TestElectors network = three(

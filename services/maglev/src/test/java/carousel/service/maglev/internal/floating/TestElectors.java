@@ -11,6 +11,7 @@ import carousel.itest.doubles.SimulatedGroup;
 import carousel.service.maglev.internal.agreement.BalancerMessages;
 import carousel.service.maglev.internal.agreement.BalancerMessages.ElectionMessage;
 import carousel.service.maglev.internal.agreement.LinkReport;
+import carousel.service.maglev.internal.agreement.OwnerCandidacy;
 import carousel.service.maglev.internal.agreement.OwnerCandidacy.Presence;
 import carousel.service.maglev.internal.config.ConfigurationParser;
 import carousel.service.maglev.internal.config.FloatingSettings;
@@ -52,6 +53,8 @@ final class TestElectors {
         /** Release 0.3.0 neither sends nor reads reports. */
         boolean isRelease030;
 
+        boolean isRelease040;
+
         Node(int id) {
             this.id = id;
             session = group.cpg(id).join(JoinRequest.of(GROUP), this);
@@ -64,7 +67,10 @@ final class TestElectors {
                 return;
             }
             sentCount++;
-            var unused = session.multicast(BalancerMessages.encode(message));
+            ElectionMessage sent = isRelease040 && message instanceof OwnerCandidacy own
+                    ? new OwnerCandidacy(own.view(), own.endsExchange(), own.bids(), own.presence().withMark(false))
+                    : message;
+            var unused = session.multicast(BalancerMessages.encode(sent));
         }
 
         @Override
