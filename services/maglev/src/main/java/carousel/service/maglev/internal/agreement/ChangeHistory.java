@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
 /** Remembers which members know of each changed key, to tell which changes a merge discards. */
 final class ChangeHistory {
     /** The keys whose values may be logged. Others, such as the hash key or a check's request, can be secret. */
-    private static final Pattern PUBLIC_KEY = Pattern.compile(".*\\.(state|weight|backends|addr|port|priority\\.[0-9]+)");
+    private static final Pattern PUBLIC_KEY =
+            Pattern.compile(".*\\.(state|weight|backends|addr|port|priority\\.[0-9]+)");
 
     /**
      * A change of a key that the result of a merge lacks.
@@ -39,7 +40,8 @@ final class ChangeHistory {
         witnesses.keySet().stream().sorted().forEach(key -> {
             if (!own.getOrDefault(key, "").equals(won.getOrDefault(key, ""))) {
                 boolean isLost = Collections.disjoint(witnesses.getOrDefault(key, Set.of()), winners);
-                String change = MapKeys.PREFIX + key + " (" + describe(key, own) + " here, now " + describe(key, won) + ")";
+                String change =
+                        MapKeys.PREFIX + key + " (" + describe(key, own) + " here, now " + describe(key, won) + ")";
                 found.add(new Replacement(
                         "The merge with the other balancers " + (isLost ? "discarded" : "replaced") + " the change of "
                                 + Printable.of(change) + ". Repeat the change if it is still needed.",

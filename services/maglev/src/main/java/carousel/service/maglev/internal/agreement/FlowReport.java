@@ -48,7 +48,8 @@ public record FlowReport(boolean isFirst, List<KnownFlow> flows) implements Bala
                     throw new IllegalArgumentException("unknown phase " + number);
                 }
                 Phase phase = PHASES.get(number);
-                flows.add(new KnownFlow(key, pool, backend, phase, Math.min(input.getUnsignedShort(), phase.lifetimeSeconds())));
+                flows.add(new KnownFlow(
+                        key, pool, backend, phase, Math.min(input.getUnsignedShort(), phase.lifetimeSeconds())));
             }
         }
         return new FlowReport(isFirst, flows);

@@ -1,7 +1,5 @@
 package carousel.service.maglev.internal.agreement;
 
-import carousel.service.maglev.internal.config.MapKeys;
-import java.util.stream.Collectors;
 import carousel.api.cpg.GroupMember;
 import carousel.service.maglev.internal.agreement.BalancerMessages.Change;
 import carousel.service.maglev.internal.agreement.BalancerMessages.Health;
@@ -13,6 +11,7 @@ import carousel.service.maglev.internal.config.ConfigurationParser;
 import carousel.service.maglev.internal.config.ConfiguredProbes;
 import carousel.service.maglev.internal.config.InvalidConfigurationException;
 import carousel.service.maglev.internal.config.MaglevSettings;
+import carousel.service.maglev.internal.config.MapKeys;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -25,6 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**

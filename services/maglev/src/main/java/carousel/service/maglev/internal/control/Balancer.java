@@ -1,7 +1,5 @@
 package carousel.service.maglev.internal.control;
 
-import carousel.service.maglev.internal.agreement.FlowReport;
-import java.util.stream.Collectors;
 import carousel.api.cmap.CmapEvent;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.Icmap;
@@ -18,6 +16,7 @@ import carousel.api.loop.LoopTimer;
 import carousel.service.maglev.internal.agreement.AgreedState;
 import carousel.service.maglev.internal.agreement.BalancerMessages;
 import carousel.service.maglev.internal.agreement.BalancerMessages.ElectionMessage;
+import carousel.service.maglev.internal.agreement.FlowReport;
 import carousel.service.maglev.internal.agreement.HealthResults;
 import carousel.service.maglev.internal.agreement.PendingChanges;
 import carousel.service.maglev.internal.agreement.SlowStart;
@@ -50,6 +49,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -217,7 +217,10 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
             elector.membershipChanged(List.of(), false);
         } else if (change.concernsParticipants()) {
             if (change.changesParticipants()) {
-                installer.drainingFlows().membershipChanged(balancers.stream().map(GroupMember::nodeId).collect(Collectors.toSet()));
+                installer
+                        .drainingFlows()
+                        .membershipChanged(
+                                balancers.stream().map(GroupMember::nodeId).collect(Collectors.toSet()));
                 elector.membershipChanged(balancers, hasOldNodes);
             }
             current.membershipChanged(balancers, change.commonView(), change.startsStateExchange());
@@ -292,7 +295,10 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
                 ? desired.keySet().stream().filter(FloatingKeys::isNewerThan030).findFirst()
                 : Optional.empty();
         Optional<String> newerThan040 = elector.hasRelease040()
-                        && FloatingKeys.newerThan040(agreed.keys().keySet(), current.configuration().floating()).isEmpty()
+                        && FloatingKeys.newerThan040(
+                                        agreed.keys().keySet(),
+                                        current.configuration().floating())
+                                .isEmpty()
                 ? FloatingKeys.newerThan040(desired.keySet(), wanted.floating())
                 : Optional.empty();
         if (tooNew.isPresent()) {

@@ -147,7 +147,9 @@ public final class ForwardWatch {
         WatchTable wanted = new WatchTable(now.settings().device(), matches);
         WatchTable before = table;
         // A firewall may have deleted the table, or loaded a saved copy of it.
-        if (!wanted.equals(before) || (hasFirewallChanged && !wanted.list().equals(listing)) || (hasFirewall && wanted.read().isEmpty())) {
+        if (!wanted.equals(before)
+                || (hasFirewallChanged && !wanted.list().equals(listing))
+                || (hasFirewall && wanted.read().isEmpty())) {
             table = null;
             if (before != null && !before.name().equals(wanted.name())) {
                 before.delete();

@@ -164,7 +164,8 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
             while (!isStopped) {
                 wakeups.drainPermits();
                 long passMillis = pass();
-                long intervalMillis = Math.max(MIN_INTERVAL_MILLIS, memory.leases.millisUntilRenewal(System.nanoTime(), passMillis));
+                long intervalMillis =
+                        Math.max(MIN_INTERVAL_MILLIS, memory.leases.millisUntilRenewal(System.nanoTime(), passMillis));
                 var unused = isStopped || wakeups.tryAcquire(intervalMillis, TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException e) {
@@ -194,7 +195,8 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
                 takeoverListener.run();
             }
             owned = valid.owned();
-            wanted.forEach(floating -> pass.visit(floating, requirements.of(floating, nodeId, now.findings()), lifetime(floating, valid)));
+            wanted.forEach(floating ->
+                    pass.visit(floating, requirements.of(floating, nodeId, now.findings()), lifetime(floating, valid)));
             pass.finish();
             if (pass.servesBalancedAddress()) {
                 forwardsUntilNanos = System.nanoTime() + HANDOVER_NANOS;
@@ -219,8 +221,7 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
             removeAddresses();
             Map<String, Fitness> unfit = wanted.stream()
                     .collect(Collectors.toMap(
-                            FloatingSettings::name,
-                            floating -> new Fitness(0, floating.size(), false)));
+                            FloatingSettings::name, floating -> new Fitness(0, floating.size(), false)));
             commands.update(wanted.stream()
                     .collect(Collectors.toMap(
                             FloatingSettings::name, floating -> new Standing(State.FAULT, floating.priority(nodeId)))));
@@ -248,7 +249,8 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
                             && !floating.needsQuorum()
                             && !requirements.isSingleton(floating.application())));
         }
-        long validNanos = Math.max(MIN_ASSIGNMENT_NANOS, Lifetime.untilEviction(lease.times()).nanos());
+        long validNanos = Math.max(
+                MIN_ASSIGNMENT_NANOS, Lifetime.untilEviction(lease.times()).nanos());
         return silentNanos < validNanos ? last : last.only(name -> !isContested(name, assignment));
     }
 

@@ -28,10 +28,7 @@ final class AddressProbes {
      * @param sender sends a probe, and returns whether that has succeeded
      */
     record Target(
-            AddressWatch watch,
-            NeighbourPorts.Key port,
-            boolean isNodeMissing,
-            Predicate<Optional<ProbeTag>> sender) {}
+            AddressWatch watch, NeighbourPorts.Key port, boolean isNodeMissing, Predicate<Optional<ProbeTag>> sender) {}
 
     private enum Reason {
         /** The node waits until another host stops answering. */

@@ -115,8 +115,7 @@ final class AddressWatch {
                 .entrySet()
                 .removeIf(entry -> isOwn.test(entry.getKey())
                         || nowNanos - entry.getValue().nanos() > TAG_NANOS);
-        boolean isAnswered =
-                claims.values().stream().anyMatch(claim -> claim.hasResponded && claim.missedProbes == 0);
+        boolean isAnswered = claims.values().stream().anyMatch(claim -> claim.hasResponded && claim.missedProbes == 0);
         if (isAnswered || isServed || nowNanos - probedNanos > FRESH_NANOS) {
             unansweredProbes = 0;
         }

@@ -20,7 +20,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
@@ -194,7 +193,8 @@ public final class Elector {
             bids.put(floating.name(), bid(floating, mayOwn(floating, hasQuorum)));
             logOwner(floating, mayOwn(floating, hasQuorum));
         }
-        OwnerCandidacy candidacy = new OwnerCandidacy(election.view(), false, bids, ability.presence().withMark(true));
+        OwnerCandidacy candidacy = new OwnerCandidacy(
+                election.view(), false, bids, ability.presence().withMark(true));
         if (memberIds.isEmpty() || (sent == null && bids.isEmpty())) {
             return;
         }
@@ -216,13 +216,17 @@ public final class Elector {
             // While the members are in doubt, a node may keep addresses but must not take any.
             boolean mayServe = mayOwn(floating, hasQuorum)
                     && (!election.isExchanging() || assignment.owned().contains(name));
-            if (mayServe && election.owner(name).filter(member -> member.nodeId() == nodeId).isPresent()) {
+            if (mayServe
+                    && election.owner(name)
+                            .filter(member -> member.nodeId() == nodeId)
+                            .isPresent()) {
                 owned.add(name);
                 election.standby(name).ifPresent(standby -> addHops(floating, standby, hops));
             }
         }
         boolean isSettled = !memberIds.isEmpty() && !election.isExchanging();
-        return new Assignment(owned, merges, isSettled, hops, peers(hasQuorum), reachability.state(), uncontested(owned));
+        return new Assignment(
+                owned, merges, isSettled, hops, peers(hasQuorum), reachability.state(), uncontested(owned));
     }
 
     private static boolean mayOwn(FloatingSettings floating, boolean hasQuorum) {
@@ -237,7 +241,8 @@ public final class Elector {
             Set<Integer> owners = new HashSet<>(incumbents.of(name, loop.nanoTime()));
             // An owner that has just joined may win the exchange, and keep the addresses.
             if (!owners.isEmpty()
-                    && (!election.isExchanging() || assignment.peers().handedOver().contains(name))) {
+                    && (!election.isExchanging()
+                            || assignment.peers().handedOver().contains(name))) {
                 handedOver.add(name);
             }
             election.owner(name).filter(election::isMember).ifPresent(member -> owners.add(member.nodeId()));
@@ -255,7 +260,9 @@ public final class Elector {
     /** Returns the sets that no other member could take over. During an exchange, the previous result stays. */
     private Set<String> uncontested(Set<String> owned) {
         return owned.stream()
-                .filter(name -> election.isExchanging() ? assignment.uncontested().contains(name) : !election.hasContender(name))
+                .filter(name -> election.isExchanging()
+                        ? assignment.uncontested().contains(name)
+                        : !election.hasContender(name))
                 .collect(Collectors.toUnmodifiableSet());
     }
 
@@ -269,9 +276,7 @@ public final class Elector {
     }
 
     private Fitness fitness(FloatingSettings floating) {
-        return ability.fitness()
-                .getOrDefault(
-                        floating.name(), new Fitness(0, floating.size(), true));
+        return ability.fitness().getOrDefault(floating.name(), new Fitness(0, floating.size(), true));
     }
 
     /** Returns how many addresses of a set this node offers to serve. */
@@ -307,8 +312,7 @@ public final class Elector {
         int usable = mayOwn ? usable(floating) : 0;
         boolean mayPreempt = mayPreempt(floating, usable, now);
         int priority = priority(floating);
-        boolean isPending =
-                priority > 0 && (fitness.isPending() || !mayOwn) && now - changedNanos < MAX_PENDING_NANOS;
+        boolean isPending = priority > 0 && (fitness.isPending() || !mayOwn) && now - changedNanos < MAX_PENDING_NANOS;
         Tenure elsewhere = election.owner(name).isPresent() ? Tenure.OTHER_NODE : Tenure.VACANT;
         Tenure tenure = assignment.owned().contains(name) && !fitness.isIdle() ? Tenure.THIS_NODE : elsewhere;
         return new Bid(priority, usable, fitness.total(), isPending, mayPreempt, tenure);
@@ -321,7 +325,8 @@ public final class Elector {
     }
 
     private void logOwner(FloatingSettings floating, boolean mayOwn) {
-        boolean isProbing = assignment.owned().contains(floating.name()) && fitness(floating).isIdle();
+        boolean isProbing = assignment.owned().contains(floating.name())
+                && fitness(floating).isIdle();
         if (isProbing || (election.isExchanging() && mayOwn)) {
             return;
         }
@@ -347,7 +352,9 @@ public final class Elector {
 
     public List<FloatingStatus> statuses() {
         boolean hasQuorum = isQuorate.getAsBoolean();
-        return settings.stream().map(floating -> status(floating, mayOwn(floating, hasQuorum))).toList();
+        return settings.stream()
+                .map(floating -> status(floating, mayOwn(floating, hasQuorum)))
+                .toList();
     }
 
     private FloatingStatus status(FloatingSettings floating, boolean mayOwn) {

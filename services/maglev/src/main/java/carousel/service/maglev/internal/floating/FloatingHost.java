@@ -84,7 +84,8 @@ public interface FloatingHost {
      * @param priorityChange the sum of the weights that the checks' results add to the priority
      * @param isIdle whether the node does not serve the set, which an elected node does only after its probes
      */
-    record Fitness(int usable, int total, boolean isPending, int priorityChange, Abstention abstention, boolean isIdle) {
+    record Fitness(
+            int usable, int total, boolean isPending, int priorityChange, Abstention abstention, boolean isIdle) {
         public Fitness(int usable, int total, boolean isPending) {
             this(usable, total, isPending, 0, Abstention.NONE, false);
         }

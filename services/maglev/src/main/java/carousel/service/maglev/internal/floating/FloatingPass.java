@@ -197,12 +197,14 @@ final class FloatingPass {
         Fitness result = Objects.requireNonNull(fitness.get(floating.name()));
         List<InetAddress> all =
                 floating.addresses().stream().map(Address::address).toList();
-        boolean isCutOff = !all.isEmpty() && assignment.links().cutOff().keySet().containsAll(all);
+        boolean isCutOff =
+                !all.isEmpty() && assignment.links().cutOff().keySet().containsAll(all);
         boolean isFaulty = result.abstention() == Abstention.NONE && ((result.usable() == 0 && !isWaiting) || isCutOff);
         State state = isFaulty ? State.FAULT : State.BACKUP;
         if (!result.isIdle()) {
             state = State.MASTER;
-            servedByName.put(floating.name(), all.stream().filter(served::contains).toList());
+            servedByName.put(
+                    floating.name(), all.stream().filter(served::contains).toList());
         }
         int priority = floating.effectivePriority(nodeId, result.priorityChange());
         standings.put(floating.name(), new Standing(state, priority, claims));
@@ -238,7 +240,8 @@ final class FloatingPass {
         if (floating.verifiesLink()) {
             survey.add(site.entry(), site.place(), ip);
         }
-        Condition condition = Condition.of(address.isBalanced() ? worse(requirements, balancing(address)) : requirements);
+        Condition condition =
+                Condition.of(address.isBalanced() ? worse(requirements, balancing(address)) : requirements);
         if (isLeased(address)) {
             condition = worse(condition, leasability(address));
         }
@@ -278,10 +281,14 @@ final class FloatingPass {
     private Target target(Site site) {
         InetAddress ip = site.address().address();
         boolean isNodeMissing = site.entry().watch().missesNode(nowNanos);
-        return new Target(site.watch(), site.entry().key(), isNodeMissing, tag -> send(site, () -> {
-            InetAddress unspecified = InetAddress.getByAddress(new byte[ip.getAddress().length]);
-            site.entry().port().probe(ip, site.place().ownAddress().orElse(unspecified), tag);
-        }));
+        return new Target(
+                site.watch(),
+                site.entry().key(),
+                isNodeMissing,
+                tag -> send(site, () -> {
+                    InetAddress unspecified = InetAddress.getByAddress(new byte[ip.getAddress().length]);
+                    site.entry().port().probe(ip, site.place().ownAddress().orElse(unspecified), tag);
+                }));
     }
 
     private void announce(Site site, FloatingSettings.Announcements settings) {

@@ -26,7 +26,8 @@ record Lifetime(int seconds, long renewalMillis) {
     private static final long DEFAULT_FAILOVER_MILLIS = 3000;
 
     /** Returns the lifetime for the addresses of a section that this node owns. */
-    static Lifetime of(FloatingSettings floating, boolean isSingleton, boolean isContested, Lease lease, long nowNanos) {
+    static Lifetime of(
+            FloatingSettings floating, boolean isSingleton, boolean isContested, Lease lease, long nowNanos) {
         if (isSingleton && lease.isRequired()) {
             return untilEndOf(lease, nowNanos);
         }

@@ -201,8 +201,7 @@ final class LinkWatch {
         }
     }
 
-    private void selectWitnesses(Collection<Link> peers, Surroundings surroundings, long nowNanos)
-            throws IOException {
+    private void selectWitnesses(Collection<Link> peers, Surroundings surroundings, long nowNanos) throws IOException {
         Predicate<InetAddress> isWitness = address -> !surroundings.isFloating(address);
         ownGateways = isSearching ? first(MAX_OWN_WITNESSES, surroundings.gateways().stream(), isWitness) : Set.of();
         Stream<InetAddress> sharedGateways = peers.stream().flatMap(peer -> peer.gateways().stream());

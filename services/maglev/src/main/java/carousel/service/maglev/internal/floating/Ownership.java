@@ -144,11 +144,14 @@ final class Ownership {
         decidedNanos = nowNanos;
         tag = mayOwn ? tag(floating, own, servesAny, nowNanos) : Optional.empty();
 
-        int usable = isIncomplete ? 0 : (int) conditions.stream().filter(Condition.READY::equals).count();
+        int usable = isIncomplete
+                ? 0
+                : (int) conditions.stream().filter(Condition.READY::equals).count();
         boolean isPending = !isBroken
                 && (conditions.contains(Condition.PENDING)
                         || (conditions.contains(Condition.ANSWERED)
-                                && candidates.stream().noneMatch(each -> each.watch().isLasting())));
+                                && candidates.stream()
+                                        .noneMatch(each -> each.watch().isLasting())));
         return new Decision(usable, isPending, usable == 0 && !isBroken, isMaster);
     }
 

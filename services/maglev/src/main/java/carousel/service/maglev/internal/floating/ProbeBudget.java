@@ -81,7 +81,7 @@ final class ProbeBudget {
 
     private static long allowance(Lane lane, Pace pace, long nowNanos) {
         lane.sentNanos.removeIf(nanos -> nowNanos - nanos >= WINDOW_NANOS);
-        long left = pace.limit - lane.sentNanos.size();
+        long left = (long) pace.limit - lane.sentNanos.size();
         if (pace == Pace.IMMEDIATE || lane.sentNanos.isEmpty()) {
             return left;
         }

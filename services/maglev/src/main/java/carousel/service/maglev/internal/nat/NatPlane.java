@@ -1,6 +1,5 @@
 package carousel.service.maglev.internal.nat;
 
-import java.util.OptionalInt;
 import carousel.api.config.AddressText;
 import carousel.api.maglev.Backend;
 import carousel.api.maglev.DataPlane;
@@ -23,6 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -103,8 +103,10 @@ public final class NatPlane implements DataPlane {
             ResetGuard.set(rules.table(), rules.guardRules());
             guardFailure = "";
         } catch (IOException | LinkageError e) {
-            guardFailure = rules.guardRules().isEmpty() ? "" : "A reload of the firewall with \"flush ruleset\" can reset NAT"
-                    + " connections, because the kernel has rejected a routing rule (" + e.getMessage() + ").";
+            guardFailure = rules.guardRules().isEmpty()
+                    ? ""
+                    : "A reload of the firewall with \"flush ruleset\" can reset NAT"
+                            + " connections, because the kernel has rejected a routing rule (" + e.getMessage() + ").";
         }
     }
 
@@ -114,7 +116,8 @@ public final class NatPlane implements DataPlane {
                 && (rules.addresses().isEmpty() || !before.rules().table().equals(rules.table()))) {
             Nft.run(before.rules().deleteScript());
             installed = null;
-            if (!before.rules().table().equals(rules.table()) && !before.rules().guardRules().isEmpty()) {
+            if (!before.rules().table().equals(rules.table())
+                    && !before.rules().guardRules().isEmpty()) {
                 ResetGuard.set(before.rules().table(), Set.of());
             }
         } else if (before == null && rules.addresses().isEmpty() && hasLeftover(rules)) {
@@ -127,7 +130,8 @@ public final class NatPlane implements DataPlane {
     private boolean hasLeftover(Ruleset rules) {
         try {
             OptionalInt generation = OptionalInt.of(Netfilter.generation());
-            if (!generation.equals(cleanGeneration) && !Netfilter.counters(rules.table()).isEmpty()) {
+            if (!generation.equals(cleanGeneration)
+                    && !Netfilter.counters(rules.table()).isEmpty()) {
                 return true;
             }
             cleanGeneration = generation;
@@ -151,7 +155,8 @@ public final class NatPlane implements DataPlane {
         Netfilter.deleteConnections(connection -> isStale(rules, connection));
         int generation = Netfilter.generation();
         String listing = list(rules);
-        // A firewall that restarts may load a saved copy of the table just after its repair. The listing would include it.
+        // A firewall that restarts may load a saved copy of the table just after its repair. The listing would include
+        // it.
         boolean isReliable = isIntact || Netfilter.generation() == generationBefore + 1;
         installed = isReliable ? new Installed(rules, listing, generation) : new Installed(rules, "", generationBefore);
     }

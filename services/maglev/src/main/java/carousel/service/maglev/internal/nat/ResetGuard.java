@@ -56,7 +56,8 @@ final class ResetGuard {
             InetAddress first = backends.get(0);
             BigInteger bits = new BigInteger(1, first.getAddress());
             int hostBits = backends.stream()
-                    .mapToInt(other -> bits.xor(new BigInteger(1, other.getAddress())).bitLength())
+                    .mapToInt(other ->
+                            bits.xor(new BigInteger(1, other.getAddress())).bitLength())
                     .max()
                     .orElseThrow();
             return new Rule(first, first.getAddress().length * Byte.SIZE - hostBits, port, lastSourcePort);
@@ -99,14 +100,17 @@ final class ResetGuard {
 
     /** The kernel reports no address for the prefix length 0. */
     private static boolean isSame(Rule wanted, Rule found) {
-        boolean isAny = wanted.prefixLength() == 0 && Netlink.family(wanted.network()) == Netlink.family(found.network());
+        boolean isAny =
+                wanted.prefixLength() == 0 && Netlink.family(wanted.network()) == Netlink.family(found.network());
         return found.equals(isAny ? new Rule(found.network(), 0, wanted.port(), wanted.lastSourcePort()) : wanted);
     }
 
     private static Rule parse(NetlinkMessage rule) throws IOException {
         InetAddress network = NetlinkMessage.address(rule.attribute(DESTINATION));
         return new Rule(
-                network != null ? network : InetAddress.getByAddress(new byte[rule.byteAt(0) == Netlink.AF_INET ? 4 : 16]),
+                network != null
+                        ? network
+                        : InetAddress.getByAddress(new byte[rule.byteAt(0) == Netlink.AF_INET ? 4 : 16]),
                 rule.byteAt(DESTINATION_LENGTH),
                 lastOfRange(rule, DESTINATION_PORTS),
                 lastOfRange(rule, SOURCE_PORTS));
@@ -114,7 +118,9 @@ final class ResetGuard {
 
     private static int lastOfRange(NetlinkMessage rule, int attribute) {
         ByteBuffer range = rule.attribute(attribute);
-        return range == null ? 0 : Short.toUnsignedInt(range.order(ByteOrder.nativeOrder()).getShort(Short.BYTES));
+        return range == null
+                ? 0
+                : Short.toUnsignedInt(range.order(ByteOrder.nativeOrder()).getShort(Short.BYTES));
     }
 
     private static NetlinkMessage message(Rule rule, int tag) {

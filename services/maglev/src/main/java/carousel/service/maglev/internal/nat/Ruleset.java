@@ -1,6 +1,5 @@
 package carousel.service.maglev.internal.nat;
 
-import carousel.service.maglev.internal.packet.ip.Protocol;
 import carousel.api.config.AddressText;
 import carousel.api.maglev.Affinity;
 import carousel.api.maglev.Backend;
@@ -8,6 +7,7 @@ import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.Pool;
 import carousel.api.maglev.VirtualAddress;
 import carousel.service.maglev.internal.nat.Netfilter.Connection;
+import carousel.service.maglev.internal.packet.ip.Protocol;
 import java.math.BigInteger;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -103,7 +103,8 @@ final class Ruleset {
 
     Set<ResetGuard.Rule> guardRules() {
         Set<ResetGuard.Rule> rules = new HashSet<>();
-        guarded.forEach((port, backends) -> rules.add(ResetGuard.Rule.covering(backends, port.number(), lastSourcePort)));
+        guarded.forEach(
+                (port, backends) -> rules.add(ResetGuard.Rule.covering(backends, port.number(), lastSourcePort)));
         return rules;
     }
 
@@ -194,7 +195,10 @@ final class Ruleset {
         String port = address.port() == 0 ? "" : " th dport " + address.port();
         rule("select", destination(address.address()) + protocol(address) + port + " goto " + select);
         if (usesSnat && guard(address)) {
-            rule("source", translated(address, " meta l4proto tcp") + " masquerade to :" + ResetGuard.FIRST_PORT + "-" + lastSourcePort);
+            rule(
+                    "source",
+                    translated(address, " meta l4proto tcp") + " masquerade to :" + ResetGuard.FIRST_PORT + "-"
+                            + lastSourcePort);
         }
         // Unless the rule has one protocol, nft lists a connection's port in a form that it cannot load again.
         List<String> protocols = address.protocol() == 0 && address.port() != 0
@@ -235,8 +239,11 @@ final class Ruleset {
         boolean isGuarded = false;
         for (Backend backend : state.poolOf(address).backends()) {
             int port = backend.port() != 0 ? backend.port() : address.port();
-            if ((address.protocol() == 0 || address.protocol() == Protocol.TCP) && port != 0 && port <= lastSourcePort) {
-                guarded.computeIfAbsent(new Port(backend.address() instanceof Inet4Address, port), unused -> new ArrayList<>())
+            if ((address.protocol() == 0 || address.protocol() == Protocol.TCP)
+                    && port != 0
+                    && port <= lastSourcePort) {
+                guarded.computeIfAbsent(
+                                new Port(backend.address() instanceof Inet4Address, port), unused -> new ArrayList<>())
                         .add(backend.address());
                 isGuarded = true;
             }

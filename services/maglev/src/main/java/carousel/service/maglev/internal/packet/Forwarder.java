@@ -1,8 +1,5 @@
 package carousel.service.maglev.internal.packet;
 
-import carousel.service.maglev.internal.packet.selection.KnownFlow;
-import java.util.ArrayList;
-import java.util.List;
 import carousel.api.maglev.DropReason;
 import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.SharedFlows;
@@ -13,11 +10,14 @@ import carousel.service.maglev.internal.packet.counter.CounterRegistry;
 import carousel.service.maglev.internal.packet.selection.BackendPath;
 import carousel.service.maglev.internal.packet.selection.BackendSelector;
 import carousel.service.maglev.internal.packet.selection.ForwardingTables;
+import carousel.service.maglev.internal.packet.selection.KnownFlow;
 import carousel.service.maglev.internal.packet.selection.Target;
 import carousel.service.maglev.internal.packet.selection.TargetRegistry;
 import carousel.service.maglev.internal.packet.selection.VirtualService;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

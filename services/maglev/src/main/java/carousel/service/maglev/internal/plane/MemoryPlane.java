@@ -1,14 +1,14 @@
 package carousel.service.maglev.internal.plane;
 
-import carousel.service.maglev.internal.packet.FlowStore;
-import carousel.service.maglev.internal.packet.selection.KnownFlow;
 import carousel.api.maglev.DataPlane;
 import carousel.api.maglev.DropReason;
 import carousel.api.maglev.FlowKeeper;
 import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.SharedFlows;
 import carousel.api.maglev.Verdict;
+import carousel.service.maglev.internal.packet.FlowStore;
 import carousel.service.maglev.internal.packet.Forwarder;
+import carousel.service.maglev.internal.packet.selection.KnownFlow;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;

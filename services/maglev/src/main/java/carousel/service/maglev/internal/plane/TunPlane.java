@@ -1,7 +1,5 @@
 package carousel.service.maglev.internal.plane;
 
-import carousel.service.maglev.internal.packet.FlowStore;
-import carousel.service.maglev.internal.packet.selection.KnownFlow;
 import carousel.api.maglev.DataPlane;
 import carousel.api.maglev.FlowKeeper;
 import carousel.api.maglev.ForwardingSettings;
@@ -11,8 +9,10 @@ import carousel.api.maglev.SharedFlows;
 import carousel.api.maglev.Verdict;
 import carousel.service.maglev.internal.host.LibC;
 import carousel.service.maglev.internal.host.Netlink;
+import carousel.service.maglev.internal.packet.FlowStore;
 import carousel.service.maglev.internal.packet.Forwarder;
 import carousel.service.maglev.internal.packet.selection.BackendPath;
+import carousel.service.maglev.internal.packet.selection.KnownFlow;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;

@@ -89,7 +89,8 @@ public final class AddressReadiness {
             List<Pool> ofAddress = pools.computeIfAbsent(address.address(), key -> new ArrayList<>());
             servingPool(state.poolOf(address)).ifPresent(ofAddress::add);
             if (isDraining(state.poolOf(address))) {
-                draining.computeIfAbsent(address.address(), key -> new ArrayList<>()).add(state.poolOf(address));
+                draining.computeIfAbsent(address.address(), key -> new ArrayList<>())
+                        .add(state.poolOf(address));
             }
         }
         Map<String, Status> byPool = new HashMap<>();
@@ -225,13 +226,17 @@ public final class AddressReadiness {
             if (status.level() == Level.BLOCKED) {
                 problems.add(new Problem(AddressText.of(address), "Not served by this node. " + status.reason()));
             } else if (lacksTun(address)) {
-                problems.add(new Problem(AddressText.of(address), "Without the plane tun, ICMP errors and fragments are lost, so this"
-                        + " node owns a floating address only if no other node can. Fix the problems of that plane."));
+                problems.add(
+                        new Problem(
+                                AddressText.of(address),
+                                "Without the plane tun, ICMP errors and fragments are lost, so this"
+                                        + " node owns a floating address only if no other node can. Fix the problems of that plane."));
             }
         });
         for (VirtualAddress service : state.addresses()) {
             if (!of(service).equals(of(service.address()))) {
-                problems.add(new Problem("vip " + service.name(), "Not served. " + of(service).reason()));
+                problems.add(new Problem(
+                        "vip " + service.name(), "Not served. " + of(service).reason()));
             }
         }
         for (String name : configuration.pools().keySet()) {

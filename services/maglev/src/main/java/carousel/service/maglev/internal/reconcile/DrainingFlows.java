@@ -135,15 +135,22 @@ public final class DrainingFlows implements ReconcileStep {
                 flows = List.copyOf(toAdopt);
                 toAdopt.clear();
             }
-            int rejected = flows.isEmpty() ? 0 : stores().stream().mapToInt(store -> store.adopt(flows)).sum();
+            int rejected = flows.isEmpty()
+                    ? 0
+                    : stores().stream().mapToInt(store -> store.adopt(flows)).sum();
             if (rejected > 0) {
-                LOG.warn("Could not take over {} flows of draining backends, which can break. Raise maglev.connections.", rejected);
+                LOG.warn(
+                        "Could not take over {} flows of draining backends, which can break. Raise maglev.connections.",
+                        rejected);
             }
         }
     }
 
     private List<FlowStore> stores() {
-        return planes.get().stream().filter(FlowStore.class::isInstance).map(FlowStore.class::cast).toList();
+        return planes.get().stream()
+                .filter(FlowStore.class::isInstance)
+                .map(FlowStore.class::cast)
+                .toList();
     }
 
     @Override
@@ -161,7 +168,10 @@ public final class DrainingFlows implements ReconcileStep {
             reportedNanos = nowNanos();
             report(current.multicast());
         }
-        return reportedCount > MAX_FLOWS && !readiness.configuration().floating().isEmpty() ? List.of(TOO_MANY) : List.of();
+        return reportedCount > MAX_FLOWS
+                        && !readiness.configuration().floating().isEmpty()
+                ? List.of(TOO_MANY)
+                : List.of();
     }
 
     private static Set<BackendId> drainingBackends(ForwardingState state) {

@@ -1,10 +1,9 @@
 package carousel.service.maglev.internal.reconcile;
 
-import carousel.api.maglev.VirtualAddress;
-import java.util.stream.Collectors;
 import carousel.api.maglev.DataPlane;
 import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.PlaneStatus;
+import carousel.api.maglev.VirtualAddress;
 import carousel.service.maglev.internal.agreement.AgreedState;
 import carousel.service.maglev.internal.config.MaglevSettings;
 import carousel.service.maglev.internal.firewall.Evidence;
@@ -23,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -152,8 +152,13 @@ public final class Installer {
         Map<String, PlaneStatus> statuses = planes.reconcile(now.state());
         List<Problem> problems = new ArrayList<>();
         Map<InetAddress, Evidence> filtered = checkFirewall(now.state(), statuses, problems);
-        AddressReadiness readiness =
-                new AddressReadiness(now.state(), now.configuration(), findings, statuses.values(), filtered, withoutTun(now.state(), statuses));
+        AddressReadiness readiness = new AddressReadiness(
+                now.state(),
+                now.configuration(),
+                findings,
+                statuses.values(),
+                filtered,
+                withoutTun(now.state(), statuses));
         statuses.forEach((name, status) -> status.problems().forEach(text -> problems.add(new Problem(name, text))));
         problems.addAll(readiness.problems());
         if (now.state().settings().persistent() && !now.state().addresses().isEmpty() && !planes.outliveNode()) {

@@ -216,7 +216,8 @@ class StateAgreementTest {
         changeMembership(false, first);
         changeMembership(false, second);
         String secret = "0123456789abcdef0123456789abcdef";
-        second.agreement.propose(new TreeMap<>(Map.of("hash_key", Optional.of(secret), "check.web.port", Optional.of("81"))));
+        second.agreement.propose(
+                new TreeMap<>(Map.of("hash_key", Optional.of(secret), "check.web.port", Optional.of("81"))));
         deliver(second);
         first.propose("1400");
         first.propose("1300");

@@ -23,17 +23,27 @@ class DrainingFlowsTest {
 
     /** Returns the last byte of the address of the backend that gets a packet. */
     private int backend(int nodeId, int port, int flags) {
-        return cluster.node(nodeId).plane.accept(Packets.tcp("10.9.1.5", port, States.VIP, 80, flags)).packets().get(0).get(19);
+        return cluster.node(nodeId)
+                .plane
+                .accept(Packets.tcp("10.9.1.5", port, States.VIP, 80, flags))
+                .packets()
+                .get(0)
+                .get(19);
     }
 
     private long continued(int nodeId) {
-        return ports.stream().filter(port -> backend(nodeId, port, ACK) == DRAINING).count();
+        return ports.stream()
+                .filter(port -> backend(nodeId, port, ACK) == DRAINING)
+                .count();
     }
 
     @BeforeEach
     void drain() {
         cluster.start();
-        ports = IntStream.range(10_000, 25_000).filter(port -> backend(1, port, ACK) == DRAINING).boxed().toList();
+        ports = IntStream.range(10_000, 25_000)
+                .filter(port -> backend(1, port, ACK) == DRAINING)
+                .boxed()
+                .toList();
         var unused = cluster.node(1).balancer.change(BackendChange.drain("10.77.0.11"));
         cluster.loop.advanceMillis(500);
         assertNotEquals(0, ports.size());

@@ -74,8 +74,7 @@ class NotifyCommandsTest {
                 assertTrue(commands.awaitIdle(TIMEOUT));
             }
         }
-        assertEquals(
-                List.of("INSTANCE,web,BACKUP,100", "INSTANCE,web,MASTER,100", "INSTANCE,web,MASTER,100"), calls());
+        assertEquals(List.of("INSTANCE,web,BACKUP,100", "INSTANCE,web,MASTER,100", "INSTANCE,web,MASTER,100"), calls());
     }
 
     @Test

@@ -205,7 +205,8 @@ class OwnerElectionTest {
         network.settle();
         assertEquals(List.of(1), network.owners("a"));
         assertTrue(network.node(1).assignment.merges() > merges, "the owner announces again");
-        assertEquals(Map.of("a", Set.of(1L, 2L)), network.node(1).assignment.peers().ownerMacs());
+        assertEquals(
+                Map.of("a", Set.of(1L, 2L)), network.node(1).assignment.peers().ownerMacs());
         network.pass(3000);
         assertEquals(Map.of("a", Set.of(1L)), network.node(1).assignment.peers().ownerMacs());
     }

@@ -88,7 +88,9 @@ class ProbeBudgetTest {
                 }
                 int before = all.size();
                 for (int i = 0; i < addresses; i++) {
-                    budget.offer(1, new Offer(Pace.ROUTINE, i % 2 == 0 ? Purpose.TAKEOVER : Purpose.ANNOUNCEMENT, i, all::add));
+                    budget.offer(
+                            1,
+                            new Offer(Pace.ROUTINE, i % 2 == 0 ? Purpose.TAKEOVER : Purpose.ANNOUNCEMENT, i, all::add));
                 }
                 budget.send(nanos);
                 for (int i = 0; i < requests.size(); i++) {

@@ -68,7 +68,11 @@ final class TestElectors {
             }
             sentCount++;
             ElectionMessage sent = isRelease040 && message instanceof OwnerCandidacy own
-                    ? new OwnerCandidacy(own.view(), own.endsExchange(), own.bids(), own.presence().withMark(false))
+                    ? new OwnerCandidacy(
+                            own.view(),
+                            own.endsExchange(),
+                            own.bids(),
+                            own.presence().withMark(false))
                     : message;
             var unused = session.multicast(BalancerMessages.encode(sent));
         }

@@ -77,8 +77,8 @@ final class TestServers {
         private void pass() {
             long nowNanos = ring.loop.nanoTime();
             List<Candidate> candidates = IntStream.range(0, watches.size())
-                    .mapToObj(i -> new Candidate(
-                            watches.get(i), conditions.getOrDefault(i, check), !addresses.contains(i)))
+                    .mapToObj(i ->
+                            new Candidate(watches.get(i), conditions.getOrDefault(i, check), !addresses.contains(i)))
                     .toList();
             boolean wasMaster = decision.isMaster();
             decision = ownership.decide(

@@ -337,7 +337,9 @@ class NatPlaneTest {
         }
         assertEquals(List.of(FIRST + " 10.77.2.1", "2001:db8:2::11 2001:db8:2::1"), before);
         // A firewall with a NAT chain and a rule that needs connection tracking keeps the kernel translating.
-        run("nft", "flush ruleset; table inet host { chain keep { type nat hook prerouting priority 0; ct mark 0; }; }");
+        run(
+                "nft",
+                "flush ruleset; table inet host { chain keep { type nat hook prerouting priority 0; ct mark 0; }; }");
         for (String when : List.of("without the rules", "after their repair")) {
             for (int i = 0; i < addresses.size(); i++) {
                 requests.println("reload tcp " + addresses.get(i));

@@ -253,7 +253,10 @@ class HostPathTest {
 
     /** Saves and loads the rules as a firewall does. The node must replace a copy of its table that is outdated. */
     private void assertSavedRulesLoad() throws Exception {
-        run("sh", "-ec", "saved=$(nft list ruleset); printf 'flush ruleset\\n%s\\n' \"$saved\" | sed 's/ttl 1/ttl 77/' | nft -f -");
+        run(
+                "sh",
+                "-ec",
+                "saved=$(nft list ruleset); printf 'flush ruleset\\n%s\\n' \"$saved\" | sed 's/ttl 1/ttl 77/' | nft -f -");
         assertTrue(run("nft", "list ruleset").contains("ttl 77"));
         installer.requestReconcile();
         assertEquals(-1, run("nft", "list ruleset").indexOf("ttl 77"));

@@ -1,9 +1,5 @@
 package carousel.service.maglev.internal.packet.selection;
 
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.function.Consumer;
 import carousel.api.maglev.Affinity;
 import carousel.api.maglev.ConnectionHash;
 import carousel.api.maglev.DropReason;
@@ -16,6 +12,10 @@ import carousel.service.maglev.internal.packet.counter.TargetCounter;
 import carousel.service.maglev.internal.packet.ip.Flow;
 import carousel.service.maglev.internal.packet.ip.Protocol;
 import carousel.service.maglev.internal.packet.selection.FlowDirectory.Lookup;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,9 +1,9 @@
 package carousel.service.maglev.internal.packet.selection;
 
 import carousel.api.maglev.Backend;
-import java.util.function.Consumer;
 import carousel.api.maglev.SharedFlows;
 import carousel.api.maglev.SharedFlows.Phase;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -134,14 +134,26 @@ final class FlowDirectory {
     /** Passes the established flows to draining backends in one part of the own table, and with part 0 the shared ones. */
     void forEachDraining(int part, int partEntries, int nowSeconds, Consumer<KnownFlow> action) {
         if (part == 0 && shared != null) {
-            shared.forEach(entry -> passIfDraining(entry.key, targets.get(entry.backend), entry.phase, entry.remainingSeconds, action));
+            shared.forEach(entry ->
+                    passIfDraining(entry.key, targets.get(entry.backend), entry.phase, entry.remainingSeconds, action));
         }
-        own.forEach(part, partEntries, nowSeconds, at -> passIfDraining(
-                own.key(at), targets.get(own.target(at), own.generation(at)), own.phase(at), own.remainingSeconds(at, nowSeconds), action));
+        own.forEach(
+                part,
+                partEntries,
+                nowSeconds,
+                at -> passIfDraining(
+                        own.key(at),
+                        targets.get(own.target(at), own.generation(at)),
+                        own.phase(at),
+                        own.remainingSeconds(at, nowSeconds),
+                        action));
     }
 
-    private static void passIfDraining(long key, @Nullable Target backend, Phase flowPhase, int remainingSeconds, Consumer<KnownFlow> action) {
-        if (backend != null && backend.backend.state() == Backend.State.DRAINING && FlowTable.isEstablished(flowPhase)) {
+    private static void passIfDraining(
+            long key, @Nullable Target backend, Phase flowPhase, int remainingSeconds, Consumer<KnownFlow> action) {
+        if (backend != null
+                && backend.backend.state() == Backend.State.DRAINING
+                && FlowTable.isEstablished(flowPhase)) {
             action.accept(new KnownFlow(key, backend.pool, backend.backend.name(), flowPhase, remainingSeconds));
         }
     }

@@ -1,9 +1,9 @@
 package carousel.service.maglev.internal.packet.selection;
 
-import java.util.function.IntConsumer;
 import carousel.api.maglev.Affinity;
 import carousel.api.maglev.SharedFlows.Phase;
 import java.util.BitSet;
+import java.util.function.IntConsumer;
 
 /**
  * A table that maps the keys of flows or clients to backends. An entry has 16 bytes, and a bucket has four entries.
