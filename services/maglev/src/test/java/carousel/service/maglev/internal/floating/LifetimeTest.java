@@ -64,10 +64,10 @@ class LifetimeTest {
         TestElectors.Node owner = network.start(1);
         owner.setFit();
         network.settle();
-        assertEquals(Set.of("a"), owner.assignment.onlyUncontested().owned());
+        assertEquals(Set.of("a"), owner.assignment.uncontested());
         network.start(2);
         network.settle();
-        assertEquals(Set.of(), owner.assignment.onlyUncontested().owned(), "its first checks are running");
+        assertEquals(Set.of(), owner.assignment.uncontested(), "its first checks are running");
         network.node(2).setFitness("a", new Fitness(0, 1, false));
         network.settle();
         assertEquals(Set.of("a"), owner.assignment.uncontested());

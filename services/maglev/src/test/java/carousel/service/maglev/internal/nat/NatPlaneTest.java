@@ -384,6 +384,7 @@ class NatPlaneTest {
 
     /** Includes the table that watches the firewall, with its rules for NAT. */
     private void listingOfEveryKindOfServiceLoads() throws Exception {
+        List<VirtualAddress.FlowKey> keys = List.of(VirtualAddress.FlowKey.values());
         List<VirtualAddress> services = new ArrayList<>();
         for (String address : List.of(States.VIP, States.VIP6)) {
             for (int protocol : new int[] {0, 6, 17, 132, 47}) {
@@ -395,7 +396,7 @@ class NatPlaneTest {
                             protocol,
                             port,
                             address.equals(States.VIP) ? "four" : "six",
-                            VirtualAddress.FlowKey.values()[index % VirtualAddress.FlowKey.values().length],
+                            keys.get(index % keys.size()),
                             true,
                             true,
                             VirtualAddress.Echo.FORWARD,
