@@ -3,10 +3,13 @@ package carousel.cluster.internal.protocol;
 import carousel.cluster.internal.store.ConfigText;
 import carousel.cluster.internal.store.ListedNode;
 import carousel.text.quorum.QuorumPrediction;
+import carousel.text.value.Booleans;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The quorum that a configuration gives the current ring. It ignores options that change the expected votes at run
@@ -16,6 +19,8 @@ import java.util.Optional;
  * @param spareNodes how many more nodes can fail without a loss of quorum, whichever they are; 0 without votequorum
  */
 public record ConfiguredVotes(long expected, long needed, long present, int spareNodes) {
+    private static final Pattern FLOATING_KEY = Pattern.compile("maglev\\.floating\\.([^.]+)\\.(.+)");
+
     public static ConfiguredVotes of(ConfigText text, NodeRuntime.Ring ring) {
         List<ListedNode> nodes = ListedNode.all(text);
         long device = hasDevice(text) ? ConfigText.number(text.value("quorum.device", "votes"), nodes.size() - 1L) : 0;
@@ -44,6 +49,27 @@ public record ConfiguredVotes(long expected, long needed, long present, int spar
 
     private static boolean hasDevice(ConfigText text) {
         return text.value("quorum.device", "model").isPresent();
+    }
+
+    /** Returns whether the file has floating addresses, and neither one of them nor a singleton needs quorum. */
+    private static boolean servesWithoutQuorum(ConfigText text) {
+        Map<String, Boolean> needsQuorum = new HashMap<>();
+        for (ConfigText.Section section : text.sections()) {
+            for (ConfigText.Item item : section.items()) {
+                String key = section.path() + "." + item.key();
+                boolean isOn = Booleans.parse(item.value()).orElse(true);
+                if (key.startsWith("sam.") && key.endsWith(".singleton") && isOn) {
+                    return false;
+                }
+                Matcher floating = FLOATING_KEY.matcher(key);
+                if (floating.matches() && floating.group(2).equals("quorum")) {
+                    needsQuorum.put(floating.group(1), isOn);
+                } else if (floating.matches()) {
+                    needsQuorum.putIfAbsent(floating.group(1), true);
+                }
+            }
+        }
+        return !needsQuorum.isEmpty() && !needsQuorum.containsValue(true);
     }
 
     boolean isQuorate() {
@@ -77,10 +103,15 @@ public record ConfiguredVotes(long expected, long needed, long present, int spar
         if (votingNodes(text) != 2 || hasDevice(text)) {
             return Optional.empty();
         }
+        if (!isTwoNode(text) && servesWithoutQuorum(text)) {
+            return Optional.of("The floating addresses need no quorum, so either node can serve them alone."
+                    + " Changes need both nodes.");
+        }
         String risk = isTwoNode(text)
                 ? "With two_node, both nodes stay quorate if the network between them fails, so you need fencing.\n"
                 : "A cluster of two nodes needs both for quorum, because neither can tell a crash "
-                        + "from a network failure.\n";
+                        + "from a network failure.\nA pair that only replaces keepalived needs no quorum, and can ignore"
+                        + " the following advice.\n";
         return Optional.of(risk + """
                 To survive a failure safely, add a witness: run the command from "carousel cluster token" with --witness
                 on a small third machine. It only votes and relays, but needs 160 MB of memory, a network without NAT,

@@ -117,6 +117,21 @@ class EditsTest {
     }
 
     @Test
+    void advisesAWitnessOnlyIfSomethingNeedsQuorum() throws Exception {
+        String pair = FILE.replace("\ttwo_node: 1\n", "")
+                + "\nmaglev {\nfloating {\na {\nquorum: No\naddr: 192.0.2.9\n}\n}\n}\n";
+        assertTrue(advice(pair).contains("either node can serve them alone"), advice(pair));
+        for (String other :
+                List.of("maglev {\nfloating.b.addr: 192.0.2.8\n}\n", "sam {\napplication {\nsingleton: yes\n}\n}\n")) {
+            assertTrue(advice(pair + other).contains("add a witness"), other);
+        }
+    }
+
+    private static String advice(String file) throws Exception {
+        return ConfiguredVotes.advice(revision(file).text()).orElseThrow();
+    }
+
+    @Test
     void rejectsBadOperands() throws Exception {
         Revision base = revision(FILE);
         Failures.expect("not a valid name", () -> join(base, "c\n}", "z"));
