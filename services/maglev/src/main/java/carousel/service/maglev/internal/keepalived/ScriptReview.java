@@ -26,12 +26,20 @@ final class ScriptReview {
 
     private static final String ELF_MAGIC = "\u007fELF";
 
-    /** The search path of a systemd service. Binaries in these directories are taken for ordinary tools. */
+    /** The search path of a systemd service. */
     private static final List<String> SEARCH_PATH =
             List.of("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin");
 
-    private static final Pattern INTERPRETER =
-            Pattern.compile("(.*/)?((ba|da|a|k|z)?sh|python[0-9.]*|perl|ruby|php|node|lua|expect|source)|\\.");
+    /** Binaries in these directories come from the distribution, and are taken for ordinary tools. */
+    private static final Pattern SYSTEM_DIRECTORY = Pattern.compile("(/usr)?/s?bin");
+
+    /** The programs that run their first operand. */
+    private static final Pattern INTERPRETER = Pattern.compile(
+            "(.*/)?((ba|da|a|k|z)?sh|python[0-9.]*|perl|ruby|php|node|lua|expect|source|env|sudo|timeout|nice|nohup|setsid)|\\.");
+
+    /** Options, numbers and bash's names for sockets. */
+    private static final Pattern NO_OPERAND = Pattern.compile("-.*|[0-9][0-9.]*[smh]?|/dev/(tcp|udp)/.*");
+
     private static final Pattern SCRIPT_NAME = Pattern.compile("(?!.*://).*\\w\\.(sh|bash|py|pl|rb)");
 
     private final Translation result;
@@ -72,7 +80,7 @@ final class ScriptReview {
         for (List<String> words : text.words()) {
             boolean followsInterpreter = false;
             for (String word : words) {
-                if (word.startsWith("-")) {
+                if (NO_OPERAND.matcher(word).matches()) {
                     continue;
                 }
                 if (word.startsWith("/")) {
@@ -82,7 +90,7 @@ final class ScriptReview {
                     if (isScript || (file.isFile() && file.canExecute())) {
                         // After $(dirname $0), the word is only the end of a path.
                         File sibling = new File(directory, word);
-                        read(setting, !file.exists() && sibling.exists() ? sibling : file, false);
+                        read(setting, !file.exists() && sibling.exists() ? sibling : file, followsInterpreter);
                     }
                 } else if (SCRIPT_NAME.matcher(word).matches()) {
                     String name = new File(word).getName();
@@ -94,7 +102,7 @@ final class ScriptReview {
         }
     }
 
-    /** {@code isProgram} is true for the program that a setting names, and false for what that program calls. */
+    /** {@code isProgram} is true if the file is certain to be run, so that a binary deserves a note. */
     private void read(Statement setting, File file, boolean isProgram) {
         if (!seen.add(file.getPath())) {
             return;
@@ -112,7 +120,10 @@ final class ScriptReview {
                         .forEach((found, line) -> result.note(
                                 setting, "The script " + file + " (line " + line + ") " + found.consequence()));
                 readCalledScripts(setting, text.get(), new File(String.valueOf(file.getParent())));
-            } else if (isProgram && !SEARCH_PATH.contains(String.valueOf(file.getParent()))) {
+            } else if (isProgram
+                    && !SYSTEM_DIRECTORY
+                            .matcher(String.valueOf(file.getParent()))
+                            .matches()) {
                 throw new IOException("it is a binary");
             }
         } catch (IOException | InvalidPathException e) {

@@ -121,6 +121,7 @@ class ScriptReviewTest {
                 notesOfFile(
                         "virtual_server 192.0.2.1 80 { real_server 10.0.0.1 { MISC_CHECK { misc_path DIR/check }}}"));
         assertEquals("", notes("/bin/true"));
+        assertEquals("", notes("timeout 1 bash -c ': </dev/tcp/127.0.0.1/80'"));
     }
 
     @ParameterizedTest
@@ -135,6 +136,8 @@ class ScriptReviewTest {
     @CsvSource(delimiter = '|', textBlock = """
             DIR/absent       | No such file or directory
             sh DIR/absent    | No such file or directory
+            timeout 2 DIR/no | No such file or directory
+            env DIR/binary   | it is a binary
             absent-program   | it is not on the search path
             DIR              | it is not a regular file
             sh DIR/fifo      | it is not a regular file
