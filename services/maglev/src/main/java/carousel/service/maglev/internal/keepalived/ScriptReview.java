@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -54,14 +55,21 @@ final class ScriptReview {
         File root = new File("/"); // the working directory of keepalived and of the node
         String program = command.get(0);
         read(setting, program.contains("/") ? resolve(root, program) : onSearchPath(program), true);
-        // An existing file is read as a whole argument, because its name may contain spaces.
-        command.stream()
-                .skip(1)
-                .filter(argument -> argument.contains(" ") && new File(argument).isFile())
-                .forEach(argument -> read(setting, resolve(root, argument), false));
-        ScriptText text = new ScriptText(String.join(" ", command));
-        text.findings().keySet().forEach(found -> result.note(setting, "The command " + found.consequence()));
-        readCalledScripts(setting, text, root);
+        new ScriptText(String.join(" ", command))
+                .findings()
+                .keySet()
+                .forEach(found -> result.note(setting, "The command " + found.consequence()));
+        // An argument with spaces is either the name of a file, or an inline script.
+        List<String> words = new ArrayList<>();
+        for (String argument : command) {
+            if (argument.contains(" ") && new File(argument).isFile()) {
+                read(setting, resolve(root, argument), false);
+                words.add(";");
+            } else {
+                words.add(argument);
+            }
+        }
+        readCalledScripts(setting, new ScriptText(String.join(" ", words)), root);
     }
 
     private static File resolve(File directory, String name) {

@@ -112,7 +112,7 @@ class ScriptReviewTest {
         write("with space", STOPS);
 
         assertContains("The command seems to stop keepalived", notes("sh -c 'pidof nginx || killall keepalived'"));
-        assertContains("DIR/with space (line 2)", notes("sh 'DIR/with space'"));
+        assertTrue(notes("sh 'DIR/with space'").matches(".*DIR/with space \\(line 2\\) seems to stop.*"));
         assertContains(
                 "notify_fault: The script DIR/check (line 2)",
                 notesOfFile("vrrp_instance a { notify_fault DIR/check nobody }"));
