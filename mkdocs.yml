@@ -43,6 +43,7 @@ nav:
       - tutorials/README.md
       - tutorials/getting-started.md
       - tutorials/database.md
+      - tutorials/keepalived.md
       - tutorials/manual-setup.md
       - tutorials/first-application.md
   - Operating a cluster:

@@ -3,7 +3,7 @@
 import time
 from pathlib import Path
 
-from machines import SERVICE_ADDRESS, Machines
+from machines import SERVICE_ADDRESS, SKIP_CACHES, Machines
 from page import Action, Commands, Step
 from shell import expect
 
@@ -15,9 +15,6 @@ HARDWARE = (
     "BOOTED_OPTIONS=--drop-capability=CAP_SYS_BOOT",
     "SYSTEMD_NSPAWN_API_VFS_WRITABLE=network",  # lets a node change the sysctls of its own network namespace
 )
-
-# The start-up caches take most of an installation's CPU time, and the first tutorial already tests them.
-SKIP_CACHES = "echo path-exclude=/usr/share/carousel/bin/carousel-archive > /etc/dpkg/dpkg.cfg.d/tutorial"
 
 # The machines have the packages of this host, which an empty witness would lack.
 PREPARE_WITNESS = """

@@ -1,4 +1,4 @@
-"""Runs the steps of a tutorial on three booted containers, including the actions that its comments name."""
+"""Runs the steps of a tutorial on booted containers, including the actions that its comments name."""
 
 import os
 import re
@@ -28,6 +28,9 @@ sed -i 's/^hosts:.*/hosts: files/' /etc/nsswitch.conf
 ufw --force enable
 """
 
+# The start-up caches take most of an installation's CPU time, and the first tutorial already tests them.
+SKIP_CACHES = "echo path-exclude=/usr/share/carousel/bin/carousel-archive > /etc/dpkg/dpkg.cfg.d/tutorial"
+
 PREPARE_SSH = """
 rm -f /etc/ssh/ssh_host_* /etc/ssh/sshd_config.d/*
 ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key
@@ -39,12 +42,13 @@ ufw allow ssh
 
 
 class Machines:
-    def __init__(self, native: Path, work: Path, hardware: Sequence[str] = ()) -> None:
-        """Takes the directory itests/native, an empty directory, and variables for booted-hosts."""
-        hosts = " ".join(f"{name}={address}" for name, address in ADDRESSES.items())
+    def __init__(self, native: Path, work: Path, hardware: Sequence[str] = (), count: int = len(ADDRESSES)) -> None:
+        """Takes the directory itests/native, an empty directory, variables for booted-hosts and the number of hosts."""
+        names = list(ADDRESSES)[:count]
+        hosts = " ".join(f"{name}={ADDRESSES[name]}" for name in names)
         self.script = ["env", f"BOOTED_HOSTS={hosts}", *hardware, str(native / "booted-hosts"), str(work / "hosts")]
-        self.roots = {name: work / "hosts" / name for name in ADDRESSES}
-        self.shells = {name: Shell(name, [*self.script, "exec", name], "/root") for name in ADDRESSES}
+        self.roots = {name: work / "hosts" / name for name in names}
+        self.shells = {name: Shell(name, [*self.script, "exec", name], "/root") for name in names}
         self.traffic = Traffic(native / "cpgpeer.c")
         self.join_tokens: list[str] = []
         self.powered_off = ""

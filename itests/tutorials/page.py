@@ -9,8 +9,8 @@ a block says what it is:
     log       lines that the node logs
     other     the content of the file that the preceding paragraph names first, in backticks
 
-A comment such as <!-- test: power off the owner --> names an action or check that is not a command; see machines.py
-and database.py.
+A comment such as <!-- test: power off the owner --> names an action or check that is not a command; see machines.py,
+database.py and keepalived.py.
 """
 
 import re
