@@ -107,6 +107,7 @@ nav:
       - internals/simulator.md
       - internals/consistency-test.md
       - internals/deployment-test.md
+      - internals/keepalived-test.md
       - internals/dependencies.md
       - scenarios/README.md
   - Protocols:

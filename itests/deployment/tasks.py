@@ -15,16 +15,17 @@ class Failed(Exception):
 
 
 class Tasks:
-    def __init__(self, is_quiet: bool = False) -> None:
+    def __init__(self, is_quiet: bool = False, prefix: str = "") -> None:
         self.failure = ""
         self.lines: list[str] = []
         self._is_quiet = is_quiet
+        self._prefix = prefix
         self._is_over = threading.Event()
         self._threads: list[threading.Thread] = []
 
     def log(self, message: str) -> None:
         """Prints a line with the time of day, as the hosts' journals show it."""
-        line = f"{datetime.now().isoformat(timespec='milliseconds')[11:]} {message}"
+        line = f"{datetime.now().isoformat(timespec='milliseconds')[11:]} {self._prefix}{message}"
         self.lines.append(line)
         if not self._is_quiet:
             print(line + "\n", end="", flush=True)
