@@ -64,7 +64,6 @@ final class KeepalivedPairs {
             }
             quorum {
                 provider: corosync_votequorum
-                two_node: 1
             }
             logging {
                 to_stderr: yes
