@@ -32,6 +32,35 @@ vrrp_instance web {{
     }}
 }}
 """
+# The file of "carousel cluster init" and "join", to which a migration appends the import of keepalived.conf.
+INITIAL_COROSYNC_CONF = """\
+totem {
+    version: 2
+    cluster_name: web
+    transport: knet
+    crypto_cipher: aes256
+    crypto_hash: sha256
+    failure_detection: adaptive
+}
+nodelist {
+    node {
+        name: server1
+        nodeid: 1
+        ring0_addr: 192.0.2.1
+    }
+    node {
+        name: server2
+        nodeid: 2
+        ring0_addr: 192.0.2.2
+    }
+}
+quorum {
+    provider: corosync_votequorum
+}
+logging {
+    to_syslog: yes
+}
+"""
 
 
 class TwoServers(abc.ABC):
@@ -146,12 +175,13 @@ class KeepalivedServers(TwoServers):
 
 
 class CarouselServers(TwoServers):
-    """Runs the corosync.conf of the tutorial in docs/features/load-balancer.md, with the ring on the direct cable."""
+    """Runs the import of keepalived's file, or the load balancer's tutorial, with the ring on the direct cable."""
 
     name = "Carousel"
 
-    def __init__(self, directory: Path, stack: contextlib.ExitStack, uses_xdp: bool) -> None:
+    def __init__(self, directory: Path, stack: contextlib.ExitStack, is_balanced: bool, uses_xdp: bool) -> None:
         super().__init__(directory, stack)
+        self._is_balanced = is_balanced
         self._uses_xdp = uses_xdp
         self._node_prefix: list[object] = []
 
@@ -171,13 +201,21 @@ class CarouselServers(TwoServers):
         builds.install(built, self.directory.with_name("distribution"))
         super().create()
 
+    def _corosync_conf(self) -> str:
+        if self._is_balanced:
+            page = (builds.ROOT / "docs/features/load-balancer.md").read_text()
+            lines = page[page.index("    totem {") :].splitlines()
+            return "\n".join(itertools.takewhile(lambda line: not line or line.startswith("    "), lines))
+        source = self.directory / "keepalived.conf"
+        source.write_text(KEEPALIVED)
+        program = self.directory.with_name("distribution") / "bin/carousel"
+        return INITIAL_COROSYNC_CONF + processes.run([program, "maglev", "import", source, source])
+
     def prepare_daemon(self, server: int) -> list[object]:
         key, configuration = self.directory / "authkey", self.directory / "corosync.conf"
         if not key.exists():
             key.write_bytes(os.urandom(256))
-            page = (builds.ROOT / "docs/features/load-balancer.md").read_text()
-            lines = page[page.index("    totem {") :].splitlines()
-            text = "\n".join(itertools.takewhile(lambda line: not line or line.startswith("    "), lines))
+            text = self._corosync_conf()
             text = text.replace("totem {", f"totem {{\nkeyfile: {key}").replace("to_syslog", "to_stderr")
             text = text.replace("ring0_addr: 192.0.2.", f"ring0_addr: {RING_NETWORK}")
             if self._uses_xdp:
@@ -196,4 +234,6 @@ class CarouselServers(TwoServers):
             return "starting"
         if self._uses_xdp and "forwarding, persistent" not in status:
             return "starting"
-        return status.partition('"role": "')[2].partition('"')[0] if status.count('"state": "up"') == 2 else "starting"
+        if self._is_balanced and status.count('"state": "up"') != len(SERVERS):
+            return "starting"
+        return status.partition('"role": "')[2].partition('"')[0]

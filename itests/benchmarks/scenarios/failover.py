@@ -1,22 +1,26 @@
 """Measures what a client sees when the owner of a floating address fails, for Carousel and for keepalived.
 
-Two servers run nginx. Carousel runs the two-server tutorial of docs/features/load-balancer.md. keepalived runs VRRP
-with its defaults and without IPVS, so the owner's own nginx serves all requests. A client sends a request every 10 ms
-on a new connection, and a request fails after 0.5 s. The client also runs 20 downloads. For a power loss, the owner is
-disconnected from the switch. In the other cases its nginx keeps running. An owner that is cut off from the clients is
-also disconnected, but keeps running and keeps the direct cable that Carousel's ring uses.
+Two servers run nginx. keepalived runs VRRP with its defaults and without IPVS, so the owner's own nginx serves all
+requests. Carousel runs the import of the same file, as after a migration. With --balanced, it runs the two-server
+tutorial of docs/features/load-balancer.md instead, in which connections survive a move.
+
+A client sends a request every 10 ms on a new connection, and a request fails after 0.5 s. The client also runs 20
+downloads. For a power loss, the owner is disconnected from the switch. In the other cases its nginx keeps running. An
+owner that is cut off from the clients is also disconnected, but keeps running and keeps the direct cable that
+Carousel's ring uses.
 
 The outage is the longest gap between two responses. Consider the following when you compare the systems:
 
 - With IPVS and its sync daemon, keepalived can keep connections too.
 - If only keepalived's main process is killed, its VRRP process stops cleanly. If all its processes are killed, the
   address stays on the host and nginx keeps serving it, even after the other server has added the address.
-- Carousel is one process. Without --xdp, it loses packets until the kernel has ended that process and removed its
-  network device.
+- Carousel is one process. After a kill, the host serves an imported address until it expires, and the other server
+  takes it only then. A balanced address without --xdp loses packets until the kernel has ended the process and removed
+  its network device.
 - After a power loss, Carousel waits for totem.token. A server that is disconnected loses the downloads that its own
   nginx was serving.
 
-Needs keepalived and nginx. A round takes about 120 s.
+Needs keepalived and nginx. A round takes about 150 s.
 """
 
 import argparse
@@ -35,7 +39,7 @@ from harness.table import Table
 from harness.twoservers import ADDRESS, CLIENT, SWITCH, CarouselServers, KeepalivedServers, TwoServers
 
 SECONDS_BEFORE_FAULT = 1
-SECONDS_AFTER_FAULT = 6
+SECONDS_AFTER_FAULT = 9
 
 
 def stop(servers: TwoServers, owner: int) -> None:
@@ -71,7 +75,8 @@ FAULTS: dict[str, tuple[str, Callable[[TwoServers, int], None]]] = {
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--fault", choices=FAULTS, action="append", help="may be repeated (default: all)")
-    parser.add_argument("--xdp", action="store_true", help="gives Carousel a persistent XDP program")
+    parser.add_argument("--balanced", action="store_true", help="makes Carousel balance the address over both servers")
+    parser.add_argument("--xdp", action="store_true", help="like --balanced, with a persistent XDP program")
     parser.add_argument(
         "--settle",
         type=options.seconds,
@@ -119,7 +124,10 @@ def run(session: Session, arguments: argparse.Namespace) -> None:
     names = [KeepalivedServers.name, CarouselServers.name]
     table = session.table(Table(names, [(names[1], names[0])], shows_value_ranges=True))
     stack = session.enter_context(contextlib.ExitStack())
-    systems = [KeepalivedServers(session.directory, stack), CarouselServers(session.directory, stack, arguments.xdp)]
+    systems = [
+        KeepalivedServers(session.directory, stack),
+        CarouselServers(session.directory, stack, arguments.balanced or arguments.xdp, arguments.xdp),
+    ]
     for servers in systems:
         servers.create()
     for servers in systems:
