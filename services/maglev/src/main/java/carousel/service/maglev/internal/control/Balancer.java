@@ -1,5 +1,6 @@
 package carousel.service.maglev.internal.control;
 
+import carousel.api.CorosyncException;
 import carousel.api.cmap.CmapEvent;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.Icmap;
@@ -183,6 +184,16 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
 
     private void send(ByteBuffer message) {
         Futures.logFailureAtDebug(session.multicast(message), LOG, "Sending a message to the other balancers");
+    }
+
+    /** Sends a message if the ring accepts it now. Closing the session would discard a queued one. */
+    private void sendBeforeClose(ByteBuffer message) {
+        CpgSession current = session.current();
+        try {
+            var unused = current != null && current.offer(message);
+        } catch (CorosyncException e) {
+            LOG.debug("Cannot send a last message to the other balancers", e);
+        }
     }
 
     @Override
@@ -471,7 +482,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
         pollTimer.cancel();
         stateTimeout.cancel();
         stateForObservers.cancel();
-        elector.stop();
+        elector.stop().ifPresent(last -> sendBeforeClose(BalancerMessages.encode(last)));
         drainDelay.stop();
         health.stop();
         slowStartTimers.stop();

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
@@ -346,7 +347,9 @@ public final class Elector {
             LOG.warn(
                     "The floating address {} has no owner {}.",
                     floating.name(),
-                    mayOwn ? "because no node can serve it" : "in this partition, because it has no quorum");
+                    mayOwn
+                            ? "in this ring, because no member can take it"
+                            : "in this partition, because it has no quorum");
         }
     }
 
@@ -399,14 +402,13 @@ public final class Elector {
         return fitness.isIdle() ? Role.PENDING : Role.OWNER;
     }
 
-    /** Releases all addresses. A last candidacy without bids lets the other members take them without probes. */
-    public void stop() {
+    /** Releases all addresses. Returns a last candidacy without bids, after which the others need no probes. */
+    public Optional<ElectionMessage> stop() {
         isStopped = true;
         refreshTimer.cancel();
         exchangeTimeout.cancel();
         host.assign(Assignment.NONE);
-        if (sent != null) {
-            group.accept(new OwnerCandidacy(election.view(), false, new TreeMap<>(), sent.presence()));
-        }
+        return Optional.ofNullable(sent)
+                .map(last -> new OwnerCandidacy(election.view(), false, new TreeMap<>(), last.presence()));
     }
 }

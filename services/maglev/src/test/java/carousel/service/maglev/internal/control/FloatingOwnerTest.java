@@ -36,4 +36,26 @@ class FloatingOwnerTest {
         cluster.loop.advanceMillis(1000);
         assertEquals(Set.of(), cluster.node(1).assignment.owned());
     }
+
+    @Test
+    void onlyACleanStopLetsTheSuccessorSkipItsProbes() {
+        TestCluster cluster = new TestCluster();
+        cluster.start();
+        cluster.node(1).set("floating.web.priority.3", "200");
+        cluster.nodes
+                .values()
+                .forEach(node -> node.balancer
+                        .elector()
+                        .abilityChanged(new Ability(Map.of("web", FIT), new Presence(Set.of(), Map.of()))));
+        cluster.loop.advanceMillis(500);
+        cluster.node(3).balancer.stop();
+        cluster.loop.advanceMillis(100);
+        assertEquals(Set.of("web"), cluster.node(1).assignment.owned());
+        assertEquals(Set.of("web"), cluster.node(1).assignment.peers().handedOver());
+
+        cluster.loop.advanceMillis(5000);
+        cluster.kill(1);
+        assertEquals(Set.of("web"), cluster.node(2).assignment.owned());
+        assertEquals(Set.of(), cluster.node(2).assignment.peers().handedOver());
+    }
 }

@@ -62,7 +62,7 @@ final class TestElectors {
             elector.configure(settings);
         }
 
-        private void send(ElectionMessage message) {
+        void send(ElectionMessage message) {
             if (isRelease030 && message instanceof LinkReport) {
                 return;
             }
@@ -164,7 +164,7 @@ final class TestElectors {
     void kill(int id) {
         group.crash(id);
         group.restart(id);
-        node(id).elector.stop();
+        var unused = node(id).elector.stop();
         nodes.remove(id);
     }
 

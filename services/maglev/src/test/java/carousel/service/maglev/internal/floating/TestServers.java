@@ -165,7 +165,7 @@ final class TestServers {
 
     /** Stops a node cleanly. */
     void stop(int id) {
-        ring.node(id).elector.stop();
+        ring.node(id).elector.stop().ifPresent(ring.node(id)::send);
         ring.settle();
         powerOff(id);
     }
