@@ -27,6 +27,7 @@ import java.util.TreeSet;
  *            kind 6 (candidacy)  see CandidacyFormat; release 0.2.0 ignores it
  *            kind 7 (links)    see CandidacyFormat; releases up to 0.3.0 ignore it
  *            kind 8 (flows)    see FlowReport; releases up to 0.4.0 ignore it
+ *            kind 9 (claimed)  name string; releases up to 0.4.0 ignore it
  *            results           dead (string), complete u8
  * </pre>
  */
@@ -40,6 +41,7 @@ public final class BalancerMessages {
     private static final int CANDIDACY = 6;
     private static final int LINKS = 7;
     private static final int FLOWS = 8;
+    private static final int CLAIMED = 9;
     private static final int MAX_TEXT_BYTES = 65_536;
 
     private BalancerMessages() {}
@@ -47,7 +49,10 @@ public final class BalancerMessages {
     public sealed interface Message permits State, Change, Health, Steps, Settle, ElectionMessage, FlowReport {}
 
     /** A message about the owners of the floating addresses. */
-    public sealed interface ElectionMessage extends Message permits OwnerCandidacy, LinkReport {}
+    public sealed interface ElectionMessage extends Message permits OwnerCandidacy, LinkReport, Claimed {}
+
+    /** Reports that the sender's notify commands for the state MASTER of a section have finished. */
+    public record Claimed(String name) implements ElectionMessage {}
 
     /**
      * A balancer's complete state, which it sends whenever members have joined the process group.
@@ -127,6 +132,9 @@ public final class BalancerMessages {
         } else if (message instanceof FlowReport report) {
             output.putByte(FLOWS);
             report.write(output);
+        } else if (message instanceof Claimed claimed) {
+            output.putByte(CLAIMED);
+            output.putString(claimed.name());
         } else {
             output.putByte(STEPS);
             write(output, ((Steps) message).steps());
@@ -152,7 +160,7 @@ public final class BalancerMessages {
     /** Returns whether a message is an {@link ElectionMessage}, without decoding it. */
     public static boolean isForElection(ByteBuffer message) {
         int kind = message.remaining() > 1 ? message.get(message.position() + 1) : 0;
-        return kind == CANDIDACY || kind == LINKS;
+        return kind == CANDIDACY || kind == LINKS || kind == CLAIMED;
     }
 
     /** Returns whether a message is a {@link FlowReport}, without decoding it. */
@@ -184,6 +192,7 @@ public final class BalancerMessages {
                 case CANDIDACY -> CandidacyFormat.read(input);
                 case LINKS -> CandidacyFormat.readReport(input);
                 case FLOWS -> FlowReport.read(input);
+                case CLAIMED -> new Claimed(text(input));
                 default -> throw new IllegalArgumentException("unknown message kind");
             };
             return input.hasRemaining() ? Optional.empty() : Optional.of(decoded);

@@ -88,6 +88,7 @@ public final class MaglevService extends AbstractClusterService implements Local
                 requirements,
                 this::isQuorate,
                 ability -> withElector(elector -> elector.abilityChanged(ability)),
+                name -> withElector(elector -> elector.claimed(name)),
                 installer::requestReconcile);
         keeper.beforeTakeover(installer.drainingFlows()::takeOver);
         installer.addStep(keeper);

@@ -64,7 +64,7 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
     private final Runnable problemsChanged;
     private final Semaphore wakeups = new Semaphore(0);
     private final FloatingPass.Memory memory = new FloatingPass.Memory();
-    private final NotifyCommands commands = new NotifyCommands(COMMAND_TIMEOUT, wakeups::release);
+    private final NotifyCommands commands;
     private final ServedKeys servedKeys = new ServedKeys();
     private volatile NodeNames names = NodeNames.NONE;
     private volatile int nodeId;
@@ -88,12 +88,17 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
     /** When the last pass began. Confined to the keeper's thread. */
     private long passedNanos = System.nanoTime();
 
-    /** The quorum query and both listeners are called on the keeper's thread and must not block. */
+    /**
+     * The quorum query and the listeners must not block. {@code claimed} gets the name of a set when its notify commands
+     * for the state MASTER have finished.
+     */
     public AddressKeeper(
             OwnerRequirements requirements,
             BooleanSupplier isQuorate,
             Consumer<Ability> abilityChanged,
+            Consumer<String> claimed,
             Runnable problemsChanged) {
+        commands = new NotifyCommands(COMMAND_TIMEOUT, wakeups::release, claimed);
         this.isQuorate = isQuorate;
         this.requirements = requirements;
         this.abilityChanged = abilityChanged;
@@ -255,7 +260,7 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
     }
 
     private boolean isContested(String name, Assignment current) {
-        return !current.uncontested().contains(name) || memory.hasContender(name);
+        return !current.uncontested().contains(name) || memory.hasContender(name, System.nanoTime());
     }
 
     private Lifetime lifetime(FloatingSettings floating, Assignment valid) {

@@ -3,6 +3,7 @@ package carousel.service.maglev.internal.floating;
 import carousel.api.cpg.GroupMember;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
+import carousel.service.maglev.internal.agreement.BalancerMessages.Claimed;
 import carousel.service.maglev.internal.agreement.BalancerMessages.ElectionMessage;
 import carousel.service.maglev.internal.agreement.LinkReport;
 import carousel.service.maglev.internal.agreement.OwnerCandidacy;
@@ -75,7 +76,7 @@ public final class Elector {
     private Set<Integer> memberIds = Set.of();
     private boolean isStopped;
     private boolean isMerging;
-    private long merges;
+    private long foreignClaims;
 
     /** When the membership or the configuration last changed. */
     private long changedNanos;
@@ -156,15 +157,31 @@ public final class Elector {
             apply(sender, candidacy);
         } else if (message instanceof LinkReport report && election.isMember(sender)) {
             reachability.delivered(sender, report);
+        } else if (message instanceof Claimed claimed && sender.nodeId() != nodeId && isElected(claimed.name())) {
+            foreignClaims++;
         }
         refresh();
+    }
+
+    /**
+     * Tells the members that this node's commands for the state MASTER have finished. If the section has moved meanwhile,
+     * they may have undone those of the new owner, which then repeats its own.
+     */
+    public void claimed(String name) {
+        if (!isStopped && !memberIds.isEmpty()) {
+            group.accept(new Claimed(name));
+        }
+    }
+
+    private boolean isElected(String name) {
+        return election.owner(name).filter(member -> member.nodeId() == nodeId).isPresent();
     }
 
     private void apply(GroupMember sender, OwnerCandidacy candidacy) {
         election.delivered(sender, candidacy);
         if (isMerging && !election.isExchanging()) {
             isMerging = false;
-            merges++;
+            foreignClaims++;
         }
         // A candidacy for an earlier membership may have lost the report that preceded it.
         if (election.isMember(sender) && candidacy.view() == election.view()) {
@@ -217,17 +234,14 @@ public final class Elector {
             // While the members are in doubt, a node may keep addresses but must not take any.
             boolean mayServe = mayOwn(floating, hasQuorum)
                     && (!election.isExchanging() || assignment.owned().contains(name));
-            if (mayServe
-                    && election.owner(name)
-                            .filter(member -> member.nodeId() == nodeId)
-                            .isPresent()) {
+            if (mayServe && isElected(name)) {
                 owned.add(name);
                 election.standby(name).ifPresent(standby -> addHops(floating, standby, hops));
             }
         }
         boolean isSettled = !memberIds.isEmpty() && !election.isExchanging();
         return new Assignment(
-                owned, merges, isSettled, hops, peers(hasQuorum), reachability.state(), uncontested(owned));
+                owned, foreignClaims, isSettled, hops, peers(hasQuorum), reachability.state(), uncontested(owned));
     }
 
     private static boolean mayOwn(FloatingSettings floating, boolean hasQuorum) {

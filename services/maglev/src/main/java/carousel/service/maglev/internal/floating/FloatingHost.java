@@ -16,14 +16,15 @@ public interface FloatingHost {
      * The result of the election for this node.
      *
      * @param owned the names of the sets that this node must serve, once no other host answers for their addresses
-     * @param merges the number of completed exchanges with a new member, which may have been an owner
+     * @param foreignClaims rises after an exchange with a new member, which may have been an owner, and when a former
+     *     owner's commands finish
      * @param isSettled whether this node knows the owners in its ring
      * @param standbyHops for owned addresses, another balancer that can take their packets if this node is killed
      * @param uncontested the names of the owned sets that no other member could take over
      */
     record Assignment(
             Set<String> owned,
-            long merges,
+            long foreignClaims,
             boolean isSettled,
             Map<InetAddress, InetAddress> standbyHops,
             Peers peers,
@@ -35,7 +36,7 @@ public interface FloatingHost {
         /** Returns the assignment without the owned sets whose names {@code isKept} rejects. */
         Assignment only(Predicate<String> isKept) {
             Set<String> kept = owned.stream().filter(isKept).collect(Collectors.toUnmodifiableSet());
-            return new Assignment(kept, merges, isSettled, standbyHops, peers, links, uncontested);
+            return new Assignment(kept, foreignClaims, isSettled, standbyHops, peers, links, uncontested);
         }
     }
 

@@ -85,9 +85,9 @@ final class FloatingPass {
         final AddressLeases leases = new AddressLeases();
 
         /** Returns whether a node outside this ring would take the addresses of a section. */
-        boolean hasContender(String name) {
+        boolean hasContender(String name, long nowNanos) {
             Ownership ownership = ownerships.get(name);
-            return ownership != null && ownership.hasContender();
+            return ownership != null && ownership.hasContender(nowNanos);
         }
 
         /** Stops responding and forgets what this node has served, after a pass has failed. */
@@ -189,11 +189,11 @@ final class FloatingPass {
                         hasProblem && verdict.abstention() == Abstention.SINGLETON
                                 ? Abstention.NONE
                                 : verdict.abstention(),
-                        !isMaster));
-        recordStanding(floating, decision.isWaiting(), ownership.claims());
+                        !isMaster || decision.isRestoring()));
+        recordStanding(floating, isMaster, decision.isWaiting(), ownership.claims());
     }
 
-    private void recordStanding(FloatingSettings floating, boolean isWaiting, long claims) {
+    private void recordStanding(FloatingSettings floating, boolean isMaster, boolean isWaiting, long claims) {
         Fitness result = Objects.requireNonNull(fitness.get(floating.name()));
         List<InetAddress> all =
                 floating.addresses().stream().map(Address::address).toList();
@@ -201,7 +201,7 @@ final class FloatingPass {
                 !all.isEmpty() && assignment.links().cutOff().keySet().containsAll(all);
         boolean isFaulty = result.abstention() == Abstention.NONE && ((result.usable() == 0 && !isWaiting) || isCutOff);
         State state = isFaulty ? State.FAULT : State.BACKUP;
-        if (!result.isIdle()) {
+        if (isMaster) {
             state = State.MASTER;
             servedByName.put(
                     floating.name(), all.stream().filter(served::contains).toList());

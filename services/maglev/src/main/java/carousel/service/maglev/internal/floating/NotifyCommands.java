@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,6 +80,7 @@ final class NotifyCommands {
 
     private final Duration timeout;
     private final Runnable problemsChanged;
+    private final Consumer<String> claimed;
 
     // Guarded by this.
     private Map<String, Map<String, String>> commandsByName = Map.of();
@@ -88,8 +90,9 @@ final class NotifyCommands {
     /** The changes whose commands have not started. A set has an entry while its thread runs. */
     private final Map<String, Deque<Change>> queues = new HashMap<>();
 
-    /** {@code problemsChanged} must not block. */
-    NotifyCommands(Duration timeout, Runnable problemsChanged) {
+    /** {@code claimed} gets the name of a set after its commands for MASTER. Both listeners must not block. */
+    NotifyCommands(Duration timeout, Runnable problemsChanged, Consumer<String> claimed) {
+        this.claimed = claimed;
         this.timeout = timeout;
         this.problemsChanged = problemsChanged;
     }
@@ -158,6 +161,9 @@ final class NotifyCommands {
             State state = change.standing().state();
             String first = run(name, "notify_" + state.name().toLowerCase(Locale.ROOT), change);
             String second = run(name, NOTIFY.name(), change);
+            if (state == State.MASTER) {
+                claimed.accept(name);
+            }
             finished(name, (first + " " + second).strip());
         }
     }

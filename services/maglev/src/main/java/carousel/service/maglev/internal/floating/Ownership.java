@@ -39,6 +39,9 @@ final class Ownership {
     /** How long a node leaves free addresses to a waiting node of another ring that outranks it. */
     private static final long PRECEDENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** A node of another ring probes at least once a second, so it has stopped if it is silent for this long. */
+    private static final long CONTENDER_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     /** After a longer gap between two passes, another node may have found that this process does not answer. */
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -76,8 +79,9 @@ final class Ownership {
      * @param isPending whether that number may rise soon
      * @param isWaiting whether only another holder or the first checks keep the node from offering addresses
      * @param isMaster whether the node serves addresses, or is restoring them
+     * @param isRestoring whether it has lost all of them. It must not win a merge against a node that serves them.
      */
-    record Decision(int usable, boolean isPending, boolean isWaiting, boolean isMaster) {}
+    record Decision(int usable, boolean isPending, boolean isWaiting, boolean isMaster, boolean isRestoring) {}
 
     private final int nodeId;
     private boolean isAble;
@@ -87,7 +91,7 @@ final class Ownership {
     private boolean isMaster;
     private boolean isRestoring;
     private long decidedNanos;
-    private long merges;
+    private long foreignClaims;
     private long claims;
     private Optional<ProbeTag> tag = Optional.empty();
     private List<Contender> contenders = List.of();
@@ -135,12 +139,14 @@ final class Ownership {
         boolean wasPaused = nowNanos - decidedNanos > PAUSE_NANOS
                 && floating.addresses().stream().anyMatch(FloatingSettings.Address::isBalanced);
         boolean isRestored = isRestoring && !isTaking;
-        if (wasMaster && servesAny && (hasConflictEnded || isRestored || wasPaused || merges != assignment.merges())) {
+        if (wasMaster
+                && servesAny
+                && (hasConflictEnded || isRestored || wasPaused || foreignClaims != assignment.foreignClaims())) {
             claims++;
             candidates.forEach(candidate -> candidate.watch().announcements.restart());
         }
         isRestoring &= isTaking;
-        merges = assignment.merges();
+        foreignClaims = assignment.foreignClaims();
         decidedNanos = nowNanos;
         tag = mayOwn ? tag(floating, own, servesAny, nowNanos) : Optional.empty();
 
@@ -152,7 +158,7 @@ final class Ownership {
                         || (conditions.contains(Condition.ANSWERED)
                                 && candidates.stream()
                                         .noneMatch(each -> each.watch().isLasting())));
-        return new Decision(usable, isPending, usable == 0 && !isBroken, isMaster);
+        return new Decision(usable, isPending, usable == 0 && !isBroken, isMaster, isMaster && !servesAny);
     }
 
     /** Evaluates the received frames, and returns whether a host has stopped answering. */
@@ -332,7 +338,7 @@ final class Ownership {
     }
 
     /** Returns whether a node outside this ring would take the addresses. */
-    boolean hasContender() {
-        return !contenders.isEmpty();
+    boolean hasContender(long nowNanos) {
+        return contender(nowNanos - CONTENDER_NANOS, other -> true).isPresent();
     }
 }

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,7 +23,8 @@ class NotifyCommandsTest {
     @TempDir
     Path directory;
 
-    private NotifyCommands commands = new NotifyCommands(TIMEOUT, () -> {});
+    private final List<String> claimed = new CopyOnWriteArrayList<>();
+    private NotifyCommands commands = new NotifyCommands(TIMEOUT, () -> {}, claimed::add);
 
     /** Returns a command that appends its arguments to a file, separated by commas. */
     private String recorder() {
@@ -63,6 +65,7 @@ class NotifyCommandsTest {
                         "$HOME; x,INSTANCE,web,MASTER,110",
                         "$HOME; x,INSTANCE,web,STOP,110"),
                 calls());
+        assertEquals(List.of("web"), claimed);
     }
 
     @Test
@@ -108,7 +111,7 @@ class NotifyCommandsTest {
 
     @Test
     void killsCommandThatHangs() throws Exception {
-        commands = new NotifyCommands(Duration.ofMillis(50), () -> {});
+        commands = new NotifyCommands(Duration.ofMillis(50), () -> {}, claimed::add);
         commands.configure(Map.of("maglev.command.web.notify_master", "sleep 600"));
         enter(State.MASTER, 100);
         assertTrue(problems().contains("was killed"), problems());

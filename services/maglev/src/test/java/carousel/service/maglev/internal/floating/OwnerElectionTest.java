@@ -200,11 +200,11 @@ class OwnerElectionTest {
         network.group.partition(Set.of(1));
         network.settle();
         assertEquals(List.of(1, 2), network.owners("a"));
-        long merges = network.node(1).assignment.merges();
+        long merges = network.node(1).assignment.foreignClaims();
         network.group.heal();
         network.settle();
         assertEquals(List.of(1), network.owners("a"));
-        assertTrue(network.node(1).assignment.merges() > merges, "the owner announces again");
+        assertTrue(network.node(1).assignment.foreignClaims() > merges, "the owner announces again");
         assertEquals(
                 Map.of("a", Set.of(1L, 2L)), network.node(1).assignment.peers().ownerMacs());
         network.pass(3000);

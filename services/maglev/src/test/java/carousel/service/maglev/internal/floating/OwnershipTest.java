@@ -50,6 +50,30 @@ class OwnershipTest {
     }
 
     @Test
+    void ownerRepeatsItsCommandsWhenThoseOfAFormerOwnerFinishLate() {
+        TestServers lab = pair(TWO_ADDRESSES);
+        long claims = lab.server(1).ownership.claims();
+        lab.server(1).node.elector.claimed("a");
+        lab.run(1000);
+        assertEquals(claims, lab.server(1).ownership.claims());
+        lab.routedTo = 2;
+        lab.server(2).node.elector.claimed("a");
+        lab.run(1000);
+        assertEquals(1, lab.routedTo);
+    }
+
+    @Test
+    void nodeOfAnotherRingIsNoContenderSoonAfterItHasStopped() {
+        TestServers lab = pair(TWO_ADDRESSES);
+        lab.cutRing();
+        lab.run(10_000);
+        assertTrue(lab.server(1).ownership.hasContender(lab.ring.loop.nanoTime()));
+        lab.powerOff(2);
+        lab.run(2500);
+        assertFalse(lab.server(1).ownership.hasContender(lab.ring.loop.nanoTime()));
+    }
+
+    @Test
     void mergeDoesNotMoveAddressToNodeThatHasOnlyWaited() {
         TestServers lab = pair(TWO_ADDRESSES);
         lab.stop(1);

@@ -55,14 +55,14 @@ final class TestServers {
         final Set<Integer> addresses = new HashSet<>();
         final Map<Integer, Condition> conditions = new HashMap<>();
         final List<Long> probeNanos = new ArrayList<>();
-        Decision decision = new Decision(0, true, true, false);
+        Decision decision = new Decision(0, true, true, false, false);
         Condition check = Condition.READY;
         int priorityChange;
         boolean missesNode;
         boolean isPaused;
 
-        private final TestElectors.Node node;
-        private final Ownership ownership;
+        final TestElectors.Node node;
+        final Ownership ownership;
         private final ProbeBudget budget = new ProbeBudget();
         private final List<AddressWatch> watches =
                 Stream.generate(AddressWatch::new).limit(floating.size()).toList();
@@ -114,7 +114,7 @@ final class TestServers {
                     decision.isPending(),
                     priorityChange,
                     Abstention.NONE,
-                    !decision.isMaster());
+                    !decision.isMaster() || decision.isRestoring());
             if (!fitness.equals(node.fitness.get("a"))) {
                 node.setFitness("a", fitness);
             }
