@@ -392,10 +392,11 @@ final class FloatingPass {
 
     /** Puts a plain address on its interface, or renews it. */
     private void lease(Lease lease, Place place, Slot slot, Lifetime lifetime) throws IOException {
-        if (memory.leases.isDue(lease, lifetime, nowNanos)) {
+        boolean isMisplaced = network.precedesHostAddresses(lease);
+        if (isMisplaced || memory.leases.isDue(lease, lifetime, nowNanos)) {
             slot.leaseNanos = nowNanos;
             try {
-                if (network.precedesHostAddresses(lease)) {
+                if (isMisplaced) {
                     network.end(lease); // the kernel appends a new address
                 }
                 network.renew(lease, lifetime.seconds());
