@@ -189,6 +189,7 @@ class FloatingAddressIT {
     @Order(1)
     void plainAddressesFollowApplicationAndCheckAndAreRestored() throws Exception {
         set("floating.plain.addr", String.join(" ", PLAIN));
+        set("floating.plain.quorum", "no");
         set("floating.plain.priority.1", "200");
         set("floating.plain.preempt", "yes");
         set("floating.plain.application", "clock");
