@@ -80,6 +80,8 @@ class ConsoleIT {
         page.type(Keys.ESCAPE);
         page.open(ring.node(2).shell("console login admin"));
         page.awaitText("admin (shell), operator");
+        // The previous test's page shows the same user, and stays until the login has finished.
+        page.awaitText("If one more node fails");
     }
 
     private static void perform(String control, String preview, String title) throws InterruptedException {
