@@ -15,7 +15,7 @@ public final class HostClock {
     /** The real time from which the clock runs at its current rate. It is in the future while the clock stands still. */
     private long runsFromNanos;
 
-    /** What the clock shows at that time. */
+    /** The reading of this clock at {@link #runsFromNanos}. */
     private long baseNanos;
 
     private long suspendedNanos;
