@@ -61,6 +61,11 @@ public record CoordinatorStatus(
         CLOSED
     }
 
+    /** Returns how many more voters may fail before the majority is lost. It is 0 unless the member is available. */
+    public int tolerableFailures() {
+        return available() ? Math.max(0, reachableVoters.size() - (voters.size() / 2 + 1)) : 0;
+    }
+
     /** Returns whether the state is {@link State#AVAILABLE}. */
     public boolean available() {
         return state == State.AVAILABLE;

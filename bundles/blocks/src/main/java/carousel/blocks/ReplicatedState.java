@@ -32,7 +32,8 @@ import java.util.function.BooleanSupplier;
  * <p><b>Restarts.</b> The state is kept only in memory. A restarted member votes again when it has received the state
  * from a majority, so wait for {@link #ready} before restarting the next one. If a majority loses the state, the
  * remaining members stop until {@link #continueAfterLoss} is called. If all members restart, the group begins with an
- * empty state. So does a majority that restarts while it cannot reach the other members.
+ * empty state. A new state needs all {@code size} nodes, because an absent one might have an older state. A node that has
+ * been in the ring for 5 seconds without a member counts too, and {@link #continueAfterLoss} overrides the rule.
  *
  * <p><b>Threads.</b> This class is thread-safe, and its methods never block. The state machine runs on a thread of its
  * own. Futures complete on threads of the library, where a callback that blocks stops no other.

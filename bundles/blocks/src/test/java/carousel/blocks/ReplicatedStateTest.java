@@ -213,6 +213,8 @@ class ReplicatedStateTest {
         assertFalse(ready.isDone());
         run.join(2);
         run.group.settle();
+        assertFalse(ready.isDone());
+        run.group.advance(6000); // The other node is in the ring and runs no member.
         assertTrue(ready.isDone());
         run.submit(1);
         run.group.settle();

@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ public final class SimulatedDisk {
     private int syncedCount;
     private int writesUntilFailure = -1;
     private int syncs;
+    private @Nullable SimulatedDisk keptCopy;
     private Consumer<@Nullable String> spaceListener = problem -> {};
     private @Nullable String violation;
 
@@ -48,6 +50,11 @@ public final class SimulatedDisk {
         copy.entries.addAll(entries.subList(0, syncedCount));
         copy.syncedCount = syncedCount;
         return copy;
+    }
+
+    /** Returns the copy that the store was last asked to keep. */
+    public SimulatedDisk keptCopy() {
+        return Objects.requireNonNull(keptCopy, "No copy was kept");
     }
 
     public int syncCount() {
@@ -142,6 +149,12 @@ public final class SimulatedDisk {
         @Override
         public SnapshotWriter writeSnapshot() {
             return new Writer();
+        }
+
+        @Override
+        public void keepCopy() throws IOException {
+            sync();
+            keptCopy = copy();
         }
 
         @Override

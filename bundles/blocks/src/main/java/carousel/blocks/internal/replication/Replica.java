@@ -1,9 +1,11 @@
 package carousel.blocks.internal.replication;
 
 import carousel.api.cpg.GroupMember;
+import carousel.blocks.internal.replication.log.Lineage;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One member's copy of a replicated {@link Machine}. Thread-safe, and no method blocks. Futures complete on the
@@ -66,6 +68,16 @@ public interface Replica extends AutoCloseable {
 
     /** Replaces the voters of the settings, with which this member would found a new state. */
     void setFounders(Voters voters);
+
+    /** Replaces the previous restriction. Operations that are submitted afterwards are subject to the new one. */
+    void restrict(Restriction restriction);
+
+    /** Makes this member end the state STATE_LOST by itself, once all leases of the lost majority have ended (Z-11). */
+    void enableAutoContinue();
+
+    /** Returns the lineage of this member's state, {@link Lineage#NONE} without a state, or null while it reads its disk. */
+    @Nullable
+    Lineage lineage();
 
     /**
      * Leaves the process group until {@link #rejoin}, so that this member's session ends without waiting for its lease.

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,9 @@ interface Directory extends Closeable {
 
     /** Deletes a file if it exists. */
     void delete(String name) throws IOException;
+
+    /** Copies files durably into a new subdirectory, and returns its path. A failed call can be repeated. */
+    String copyToSubdirectory(Set<String> names) throws IOException;
 
     /** Makes the creation, renaming and deletion of files durable. */
     void sync() throws IOException;

@@ -6,6 +6,7 @@ import carousel.blocks.internal.storage.Manifest.Segment;
 import carousel.blocks.internal.storage.Manifest.Snapshot;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * A {@link ReplicaStore} in a directory: a {@link Manifest}, log segments and a snapshot. The format and the order of the
@@ -63,6 +65,13 @@ public final class DiskStore implements ReplicaStore {
     public static ReplicaStore in(Path directory, String owner) {
         return new DiskStore(
                 new WaitingDirectory(new LocalDirectory(directory), Duration.ofMillis(500)), owner, Sizes.DEFAULT);
+    }
+
+    /** Returns the metadata in a directory without opening or changing it, or null if there is none. */
+    public static byte @Nullable [] readMetadata(Path directory) throws IOException {
+        return Files.exists(directory.resolve(Manifest.NAME))
+                ? Manifest.read(new LocalDirectory(directory)).metadata()
+                : null;
     }
 
     @Override
@@ -244,6 +253,18 @@ public final class DiskStore implements ReplicaStore {
             }
         }
         replaceManifest(manifest.metadata(), snapshot, segments);
+    }
+
+    @Override
+    public void keepCopy() throws IOException {
+        perform(() -> {
+            syncLog();
+            Set<String> names = manifest.fileNames();
+            names.add(Manifest.NAME);
+            String copy = directory.copyToSubdirectory(names);
+            LoggerFactory.getLogger(DiskStore.class)
+                    .warn("A copy of the discarded state is in {}. Delete it when you no longer need it", copy);
+        });
     }
 
     @Override

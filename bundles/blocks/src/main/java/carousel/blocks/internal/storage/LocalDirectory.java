@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -98,6 +99,26 @@ final class LocalDirectory implements Directory {
     @Override
     public void delete(String name) throws IOException {
         Files.deleteIfExists(path.resolve(name));
+    }
+
+    /** The copy gets its final name only when it is complete. */
+    @Override
+    public String copyToSubdirectory(Set<String> names) throws IOException {
+        Path draft = Files.createDirectories(path.resolve("discarded.tmp"));
+        for (String name : names) {
+            Path copy = Files.copy(path.resolve(name), draft.resolve(name), StandardCopyOption.REPLACE_EXISTING);
+            try (FileChannel channel = FileChannel.open(copy, WRITE)) {
+                channel.force(true);
+            }
+        }
+        sync(draft);
+        int number = 1;
+        while (Files.exists(path.resolve("discarded-" + number))) {
+            number++;
+        }
+        Path complete = Files.move(draft, path.resolve("discarded-" + number), StandardCopyOption.ATOMIC_MOVE);
+        sync(path);
+        return complete.toString();
     }
 
     @Override

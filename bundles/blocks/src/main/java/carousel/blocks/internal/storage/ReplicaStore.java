@@ -94,6 +94,9 @@ public interface ReplicaStore extends Closeable {
     /** Begins a new snapshot. */
     SnapshotWriter writeSnapshot() throws IOException;
 
+    /** Makes a durable copy of the contents that the store never changes or deletes, and logs where it is. */
+    default void keepCopy() throws IOException {}
+
     /** Removes the metadata, the snapshot and the log, durably. After a crash, the store has all of them or none. */
     void clear() throws IOException;
 }

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -154,6 +155,11 @@ final class WaitingDirectory implements Directory {
     @Override
     public void delete(String name) throws IOException {
         directory.delete(name);
+    }
+
+    @Override
+    public String copyToSubdirectory(Set<String> names) throws IOException {
+        return repeat(() -> directory.copyToSubdirectory(names));
     }
 
     @Override

@@ -50,6 +50,26 @@ class DiskStoreTest {
     }
 
     @Test
+    void keptCopiesOpenAsStores(@TempDir Path directory) throws IOException {
+        for (String term : List.of("first", "second")) {
+            try (ReplicaStore store = DiskStore.in(directory, OWNER)) {
+                assertEquals(StoredState.EMPTY, StoredState.open(store));
+                store.writeMetadata(term.getBytes(UTF_8));
+                StoredState.commitSnapshot(store, 10, List.of("snapshot"));
+                store.append(11, bytes(List.of(term)));
+                store.keepCopy();
+                store.clear();
+            }
+        }
+        assertEquals(
+                new StoredState("first", 10, List.of("snapshot"), List.of("first")),
+                reopen(directory.resolve("discarded-1"), OWNER));
+        assertEquals(
+                new StoredState("second", 10, List.of("snapshot"), List.of("second")),
+                reopen(directory.resolve("discarded-2"), OWNER));
+    }
+
+    @Test
     void rejectsTheDirectoryOfAnotherOwner(@TempDir Path directory) throws IOException {
         reopen(directory, OWNER);
         assertRejected(directory, "node 3", "belongs to " + OWNER + ", but this is node 3.");

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -203,6 +204,11 @@ final class MemoryDirectory implements Directory {
         durableNames.clear();
         durableNames.putAll(names);
         unsyncedNameChanges.clear();
+    }
+
+    @Override
+    public String copyToSubdirectory(Set<String> copied) throws IOException {
+        throw new IOException("This directory has no subdirectories");
     }
 
     @Override

@@ -151,12 +151,10 @@ final class Eligibility {
         if (hasSeenState) {
             return true;
         }
-        // A group that is only counted has no particular absent voter, and its API promises a start with a majority.
         // A state that is only in memory cannot be on a ring node that runs no member, such as a Corosync daemon.
-        return !configured.nodes().isEmpty()
-                && !(consensus.settings.store() == null
-                        && isGroupSettled
-                        && peers.ringNodes().containsAll(configured.nodes()));
+        return !(consensus.settings.store() == null
+                && isGroupSettled
+                && peers.ringNodes().stream().filter(configured::allows).count() >= configured.count());
     }
 
     /** Returns the seats that a founding by this member would fill. */
@@ -174,7 +172,7 @@ final class Eligibility {
                 || !peers.haveAllReported()
                 || !peers.matching(peer -> !peer.lineage().isNone() || hasInheritedState(peer))
                         .isEmpty()
-                || (mayAbsentVoterHaveState() && !isLossAccepted)) {
+                || ((mayAbsentVoterHaveState() || canSmallerGroupBeFounded()) && !isLossAccepted)) {
             return null;
         }
         NavigableMap<Integer, Long> seats = foundingSeats();
@@ -184,6 +182,22 @@ final class Eligibility {
         return seats.size() < configured.majority()
                 ? null
                 : Plan.unanimous(new VoterConfiguration(lineage, newStampBase(0), configured, seats, false, 0));
+    }
+
+    /** Members that disagree on the size could found two lineages at the same time. The smaller size goes first. */
+    private boolean canSmallerGroupBeFounded() {
+        return consensus.founders.nodes().isEmpty()
+                && peers.all().stream()
+                        .map(peer -> peer.report().configured())
+                        .filter(other -> other.nodes().isEmpty() && other.count() < consensus.founders.count())
+                        .anyMatch(other -> other.count() > 0 && countNodesWith(other) >= other.majority());
+    }
+
+    private long countNodesWith(Voters configured) {
+        return peers.matching(peer -> peer.report().configured().equals(configured)).stream()
+                .map(Peer::node)
+                .distinct()
+                .count();
     }
 
     /** Returns whether a member of release 0.3.0 is about to found the lineage with a state of release 0.2.0. */

@@ -9,6 +9,7 @@ import carousel.blocks.internal.replication.ReplicaSettings;
 import carousel.blocks.internal.replication.ReplicaStatus;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.ReplicationException.Kind;
+import carousel.blocks.internal.replication.Restriction;
 import carousel.blocks.internal.replication.Voters;
 import carousel.blocks.internal.replication.log.Lineage;
 import carousel.blocks.internal.replication.log.RaftLedger;
@@ -59,6 +60,7 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
     private @Nullable ReplicaDiagnosis withdrawal;
     private @Nullable ReplicaDiagnosis fullDisk;
 
+    private Restriction restriction = Restriction.NONE;
     private volatile boolean hasStopped;
     private boolean hasJoined;
 
@@ -105,6 +107,11 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
 
     ReplicaStatus status(int pendingOperations) {
         return publisher.status(pendingOperations);
+    }
+
+    @Nullable
+    Lineage lineage() {
+        return publisher.lineage();
     }
 
     boolean isReady() {
@@ -174,6 +181,19 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
     void setFounders(Voters voters) {
         consensus.founders = voters;
         hasHost = true;
+        consensus.requestReview();
+    }
+
+    void restrict(Restriction next) {
+        restriction = next;
+        if (next.mustYield()) {
+            activation.deactivate(); // A later task of the same batch must not find the member available.
+        }
+        consensus.requestReview();
+    }
+
+    void enableAutoContinue() {
+        recovery.isAutomatic = true;
         consensus.requestReview();
     }
 
@@ -378,7 +398,7 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
         if (hasStopped) {
             return;
         }
-        boolean mustYield = roles.lineages.mustYield();
+        boolean mustYield = roles.lineages.mustYield() || restriction.mustYield();
         if (consensus.identity() != 0) {
             roles.review(mustYield || !isMember);
         }
@@ -387,10 +407,11 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
         }
         roles.heartbeats.review(roles);
         barriers.review(roles);
-        activation.review(mustYield);
-        String conflict = roles.lineages.describeConflict();
+        activation.review(mustYield || (restriction.delay() != null && activation.self() == null));
+        String conflict = restriction.conflict() != null ? restriction.conflict() : roles.lineages.describeConflict();
         setDiagnosis(diagnose(mustYield ? conflict : null), conflict != null ? conflict : describeSilentMembers());
         configurationRequests.review();
+        recovery.review(diagnosis);
     }
 
     /**
@@ -427,7 +448,7 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
 
     private ReplicaDiagnosis diagnose(@Nullable String conflict) {
         if (activation.self() != null) {
-            return ReplicaDiagnosis.AVAILABLE;
+            return ReplicaDiagnosis.available(consensus);
         }
         ReplicaDiagnosis absence = fullDisk != null ? fullDisk : withdrawal;
         if (absence != null) {
@@ -438,6 +459,9 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
         }
         if (conflict != null) {
             return new ReplicaDiagnosis(State.CONFLICT, conflict);
+        }
+        if (roles.hasWorkingLeader() && restriction.delay() != null) {
+            return new ReplicaDiagnosis(State.JOINING, restriction.delay());
         }
         if (roles.hasLeader()) {
             return roles.hasWorkingLeader() ? ReplicaDiagnosis.CATCHING_UP : ReplicaDiagnosis.LEADER_SILENT;
@@ -472,6 +496,7 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
                         || (hasJoined && ticksSinceMembershipChange <= REPORT_TICKS)
                         || roles.isWaiting()
                         || barriers.isWaiting()
+                        || recovery.isWaiting()
                         || !consensus.outbox.isEmpty()
                         || (hasJoined && !roles.hasLeader() && ticksSinceReport <= REPORT_TICKS)
                         || (activation.self() != null && consensus.outbox.usesDatagrams())

@@ -19,12 +19,16 @@ import carousel.blocks.internal.replication.ReplicaStatus;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.ReplicationException;
 import carousel.blocks.internal.replication.ReplicationException.Kind;
+import carousel.blocks.internal.replication.Restriction;
 import carousel.blocks.internal.replication.Voters;
+import carousel.blocks.internal.replication.log.Lineage;
 import carousel.blocks.internal.replication.message.Envelope;
 import carousel.blocks.internal.replication.message.RaftMessage;
+import carousel.blocks.internal.storage.DiskStore;
 import carousel.text.log.Futures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -90,6 +94,18 @@ public final class GroupReplica implements Replica {
         GroupReplica replica = new GroupReplica(cpg, settings, machine, environment);
         replica.thread.execute(replica::runTasks);
         return replica;
+    }
+
+    /**
+     * Returns the lineage in a data directory that no member has opened yet, or {@link Lineage#NONE}. Blocks.
+     *
+     * @throws IOException if the directory is unreadable or damaged
+     */
+    public static Lineage storedLineage(Path directory) throws IOException {
+        byte[] metadata = DiskStore.readMetadata(directory);
+        return metadata == null
+                ? Lineage.NONE
+                : StoreWriter.Metadata.decode(metadata).lineage();
     }
 
     private GroupReplica(Cpg cpg, ReplicaSettings settings, Machine machine, Environment environment) {
@@ -174,6 +190,21 @@ public final class GroupReplica implements Replica {
     @Override
     public void setFounders(Voters voters) {
         post(() -> engine.setFounders(voters));
+    }
+
+    @Override
+    public void restrict(Restriction restriction) {
+        post(() -> engine.restrict(restriction));
+    }
+
+    @Override
+    public void enableAutoContinue() {
+        post(engine::enableAutoContinue);
+    }
+
+    @Override
+    public @Nullable Lineage lineage() {
+        return engine.lineage();
     }
 
     @Override

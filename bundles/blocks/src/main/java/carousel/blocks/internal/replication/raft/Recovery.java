@@ -12,12 +12,23 @@ import org.jspecify.annotations.Nullable;
 
 /** Carries out the application's decisions to continue although acknowledged commands may be lost (Z-11). */
 final class Recovery {
+    /** The clocks of two nodes may run 10 % fast and 10 % slow (Z-18). */
+    private static final int DRIFT_PERCENT = 23;
+
+    private static final long RETRY_MILLIS = 1000;
+
     private record Request(PendingOperation<Void> operation, boolean isForced) {}
 
     private final Consensus consensus;
     private final Roles roles;
     private final PendingOperations operations;
     private final List<Request> requests = new ArrayList<>();
+
+    /** Whether the application has accepted every loss in advance. */
+    boolean isAutomatic;
+
+    /** When the leases of the lost majority have ended, or null unless this member waits for that. */
+    private @Nullable Long leasesEndMillis;
 
     Recovery(Consensus consensus, Roles roles, PendingOperations operations) {
         this.consensus = consensus;
@@ -70,6 +81,30 @@ final class Recovery {
         return newer.isEmpty()
                 ? null
                 : "The member on node " + newer.get(0).node() + " has a newer state. Force the recovery there.";
+    }
+
+    /**
+     * Accepts a loss for the application, when no holder can still believe in a lease. A lease needs the confirmation of
+     * a majority, so none has been renewed since this member saw the loss. The next leader's own wait is not enough,
+     * because its log may lack sessions.
+     *
+     * <p>A member without state never accepts. It cannot know whether the voters have changed, so a majority of the
+     * real ones could be running elsewhere.
+     */
+    void review(ReplicaDiagnosis diagnosis) {
+        long nowMillis = consensus.environment.monotonicMillis();
+        if (!isAutomatic || diagnosis.state() != State.STATE_LOST || !consensus.hasState()) {
+            leasesEndMillis = null;
+        } else if (leasesEndMillis == null) {
+            leasesEndMillis = nowMillis + roles.heartbeats.longestLeaseMillis() * (100 + DRIFT_PERCENT) / 100;
+        } else if (nowMillis >= leasesEndMillis) {
+            leasesEndMillis = nowMillis + RETRY_MILLIS;
+            roles.acceptLoss();
+        }
+    }
+
+    boolean isWaiting() {
+        return leasesEndMillis != null;
     }
 
     /** Renews the decisions. They expire, so that a later loss is not accepted without the application. */

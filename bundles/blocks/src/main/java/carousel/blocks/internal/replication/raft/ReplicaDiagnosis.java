@@ -11,7 +11,7 @@ import java.util.Set;
 
 /** The state of a member, and the explanation for the application and the operator. */
 record ReplicaDiagnosis(State state, String reason) {
-    static final ReplicaDiagnosis AVAILABLE = new ReplicaDiagnosis(State.AVAILABLE, "The member is available.");
+    private static final ReplicaDiagnosis AVAILABLE = new ReplicaDiagnosis(State.AVAILABLE, "The member is available.");
     static final ReplicaDiagnosis STARTING = new ReplicaDiagnosis(State.JOINING, "The member is starting.");
     static final ReplicaDiagnosis CATCHING_UP =
             new ReplicaDiagnosis(State.JOINING, "The member is catching up with the group.");
@@ -27,6 +27,22 @@ record ReplicaDiagnosis(State state, String reason) {
     /** Returns whether operations fail immediately instead of waiting. */
     boolean rejectsOperations() {
         return state != State.JOINING && state != State.AVAILABLE;
+    }
+
+    /** Describes an available member, with a warning if the group tolerates no further failure. */
+    static ReplicaDiagnosis available(Consensus consensus) {
+        VoterConfiguration latest = consensus.configuration();
+        List<Integer> present = consensus.peers.presentSeats(latest, consensus.lineage());
+        if (present.size() > latest.majority()) {
+            return AVAILABLE;
+        }
+        return new ReplicaDiagnosis(
+                State.AVAILABLE,
+                "The member is available, but one more failure would end the majority. The group has " + latest.voters()
+                        + (present.size() < latest.voters().count()
+                                ? ", and only the nodes " + present + " are reachable. Start the others, or remove"
+                                        + " those that are gone."
+                                : ", and needs three voters to tolerate a failure."));
     }
 
     /**
@@ -93,11 +109,8 @@ record ReplicaDiagnosis(State state, String reason) {
                     .toList();
             return new ReplicaDiagnosis(
                     State.NO_MAJORITY,
-                    "The group has no majority: it is configured with " + configured + " and needs "
-                            + (configured.nodes().isEmpty()
-                                    ? configured.majority() + " of them"
-                                    : "all of them to start")
-                            + ", but only the nodes " + agreeing + " have joined."
+                    "The group has no majority: it is configured with " + configured + " and needs all of them to"
+                            + " start, but only the nodes " + agreeing + " have joined."
                             + (others.isEmpty() ? "" : " " + String.join(" ", others)));
         }
         if (!consensus.peers.haveAllReported()) {

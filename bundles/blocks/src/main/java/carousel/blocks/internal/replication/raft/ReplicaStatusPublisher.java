@@ -4,6 +4,7 @@ import carousel.blocks.internal.replication.NodeAddresses;
 import carousel.blocks.internal.replication.ReplicaMember;
 import carousel.blocks.internal.replication.ReplicaStatus;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
+import carousel.blocks.internal.replication.log.Lineage;
 import carousel.blocks.internal.replication.log.VoterConfiguration;
 import carousel.text.log.Futures;
 import java.util.List;
@@ -34,6 +35,7 @@ final class ReplicaStatusPublisher {
             List.of(),
             NodeAddresses.NONE,
             0);
+    private volatile @Nullable Lineage lineage;
     private volatile long commitIndex;
     private volatile long logBytes;
     private volatile long stamp;
@@ -45,6 +47,11 @@ final class ReplicaStatusPublisher {
 
     State state() {
         return published.state();
+    }
+
+    @Nullable
+    Lineage lineage() {
+        return lineage;
     }
 
     ReplicaStatus status(int pendingOperations) {
@@ -111,6 +118,9 @@ final class ReplicaStatusPublisher {
                 consensus.peers.olderNodes(),
                 consensus.ledger().addresses(),
                 0);
+        if (consensus.identity() != 0) {
+            lineage = consensus.hasState() ? consensus.lineage() : Lineage.NONE;
+        }
         published = after;
         log(before, after);
         if (!summary(before).equals(summary(after))) {

@@ -158,6 +158,10 @@ final class Roles {
         consensus.requestReview();
     }
 
+    void acceptLoss() {
+        election.acceptLoss();
+    }
+
     void forceRecovery() {
         election.force();
     }
@@ -169,6 +173,7 @@ final class Roles {
                     "Group {}: the other members have continued after a loss of state. This member discards its state,"
                             + " including any changes that they lack.",
                     consensus.settings.group());
+            consensus.disk.keepCopy();
         }
         election.lineageChanged();
         sender.cancelAll();

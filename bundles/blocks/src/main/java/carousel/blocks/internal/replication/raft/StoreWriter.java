@@ -44,7 +44,7 @@ final class StoreWriter {
             return out.toArray();
         }
 
-        private static Metadata decode(byte[] bytes) throws IOException {
+        static Metadata decode(byte[] bytes) throws IOException {
             Decoder in = new Decoder(bytes);
             int format = in.getByte();
             if (format != FORMAT) {
@@ -285,6 +285,11 @@ final class StoreWriter {
             syncedIndex = Math.min(syncedIndex, writtenIndex);
             submit(thread, target -> target.truncate(firstIndex));
         }
+    }
+
+    /** Copies the stored state, so that an operator can still read it after {@link #clear}. */
+    void keepCopy() {
+        submit(thread, ReplicaStore::keepCopy);
     }
 
     /** Removes everything. The caller writes new metadata next. */

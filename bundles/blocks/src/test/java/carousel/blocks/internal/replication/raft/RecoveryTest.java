@@ -205,9 +205,9 @@ class RecoveryTest {
     void youngerOfTwoWorkingStatesStops() {
         forEachSeed(cluster -> {
             cluster.isolate(1, 2);
-            cluster.start(Voters.anyNodes(3), 1, 2);
+            cluster.start(voters(1, 2), 1, 2);
             cluster.group.advance(1000);
-            cluster.start(Voters.anyNodes(5), 3, 4, 5);
+            cluster.start(voters(3, 4, 5), 3, 4, 5);
             cluster.expect(State.AVAILABLE, 1, 2, 3, 4, 5);
             cluster.isolate();
             cluster.expect(State.AVAILABLE, 1, 2);
