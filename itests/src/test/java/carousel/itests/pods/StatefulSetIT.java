@@ -59,7 +59,7 @@ class StatefulSetIT {
         BackgroundRun three = start(3, 4, "data3");
         await(one, "Completed service synchronization");
         await(two, "Completed service synchronization");
-        await(three, "which do not include this node (4=");
+        await(three, "The start is still waiting");
         await(zero, "The start is still waiting"); // A majority is not enough for the first start.
         for (BackgroundRun pod : pods) {
             assertFalse(pod.output().contains("started as"));
@@ -68,6 +68,7 @@ class StatefulSetIT {
         awaitWrites(zero);
         awaitWrites(one);
         awaitWrites(two);
+        awaitWrites(three); // It joins without a vote.
 
         // Each replacement gets the address that another pod has just given up.
         crash(zero);
@@ -75,7 +76,7 @@ class StatefulSetIT {
         one.close();
         one = replace(1, 1, "empty");
 
-        // A pod is added while another one is down.
+        // A pod gets a vote while another one is down.
         crash(two);
         zero.writeLine("add 4 " + PodNetwork.name(3));
         await(zero, "added 4");

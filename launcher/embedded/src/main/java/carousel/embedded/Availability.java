@@ -3,7 +3,7 @@ package carousel.embedded;
 import carousel.api.node.NodeStatus;
 import carousel.blocks.internal.host.HostedCoordinator;
 import carousel.blocks.internal.replication.Replica;
-import java.time.Duration;
+import carousel.embedded.internal.Deadline;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -32,7 +32,7 @@ final class Availability {
      * @return false if the node must restart
      * @throws IllegalStateException if the node stops or cannot take part, the timeout expires or the thread is interrupted
      */
-    static boolean await(ClusterNode node, RingMembers ring, Duration timeout, boolean mayRestart) {
+    static boolean await(ClusterNode node, RingMembers ring, Deadline deadline, boolean mayRestart) {
         Replica replica = HostedCoordinator.of(node.coordinator()).replica();
         CompletableFuture<Void> ready = replica.ready();
         long startNanos = System.nanoTime();
@@ -52,8 +52,8 @@ final class Availability {
                 throw ClusterNode.interrupted(e);
             }
             long waitedNanos = System.nanoTime() - startNanos;
-            if (waitedNanos > TimeUnit.NANOSECONDS.convert(timeout)) {
-                throw new IllegalStateException("Timed out after " + timeout.toMillis()
+            if (deadline.hasPassed()) {
+                throw new IllegalStateException("Timed out after " + deadline.timeout().toMillis()
                         + " ms waiting for a majority of the voters. " + explain(node, ring, replica));
             }
             if (!isReported && waitedNanos > REPORT_NANOS) {

@@ -1,5 +1,6 @@
 package carousel.embedded;
 
+import carousel.embedded.internal.Deadline;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,7 +52,8 @@ public final class Carousel {
      * @throws IllegalStateException if the node cannot start or finds no majority; the message gives the reason
      */
     public static ClusterNode start(Path configuration) {
-        return Majority.await(run(configuration, null), DEFAULT_TIMEOUT);
+        Deadline deadline = new Deadline(DEFAULT_TIMEOUT);
+        return Majority.await(run(configuration, null, deadline), deadline);
     }
 
     /**
@@ -62,7 +64,8 @@ public final class Carousel {
      * @throws IllegalStateException if the node cannot start or finds no majority; the message gives the reason
      */
     public static ClusterNode start(Path configuration, String node) {
-        return Majority.await(run(configuration, node), DEFAULT_TIMEOUT);
+        Deadline deadline = new Deadline(DEFAULT_TIMEOUT);
+        return Majority.await(run(configuration, node, deadline), deadline);
     }
 
     /** Returns a builder for a node of the named cluster, to set node ids, several links, a key or other options. */
@@ -83,7 +86,7 @@ public final class Carousel {
 
     /** Starts a node like {@link #start(Path)}, but does not wait for other members. The node may be alone in its ring. */
     public static ClusterNode join(Path configuration) {
-        return run(configuration, null);
+        return run(configuration, null, new Deadline(DEFAULT_TIMEOUT));
     }
 
     /**
@@ -91,11 +94,11 @@ public final class Carousel {
      * ring.
      */
     public static ClusterNode join(Path configuration, String node) {
-        return run(configuration, node);
+        return run(configuration, node, new Deadline(DEFAULT_TIMEOUT));
     }
 
-    private static ClusterNode run(Path configuration, @Nullable String node) {
-        return ClusterNode.start(node, readable(configuration), new NodeHome(null), DEFAULT_TIMEOUT, true);
+    private static ClusterNode run(Path configuration, @Nullable String node, Deadline deadline) {
+        return ClusterNode.start(node, readable(configuration), new NodeHome(null), deadline, true);
     }
 
     private static Path readable(Path configuration) {

@@ -24,6 +24,10 @@ import carousel.blocks.Subscription;
 import carousel.blocks.Transaction;
 import carousel.blocks.admin.Administration;
 import carousel.blocks.internal.host.HostedCoordinator;
+import carousel.embedded.internal.ClassPathBundles;
+import carousel.embedded.internal.Deadline;
+import carousel.embedded.internal.JdkCrypto;
+import carousel.embedded.internal.OsgiLog;
 import carousel.framework.NodeFramework;
 import carousel.framework.NodeServices;
 import java.nio.file.Path;
@@ -78,13 +82,13 @@ public final class ClusterNode implements AutoCloseable {
 
     /** Starts a node and blocks until it is in a ring. Closes {@code home} when the node closes or fails to start. */
     static ClusterNode start(
-            @Nullable String name, Path configuration, NodeHome home, Duration timeout, boolean closeAtExit) {
+            @Nullable String name, Path configuration, NodeHome home, Deadline deadline, boolean closeAtExit) {
         CountDownLatch inRing = new CountDownLatch(1);
-        ClusterNode node = new ClusterNode(run(name, configuration, home, inRing), home, timeout);
+        ClusterNode node = new ClusterNode(run(name, configuration, home, deadline, inRing), home, deadline.timeout());
         boolean ready = false;
         try {
-            node.framework.await(inRing, timeout.toMillis(), "The node did not join a ring");
-            NodeStatus status = node.awaitStatus();
+            node.framework.await(inRing, deadline.remaining().toMillis(), "The node did not join a ring");
+            NodeStatus status = node.awaitStatus(deadline);
             checkAddresses(status);
             node.openCoordinator(status);
             if (closeAtExit) {
@@ -101,7 +105,7 @@ public final class ClusterNode implements AutoCloseable {
         }
     }
 
-    private static NodeFramework run(@Nullable String name, Path configuration, NodeHome home, CountDownLatch inRing) {
+    private static NodeFramework run(@Nullable String name, Path configuration, NodeHome home, Deadline deadline, CountDownLatch inRing) {
         boolean started = false;
         try {
             NettyPreload preload = new NettyPreload();
@@ -115,7 +119,8 @@ public final class ClusterNode implements AutoCloseable {
                         new OsgiLog(context).open();
                         new JdkCrypto(context).open();
                         awaitReady(context, inRing);
-                    });
+                    },
+                    deadline.remaining());
             started = true;
             return framework;
         } catch (InterruptedException e) {
@@ -128,8 +133,7 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /** Waits longer than {@link #status}, so that a pause of the JVM does not fail a start. */
-    private NodeStatus awaitStatus() throws InterruptedException {
-        long startNanos = System.nanoTime();
+    private NodeStatus awaitStatus(Deadline deadline) throws InterruptedException {
         do {
             NodeStatus status = services.status();
             if (status != null) {
@@ -137,7 +141,7 @@ public final class ClusterNode implements AutoCloseable {
             }
             checkRunning();
             Thread.sleep(POLL_MILLIS);
-        } while (Duration.ofNanos(System.nanoTime() - startNanos).compareTo(timeout) < 0);
+        } while (!deadline.hasPassed());
         throw unavailable("did not report its status");
     }
 
@@ -458,7 +462,7 @@ public final class ClusterNode implements AutoCloseable {
      * notifies the other nodes and releases its resources. It also does so on a thread whose interrupt status is set, and
      * keeps that status. Further calls do nothing.
      *
-     * @throws IllegalStateException if the node does not stop within 15 seconds
+     * @throws IllegalStateException if the node does not stop in time, which is 15 seconds or more
      */
     @Override
     public void close() {
@@ -469,6 +473,9 @@ public final class ClusterNode implements AutoCloseable {
                 return; // The first caller waits for this callback, and stops the node afterwards.
             }
             opened.close(); // This waits for callbacks, which may call this method, so it must not hold the monitor.
+            if (isFirst) {
+                home.members().ifPresent(RingMembers::leave);
+            }
         }
         stop();
     }

@@ -13,16 +13,16 @@ import java.util.regex.Pattern;
  * @param initialSize the number of pods that form the cluster at its first start
  */
 record Discovery(String service, int initialSize) {
-    private static final int MAX_INITIAL_SIZE = 128;
+    static final int MAX_PODS = 128;
     private static final Pattern POD = Pattern.compile("([^.]+)-(0|[1-9][0-9]{0,3})(\\..*)?");
 
     Discovery {
         if (!service.matches("[\\w-]+(\\.[\\w-]+)*\\.?") || !LocalMember.isHostName(service)) {
             throw new IllegalArgumentException("The service \"" + service + "\" is not a DNS name.");
         }
-        if (initialSize < 1 || initialSize > MAX_INITIAL_SIZE) {
+        if (initialSize < 1 || initialSize > MAX_PODS) {
             throw new IllegalArgumentException(
-                    "The initial size is " + initialSize + ", expected 1 to " + MAX_INITIAL_SIZE + ".");
+                    "The initial size is " + initialSize + ", expected 1 to " + MAX_PODS + ".");
         }
     }
 
@@ -41,6 +41,11 @@ record Discovery(String service, int initialSize) {
             list = list.with(pod.id(), pod.addresses());
         }
         return list;
+    }
+
+    /** Returns the pod with a node id in the StatefulSet to which the pod with this host name belongs. */
+    Member sibling(String hostName, int id) {
+        return pod(parse(hostName).group(1), id - 1);
     }
 
     private Member pod(String statefulSet, int ordinal) {

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import carousel.api.os.JvmResolver;
 import carousel.api.process.ThreadPools;
+import carousel.embedded.Announcement.Contact;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,17 +26,18 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches other nodes' member lists over TCP, and serves this node's list. Thread-safe.
+ * Exchanges {@link Announcement}s with other nodes over TCP. Thread-safe.
  *
  * <p>The ring cannot do this: a node with an outdated list has no links to the new members, so it cannot complete the
- * membership protocol with them, and members drop the packets of a node that they do not list. A request contains only
- * the cluster name and never changes the node that serves it. That node only notes the caller's address.
+ * membership protocol with them, and members drop the packets of a node that they do not list. Releases before 0.5.0
+ * close the connection after the request and the list, which are the first two frames.
  */
 final class ListExchange implements AutoCloseable {
     /** The interval at which the members of a changed list call a missing member. */
@@ -51,6 +54,8 @@ final class ListExchange implements AutoCloseable {
     private final String cluster;
     private final int port;
     private final ListFrames frames;
+    private final Supplier<Announcement> own;
+    private final BiConsumer<String, Contact> receiver;
     private final ExecutorService threads = ThreadPools.cached("carousel-lists");
 
     /** The client's address for each request in progress. Guarded by itself. */
@@ -67,20 +72,31 @@ final class ListExchange implements AutoCloseable {
 
     private volatile long listenEndNanos = System.nanoTime();
 
-    ListExchange(String cluster, int port, ListFrames frames) {
+    /**
+     * @param own returns this node's current announcement
+     * @param receiver gets the host that was called, or the caller's name, and the contact, on any thread
+     */
+    ListExchange(
+            String cluster,
+            int port,
+            ListFrames frames,
+            Supplier<Announcement> own,
+            BiConsumer<String, Contact> receiver) {
+        this.own = own;
+        this.receiver = receiver;
         this.cluster = cluster;
         this.port = port;
         this.frames = frames;
     }
 
     /** Responds to requests until the socket is closed. */
-    void serve(ServerSocket server, Supplier<MemberList> list) {
+    void serve(ServerSocket server) {
         ownAddress = server.getInetAddress();
         listenEndNanos = System.nanoTime() + LISTEN_NANOS;
         threads.execute(() -> {
             while (!server.isClosed() && !threads.isShutdown()) {
                 try {
-                    dispatch(server.accept(), list);
+                    dispatch(server.accept());
                 } catch (IOException e) {
                     // A lasting error, such as a lack of file descriptors, must not make this thread spin.
                     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
@@ -89,13 +105,17 @@ final class ListExchange implements AutoCloseable {
         });
     }
 
-    private void dispatch(Socket client, Supplier<MemberList> list) throws IOException {
+    boolean isServing() {
+        return ownAddress != null;
+    }
+
+    private void dispatch(Socket client) throws IOException {
         if (!admit(client.getInetAddress())) {
             client.close();
             return;
         }
         try {
-            threads.execute(() -> respond(client, list));
+            threads.execute(() -> respond(client));
         } catch (RejectedExecutionException e) {
             client.close(); // The node is closing.
         }
@@ -110,7 +130,7 @@ final class ListExchange implements AutoCloseable {
         }
     }
 
-    private void respond(Socket client, Supplier<MemberList> list) {
+    private void respond(Socket client) {
         try (client) {
             if (new String(frames.read(client, MAX_REQUEST_BYTES), UTF_8).equals(cluster)) {
                 synchronized (callers) {
@@ -118,10 +138,17 @@ final class ListExchange implements AutoCloseable {
                         callers.add(client.getInetAddress().getHostAddress());
                     }
                 }
-                frames.write(client, list.get().encode());
+                client.setTcpNoDelay(true);
+                write(client, own.get());
+                boolean knowsThisNode = readFlag(client);
+                MemberList list = readList(client);
+                Announcement theirs = Announcement.decode(list, frames.read(client, MemberList.MAX_BYTES));
+                boolean isVerified = resolves(theirs.name(), client.getInetAddress());
+                receiver.accept(theirs.name(), new Contact(theirs, isVerified, knowsThisNode));
+                writeFlag(client, isVerified);
             }
         } catch (IOException e) {
-            LOG.debug("Rejected a request for the member list from {}: {}", client.getInetAddress(), e.getMessage());
+            LOG.debug("The call from {} has ended early: {}", client.getInetAddress(), e.getMessage());
         } finally {
             synchronized (requests) {
                 requests.remove(client.getInetAddress());
@@ -143,40 +170,108 @@ final class ListExchange implements AutoCloseable {
     }
 
     /**
-     * Fetches the list from every address of these hosts, without blocking. Hosts that do not respond are skipped.
+     * Calls every address of these hosts except this node's own, without blocking. Hosts that do not respond are skipped.
      *
-     * @param receiver gets the host and its list, on any thread
      * @return a future that completes when all hosts have been tried
      */
-    CompletableFuture<Void> fetch(Collection<String> hosts, BiConsumer<String, MemberList> receiver) {
+    CompletableFuture<Void> call(Collection<String> hosts) {
+        return call(hosts, host -> {});
+    }
+
+    /** Also reports each host that has responded, after the receiver has got the contact. */
+    CompletableFuture<Void> call(Collection<String> hosts, Consumer<String> responded) {
         return CompletableFuture.allOf(hosts.stream()
                 .filter(fetching::add)
-                .map(host -> CompletableFuture.runAsync(() -> fetchFrom(host, receiver), threads))
+                .map(host -> inBackground(() -> callHost(host, responded)))
                 .toArray(CompletableFuture[]::new));
     }
 
-    private void fetchFrom(String host, BiConsumer<String, MemberList> receiver) {
+    private void callHost(String host, Consumer<String> responded) {
         try {
-            for (InetAddress address : JvmResolver.addresses(host)) {
-                try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-                    InetAddress source = ownAddress;
-                    if (source != null && source.getAddress().length == address.getAddress().length) {
-                        socket.bind(new InetSocketAddress(source, 0));
-                    }
-                    socket.connect(new InetSocketAddress(address, port), CONNECT_TIMEOUT_MILLIS);
-                    frames.write(socket, cluster.getBytes(UTF_8));
-                    MemberList list = MemberList.decode(frames.read(socket, MemberList.MAX_BYTES));
-                    if (list.cluster().equals(cluster)) {
-                        receiver.accept(host, list);
-                    }
-                } catch (IOException e) {
-                    LOG.debug("Cannot fetch the member list from {}: {}", address, e.getMessage());
-                }
-            }
+            // An address that nobody has any more must not delay the other addresses of a service.
+            CompletableFuture.allOf(JvmResolver.addresses(host).stream()
+                            .filter(address -> !address.equals(ownAddress))
+                            .map(address -> inBackground(() -> callAddress(host, address, responded)))
+                            .toArray(CompletableFuture[]::new))
+                    .join();
         } catch (UnknownHostException e) {
             LOG.debug("Cannot fetch the member list from {}, which has no address", host);
         } finally {
             fetching.remove(host);
+        }
+    }
+
+    private void callAddress(String host, InetAddress address, Consumer<String> responded) {
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+            InetAddress source = ownAddress;
+            if (source != null && source.getAddress().length == address.getAddress().length) {
+                socket.bind(new InetSocketAddress(source, 0));
+            }
+            socket.connect(new InetSocketAddress(address, port), CONNECT_TIMEOUT_MILLIS);
+            socket.setTcpNoDelay(true);
+            frames.write(socket, cluster.getBytes(UTF_8));
+            receiver.accept(host, converse(host, socket));
+            responded.accept(host);
+        } catch (IOException e) {
+            LOG.debug("Cannot fetch the member list from {}: {}", address, e.getMessage());
+        }
+    }
+
+    private Contact converse(String host, Socket socket) throws IOException {
+        MemberList list = readList(socket);
+        byte[] details;
+        try {
+            details = frames.read(socket, MemberList.MAX_BYTES);
+        } catch (EOFException e) {
+            return new Contact(Announcement.ofOlderRelease(list), false, false);
+        }
+        Announcement theirs = Announcement.decode(list, details);
+        boolean isVerified = theirs.name().equals(host) || resolves(theirs.name(), socket.getInetAddress());
+        try {
+            writeFlag(socket, isVerified);
+            write(socket, own.get());
+            return new Contact(theirs, isVerified, readFlag(socket));
+        } catch (IOException e) {
+            return new Contact(theirs, isVerified, false); // For example, the other node's name server is slow.
+        }
+    }
+
+    private void write(Socket socket, Announcement announcement) throws IOException {
+        frames.write(socket, announcement.list().encode());
+        frames.write(socket, announcement.encodeDetails());
+    }
+
+    private MemberList readList(Socket socket) throws IOException {
+        MemberList list = MemberList.decode(frames.read(socket, MemberList.MAX_BYTES));
+        if (!list.cluster().equals(cluster)) {
+            throw new IOException("the list belongs to a cluster with another name");
+        }
+        return list;
+    }
+
+    private void writeFlag(Socket socket, boolean flag) throws IOException {
+        frames.write(socket, new byte[] {(byte) (flag ? 1 : 0)});
+    }
+
+    private boolean readFlag(Socket socket) throws IOException {
+        byte[] frame = frames.read(socket, MAX_REQUEST_BYTES);
+        return frame.length > 0 && frame[0] == 1;
+    }
+
+    private static boolean resolves(String name, InetAddress address) {
+        try {
+            return JvmResolver.addresses(name).contains(address);
+        } catch (UnknownHostException e) {
+            return false;
+        }
+    }
+
+    /** Runs a task that may block on a name server. Does nothing once this object is closed. */
+    CompletableFuture<Void> inBackground(Runnable task) {
+        try {
+            return CompletableFuture.runAsync(task, threads);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.completedFuture(null);
         }
     }
 

@@ -1,15 +1,12 @@
 package carousel.embedded;
 
-import carousel.api.os.JvmResolver;
+import carousel.embedded.internal.NameAddresses;
 import carousel.framework.ConfigurationText.Member;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
 import java.net.ServerSocket;
-import java.net.SocketException;
-import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -101,7 +98,10 @@ record LocalMember(Member member, @Nullable ServerSocket server) {
                     || awaited.stream().noneMatch(member -> isHostName(member.name()))) {
                 throw new IllegalStateException(
                         "This machine has none of the addresses " + names(awaited)
-                                + ". Add one of its addresses to the members, or select its member with NodeBuilder.localAddress.");
+                                + ". Add one of its addresses to the members, or select its member with NodeBuilder.localAddress."
+                                + (candidates.size() == 1 && isHostName(candidates.get(0).name())
+                                        ? " If that is the name of a service, it cannot be a member. " + NameAddresses.ADVICE
+                                        : ""));
             }
             if (attempt == 0) {
                 LOG.warn("Waiting until a name resolves to an address of this machine: {}", names(awaited));
@@ -127,16 +127,8 @@ record LocalMember(Member member, @Nullable ServerSocket server) {
     }
 
     private static @Nullable InetAddress localAddress(String name) {
-        try {
-            for (InetAddress address : JvmResolver.addresses(name)) {
-                if (address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null) {
-                    return address;
-                }
-            }
-            return null;
-        } catch (UnknownHostException | SocketException e) {
-            return null; // For example, the host name does not resolve yet.
-        }
+        List<InetAddress> local = NameAddresses.of(name).local();
+        return local.isEmpty() ? null : local.get(0);
     }
 
     /** @param udpPort a port that must be free at the same address, or 0 */

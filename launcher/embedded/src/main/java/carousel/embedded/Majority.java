@@ -2,7 +2,7 @@ package carousel.embedded;
 
 import carousel.api.node.NodeStatus;
 import carousel.api.totem.RingState;
-import java.time.Duration;
+import carousel.embedded.internal.Deadline;
 
 /** Waits until a node that starts from a configuration file is in a ring with a majority of its nodelist. */
 final class Majority {
@@ -15,12 +15,11 @@ final class Majority {
      *
      * @throws IllegalStateException if the node stops, the timeout expires or the thread is interrupted
      */
-    static ClusterNode await(ClusterNode node, Duration timeout) {
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+    static ClusterNode await(ClusterNode node, Deadline deadline) {
         try {
             for (NodeStatus status = node.status(); !isReached(status); status = node.status()) {
-                if (System.nanoTime() - deadlineNanos > 0) {
-                    throw new IllegalStateException("Timed out after " + timeout.toMillis()
+                if (deadline.hasPassed()) {
+                    throw new IllegalStateException("Timed out after " + deadline.timeout().toMillis()
                             + " ms waiting for a majority of the members " + status.nodeNames()
                             + ". The ring has the nodes "
                             + status.ring().members()

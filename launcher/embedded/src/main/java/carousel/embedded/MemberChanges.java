@@ -60,7 +60,13 @@ final class MemberChanges implements NodeList {
         change.editList(list -> list.add(nodeId, addresses));
         change.progress = "Node " + nodeId + " has its address, but it may not be a voter. Check that it runs, or undo"
                 + " the change with removeMember. ";
-        change.retry(() -> replica.addVoter(nodeId));
+        change.retry(() -> {
+            // The voters remove a pod that has not started for a while.
+            if (!newest().ids().contains(nodeId) && ring.isFurtherPod(nodeId, addresses)) {
+                change.editList(list -> list.add(nodeId, addresses));
+            }
+            return replica.addVoter(nodeId);
+        });
     }
 
     void addNonVotingMember(int nodeId, List<String> addresses) {
@@ -198,9 +204,7 @@ final class MemberChanges implements NodeList {
                     .filter(node -> node.id() != nodeId && inRing.contains(node.id()))
                     .filter(node -> status.members().stream().noneMatch(member -> member.nodeId() == node.id()))
                     .toList();
-            Set<String> responding = ring.fetch(
-                            withoutMember.stream().map(Member::name).toList())
-                    .keySet();
+            Set<String> responding = ring.call(withoutMember.stream().map(Member::name).toList());
             return withoutMember.stream()
                     .filter(node -> !responding.contains(node.name()))
                     .map(Member::id)

@@ -104,6 +104,15 @@ final class MemberConflicts {
                 + String.join("/", self.addresses()) + "). The node stays alone until " + remedy + ".";
     }
 
+    /** @param unresolved the members that have an outdated address of this pod, or of which it has one */
+    static String notAdmitted(List<Integer> unresolved) {
+        return "This pod is beyond the initial size, and waits until the voters add it. "
+                + (unresolved.isEmpty()
+                        ? "They must be available, run release 0.5.0 or later, and have fewer than " + Discovery.MAX_PODS
+                                + " members."
+                        : "It and the nodes " + unresolved + " do not resolve each other's names correctly yet.");
+    }
+
     static String wrongIds(Assignment guessed, Assignment actual) {
         return "This node started without data before it reached another node, and assumed the ids " + guessed.members()
                 + ". The cluster uses " + actual.members() + ". Restart this node, and it takes the id "

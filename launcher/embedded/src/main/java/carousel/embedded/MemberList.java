@@ -14,6 +14,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -32,6 +33,7 @@ record MemberList(String cluster, long version, NavigableMap<Integer, List<Strin
     private static final int MAX_LINKS = 8;
     private static final String HEADER = "carousel members 1";
     private static final String END = "end";
+    private static final Pattern ADDRESS = Pattern.compile("[\\w.:%-]{1,253}");
 
     MemberList {
         addresses = Collections.unmodifiableNavigableMap(new TreeMap<>(addresses));
@@ -78,6 +80,17 @@ record MemberList(String cluster, long version, NavigableMap<Integer, List<Strin
         }
     }
 
+    static boolean isAddress(String text) {
+        return ADDRESS.matcher(text).matches();
+    }
+
+    /** Returns whether a member's id and addresses are unused, and it has as many links as the others. */
+    boolean hasPlaceFor(int id, List<String> links) {
+        return !addresses.containsKey(id)
+                && addresses.values().stream()
+                        .allMatch(other -> other.size() == links.size() && Collections.disjoint(other, links));
+    }
+
     NodeAddresses toAddresses() {
         return new NodeAddresses(version, addresses);
     }
@@ -97,7 +110,7 @@ record MemberList(String cluster, long version, NavigableMap<Integer, List<Strin
                     + " addresses, expected one for each of 1 to " + MAX_LINKS + " links.");
         }
         for (String address : added) {
-            if (!address.matches("[\\w.:%-]{1,253}")) {
+            if (!isAddress(address)) {
                 throw new IllegalArgumentException(
                         "The address \"" + address + "\" is neither an IP address nor a host name.");
             }
@@ -182,7 +195,7 @@ record MemberList(String cluster, long version, NavigableMap<Integer, List<Strin
         return without(List.of(id)).nextVersion();
     }
 
-    private MemberList nextVersion() {
+    MemberList nextVersion() {
         return new MemberList(cluster, version + 2 - version % 2, addresses);
     }
 
@@ -211,6 +224,11 @@ record MemberList(String cluster, long version, NavigableMap<Integer, List<Strin
 
     SortedSet<Integer> ids() {
         return addresses.navigableKeySet();
+    }
+
+    /** Returns each member's first address. */
+    List<String> names() {
+        return addresses.values().stream().map(links -> links.get(0)).toList();
     }
 
     /** Returns the id of the member with this first address, or 0 if there is none. */

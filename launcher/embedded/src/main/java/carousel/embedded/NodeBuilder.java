@@ -1,6 +1,8 @@
 package carousel.embedded;
 
 import carousel.api.crypto.CryptoSettings;
+import carousel.embedded.internal.Deadline;
+import carousel.embedded.internal.NaturalOrder;
 import carousel.framework.ConfigurationText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -64,6 +66,7 @@ public final class NodeBuilder {
     private Duration revocationTimeout = StateOptions.DEFAULT_REVOCATION_TIMEOUT;
     private OptionalLong maxStateBytes = OptionalLong.empty();
     private boolean awaitsMajority = true;
+    private boolean continuesAfterLoss;
     private Duration timeout = Carousel.DEFAULT_TIMEOUT;
     private boolean closeAtExit = true;
 
@@ -83,7 +86,8 @@ public final class NodeBuilder {
      * the addresses. If the list is edited later, the remaining addresses keep their ids, and new ones take the ids that
      * have become free. Editing the list does not change the voters.
      *
-     * <p>A host name need not resolve yet, and may get a new address while its member is down. Once members have been
+     * <p>A host name need not resolve yet, and may get a new address while its member is down. It must belong to one
+     * machine: a node rejects the name of a service as its own. Once members have been
      * added or removed at run time, the node uses the cluster's current list instead of this one.
      *
      * @param addresses IP addresses or host names
@@ -122,8 +126,8 @@ public final class NodeBuilder {
      * id 1 and the address {@code orders-0.SERVICE}. Each pod finds its own ordinal in its host name.
      *
      * @param service the DNS name of the StatefulSet's headless service
-     * @param initialSize the number of pods that form the cluster at its first start. Keep it when the cluster is resized;
-     *     further pods wait until a member adds them
+     * @param initialSize the number of pods that form the cluster at its first start. They vote, and further pods
+     *     join and leave by themselves without a vote. Never change it
      * @throws IllegalArgumentException if the name is malformed, or the size is not between 1 and 128
      */
     public NodeBuilder discover(String service, int initialSize) {
@@ -355,7 +359,18 @@ public final class NodeBuilder {
     }
 
     /**
-     * Sets the timeout for each step of {@link #start}, for {@link ClusterNode#awaitMembers} and for a change of the
+     * Sets whether the cluster continues without an operator after a majority of the voters has restarted without data.
+     * The default is false. A member that still has the state waits until all old leases have ended, and then acts as
+     * {@link carousel.blocks.Coordinator#continueAfterLoss} does. Locks stay exclusive, but completed writes to maps and
+     * counters may be undone, so pass true only if the application uses nothing but locks and elections.
+     */
+    public NodeBuilder autoContinueAfterLoss(boolean continues) {
+        continuesAfterLoss = continues;
+        return this;
+    }
+
+    /**
+     * Sets the timeout for the whole of {@link #start}, for {@link ClusterNode#awaitMembers} and for a change of the
      * members. The default is 60 seconds.
      */
     public NodeBuilder timeout(Duration duration) {
@@ -412,15 +427,16 @@ public final class NodeBuilder {
     }
 
     private ClusterNode start(boolean withMajority) {
+        Deadline deadline = new Deadline(timeout);
         String address = local;
         for (int attempt = 1; ; attempt++) {
-            NodeHome home = prepare(address, withMajority);
+            NodeHome home = prepare(address, withMajority, deadline);
             RingMembers ring = home.members().orElseThrow();
             address = ring.self().name();
             Path configuration = home.directory().resolve(NodeFiles.CONFIGURATION);
-            ClusterNode node = ClusterNode.start(address, configuration, home, timeout, closeAtExit);
+            ClusterNode node = ClusterNode.start(address, configuration, home, deadline, closeAtExit);
             try {
-                if (!withMajority || Availability.await(node, ring, timeout, attempt < MAX_START_ATTEMPTS)) {
+                if (!withMajority || Availability.await(node, ring, deadline, attempt < MAX_START_ATTEMPTS)) {
                     return node;
                 }
             } catch (RuntimeException e) {
@@ -432,18 +448,18 @@ public final class NodeBuilder {
     }
 
     /** Reserves the local address, determines the members and writes the node's files. */
-    private NodeHome prepare(@Nullable String address, boolean withMajority) {
+    private NodeHome prepare(@Nullable String address, boolean withMajority, Deadline deadline) {
         byte[] clusterKey = clusterKey();
         MemberList configured = members;
         // A TCP link occupies the port itself.
         int listPort = transport == Transport.UDP ? port : port % MAX_PORT + 1;
         LocalMember self;
         if (discovery == null) {
-            self = LocalMember.find(configured.members(), address, port, listPort, timeout);
+            self = LocalMember.find(configured.members(), address, port, listPort, deadline.remaining());
         } else if (configured.addresses().isEmpty()) {
             String hostName = address == null ? LocalMember.hostName() : address;
             configured = discovery.initialMembers(members.cluster(), hostName);
-            self = LocalMember.find(List.of(discovery.self(hostName)), null, port, listPort, timeout);
+            self = LocalMember.find(List.of(discovery.self(hostName)), null, port, listPort, deadline.remaining());
         } else {
             throw new IllegalStateException("Both members and discovery are configured, expected only one of them.");
         }
@@ -453,7 +469,8 @@ public final class NodeBuilder {
                 Optional.ofNullable(operationTimeout),
                 revocationTimeout,
                 maxStateBytes,
-                withMajority);
+                withMajority,
+                continuesAfterLoss);
         NodeHome home;
         try {
             home = new NodeHome(dataDirectory, options);
@@ -468,9 +485,11 @@ public final class NodeBuilder {
             RingMembers ring = new RingMembers(
                     new NodeIds(configured, self.member(), hasAutomaticIds, idFile),
                     options,
-                    discovery == null ? null : discovery.service(),
+                    new ClusterView.Settings(clusterKey != null, discovery, options.voters()),
                     files,
-                    new ListExchange(configured.cluster(), listPort, new ListFrames(clusterKey)));
+                    listPort,
+                    new ListFrames(clusterKey),
+                    deadline);
             home.hold(ring);
             if (key != null) {
                 files.writeKey(key);

@@ -5,6 +5,7 @@ import carousel.api.node.NodeStatus;
 import carousel.blocks.Coordinator;
 import carousel.blocks.internal.host.HostedCoordinator;
 import carousel.blocks.internal.replication.NodeAddresses;
+import carousel.blocks.internal.replication.Replica;
 import carousel.text.Printable;
 import java.util.Collection;
 import java.util.concurrent.atomic.AtomicLong;
@@ -33,7 +34,13 @@ final class NodeCoordination {
         options.executor().ifPresent(builder::executor);
         options.operationTimeout().ifPresent(builder::operationTimeout);
         options.maxStateBytes().ifPresent(builder::maxStateBytes);
-        return builder.open();
+        Coordinator coordinator = builder.open();
+        Replica replica = HostedCoordinator.of(coordinator).replica();
+        home.members().ifPresent(members -> replica.restrict(members.restriction()));
+        if (options.continuesAfterLoss()) {
+            replica.enableAutoContinue();
+        }
+        return coordinator;
     }
 
     /** Makes a node that runs from a configuration file report the changes of the members, which it cannot follow. */

@@ -2,6 +2,8 @@ package carousel.embedded;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import carousel.blocks.internal.replication.log.Lineage;
+import carousel.blocks.internal.replication.raft.GroupReplica;
 import carousel.framework.ConfigurationText;
 import carousel.text.file.AtomicFiles;
 import java.io.IOException;
@@ -46,6 +48,17 @@ final class NodeFiles {
     void store(MemberList list) throws IOException {
         if (list.isChanged()) {
             AtomicFiles.writeDurable(directory.resolve("members"), list.encode());
+        } else {
+            Files.deleteIfExists(directory.resolve("members"));
+        }
+    }
+
+    /** Returns the lineage of the stored state. The replica reports a damaged directory when it opens it. */
+    Lineage lineage() {
+        try {
+            return GroupReplica.storedLineage(directory.resolve(NodeCoordination.DIRECTORY));
+        } catch (IOException e) {
+            return Lineage.NONE;
         }
     }
 

@@ -1,6 +1,8 @@
 package carousel.embedded;
 
+import carousel.api.knet.LinkStatus;
 import carousel.api.node.Node;
+import carousel.api.node.NodeStatus;
 import carousel.api.totem.RingState;
 import carousel.api.totem.RingStatus;
 import carousel.blocks.internal.host.HostedCoordinator;
@@ -8,8 +10,11 @@ import carousel.framework.ConfigurationText.Member;
 import carousel.text.log.Futures;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -74,6 +79,17 @@ final class RingLinks {
 
     RingStatus ring() throws ExecutionException, TimeoutException, InterruptedException {
         return node.status().get(TIMEOUT_SECONDS, TimeUnit.SECONDS).ring();
+    }
+
+    /** Returns the nodes of the ring, and those of the given ones, to which no link is up. */
+    SortedSet<Integer> withoutLink(Collection<Integer> others)
+            throws ExecutionException, TimeoutException, InterruptedException {
+        NodeStatus status = node.status().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        SortedSet<Integer> nodes = new TreeSet<>(others);
+        nodes.addAll(status.ring().members());
+        nodes.remove(self.id());
+        status.links().stream().filter(LinkStatus::connected).forEach(link -> nodes.remove(link.hostId()));
+        return nodes;
     }
 
     /** Takes the steps toward a list that are possible now. Returns false while it waits for a hand-over. */

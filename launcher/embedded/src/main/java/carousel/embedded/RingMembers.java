@@ -6,11 +6,14 @@ import carousel.api.process.ThreadPools;
 import carousel.api.totem.RingStatus;
 import carousel.blocks.internal.host.HostedCoordinator;
 import carousel.blocks.internal.replication.NodeAddresses;
-import carousel.blocks.internal.replication.Replica;
 import carousel.blocks.internal.replication.ReplicaStatus;
-import carousel.blocks.internal.replication.ReplicaStatus.State;
+import carousel.blocks.internal.replication.Restriction;
 import carousel.blocks.internal.replication.Voters;
+import carousel.blocks.internal.replication.log.Lineage;
+import carousel.embedded.Announcement.Contact;
 import carousel.embedded.NodeIds.Assignment;
+import carousel.embedded.internal.Deadline;
+import carousel.embedded.internal.OwnName;
 import carousel.framework.ConfigurationText.Member;
 import carousel.text.log.Futures;
 import java.io.IOException;
@@ -18,7 +21,6 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,13 +28,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,9 +42,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the member list of a node that a builder has started, on a thread of its own. Thread-safe.
  *
- * <p>Raft decides every change (Z-17), and this class only follows. Raft needs the ring, and the ring needs the list, so
- * each committed list is also kept in a file and offered through {@link ListExchange}. All three sources hold decided
- * lists, so a node may adopt the newest one from any of them without a vote.
+ * <p>Raft decides every change (Z-17). Raft needs the ring, and the ring needs the list, so each committed list is also
+ * kept in a file and offered through {@link ListExchange}. {@link ClusterView} chooses among these sources, and this class
+ * and {@link MemberFollower} carry out its decisions.
  */
 final class RingMembers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Carousel.class);
@@ -51,15 +53,18 @@ final class RingMembers implements AutoCloseable {
     private static final long FETCH_MILLIS = 1500;
 
     private static final long TICK_MILLIS = 2000;
-    private static final long HAND_OVER_POLL_MILLIS = 20;
     private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
     private final NodeIds ids;
     private final StateOptions options;
-    private final @Nullable String service;
+    private final @Nullable Discovery discovery;
     private final NodeFiles files;
+    private final Deadline start;
+    private final OwnName ownName = new OwnName();
+    private final ClusterView view;
     private final ListExchange exchange;
     private final ScheduledThreadPoolExecutor worker = ThreadPools.timer("carousel-members");
+    private final AtomicBoolean isReviewScheduled = new AtomicBoolean();
 
     /** The latest warning for each subject, so that a lasting problem is logged once. */
     private final Map<String, String> warnings = new ConcurrentHashMap<>();
@@ -67,11 +72,8 @@ final class RingMembers implements AutoCloseable {
     /** The latest list of each host that has responded since this node was last available. */
     private final Map<String, MemberList> fetched = new ConcurrentHashMap<>();
 
-    /** The builder's list and this node's entry. They are final after {@link #prepare}. */
-    private volatile Assignment own;
-
-    /** The newest list that this node knows. */
-    private volatile MemberList list;
+    /** The list in the configuration with which the node starts, or null until {@link #prepare} has written that. */
+    private volatile @Nullable MemberList initial;
 
     /** Explains that the node started with a list that replaced the builder's, or is null. */
     private volatile @Nullable String ignoredBuilder;
@@ -79,20 +81,34 @@ final class RingMembers implements AutoCloseable {
     /** Explains that the node has started with other ids than the running nodes use, or is null. */
     private volatile @Nullable String wrongIds;
 
-    /** The lists of callers that know more members than the builder does. */
-    private volatile Map<String, MemberList> calledLists = Map.of();
+    /** Explains that a starting node waits for direct links, or is null. */
+    private volatile @Nullable String linkWait;
 
-    private volatile @Nullable Follower follower;
+    private volatile @Nullable MemberFollower follower;
 
-    /** @param service the DNS name that has the addresses of all running nodes, or null if there is none */
-    RingMembers(NodeIds ids, StateOptions options, @Nullable String service, NodeFiles files, ListExchange exchange) {
+    // What the replica has last been given. Guarded by this.
+    private @Nullable Voters givenFounders;
+    private @Nullable Restriction givenRestriction;
+
+    /** Reads the data directory. Blocks. */
+    RingMembers(
+            NodeIds ids,
+            StateOptions options,
+            ClusterView.Settings settings,
+            NodeFiles files,
+            int listPort,
+            ListFrames frames,
+            Deadline start) {
         this.ids = ids;
         this.options = options;
-        this.service = service;
         this.files = files;
-        this.exchange = exchange;
-        own = ids.preliminary();
-        list = own.members();
+        this.start = start;
+        discovery = settings.discovery();
+        Assignment own = ids.preliminary();
+        String cluster = own.members().cluster();
+        view = new ClusterView(
+                settings, own, files.load(cluster), files.lineage(), () -> System.nanoTime() / 1_000_000);
+        exchange = new ListExchange(cluster, listPort, frames, this::announcement, this::learn);
     }
 
     /**
@@ -100,79 +116,104 @@ final class RingMembers implements AutoCloseable {
      * writes the node's configuration. Blocks.
      *
      * @param server the socket on which to serve the list, or null if there is none
-     * @throws IllegalStateException if the node id cannot be determined
+     * @throws IllegalStateException if the node id cannot be determined, or the node's name belongs to a service
      */
     void prepare(@Nullable ServerSocket server) throws IOException {
-        MemberList stored = files.load(list.cluster()).orElse(list);
-        list = stored;
         if (server != null) {
-            exchange.serve(server, () -> list);
+            exchange.serve(server);
         }
-        Map<String, MemberList> responses = fetch(sources(List.of(), false));
-        List<MemberList> known = new ArrayList<>(responses.values());
-        if (stored.isChanged()) {
-            known.add(stored);
+        checkName();
+        String problem = ownName.problem(false);
+        if (problem != null) {
+            throw new IllegalStateException(problem);
         }
-        own = ids.decide(known);
-        list = MemberList.newestChanged(known).orElse(own.members());
-        if (!list.equals(stored)) {
-            files.store(list);
+        call(view.sources(List.of()));
+        MemberList list;
+        synchronized (this) {
+            List<MemberList> known = new ArrayList<>(fetched.values());
+            known.removeIf(MemberList::isChanged);
+            if (view.list().isChanged()) {
+                known.add(view.list());
+            }
+            view.assign(ids.decide(known));
+            list = view.list();
+            MemberList nodelist = view.nodelist();
+            files.writeConfiguration(nodelist.including(self()));
+            initial = nodelist;
         }
         if (list.isChanged()) {
             LOG.info("The members have been changed at run time and are {}", list);
             // The pods of a StatefulSet keep their initial size.
-            if (service == null && list.contains(self())) {
-                ignoredBuilder =
-                        MemberConflicts.ignoredBuilder(own.members(), list).orElse(null);
+            if (discovery == null && list.contains(self())) {
+                ignoredBuilder = MemberConflicts.ignoredBuilder(view.own().members(), list)
+                        .orElse(null);
                 warn("the builder", ignoredBuilder);
             }
         }
-        responses.forEach(this::remember);
-        files.writeConfiguration(list.including(self()));
+        fetched.forEach(this::compareBuilders);
+        if (list.including(self()).names().stream().anyMatch(LocalMember::isHostName)) {
+            linkWait = "The member is checking its links.";
+        }
     }
 
-    /** Returns the lists of those hosts that respond in time. Blocks. */
-    Map<String, MemberList> fetch(Collection<String> hosts) {
-        Map<String, MemberList> responses = new ConcurrentHashMap<>();
-        exchange.fetch(hosts, responses::put)
+    /** Calls hosts, and returns those that respond in time. Blocks. */
+    Set<String> call(Collection<String> hosts) {
+        Set<String> responding = ConcurrentHashMap.newKeySet();
+        exchange.call(hosts, responding::add)
                 .completeOnTimeout(null, FETCH_MILLIS, TimeUnit.MILLISECONDS)
                 .join();
-        return Map.copyOf(responses);
+        return Set.copyOf(responding);
     }
 
     /**
-     * Lets a node without data find members that were added after its builder was written. It cannot ask them, so they
-     * call it, and it calls back. Otherwise the builder's members would create a second state when all of them restart
-     * at once (Z-9). This happens only before the first {@link #founders}, so that an unknown host cannot change a
-     * running cluster. Blocks.
+     * Lets a starting node hear from members that it does not know, such as those that were added after its builder was
+     * written. Otherwise it could create or serve a second state (Z-9, Z-12). Callers of a release before 0.5.0 do not
+     * announce themselves, so a node without data calls back. Blocks.
      */
     void awaitCallers() {
-        if (!ids.isConfirmed() && !list.isChanged()) {
-            Map<String, MemberList> lists = new HashMap<>(fetch(exchange.awaitCallers()));
-            lists.values().removeIf(theirs -> !theirs.isChanged() || theirs.idOf(self().name()) == 0);
-            calledLists = lists;
+        Set<String> callers = exchange.awaitCallers();
+        if (!ids.isConfirmed() && !view.list().isChanged()) {
+            call(callers);
         }
     }
 
     /** Begins to follow the changes of the list, once the node runs. */
     void attach(Node node, HostedCoordinator coordinator) {
-        Follower started = new Follower(
+        MemberList running = Objects.requireNonNull(initial);
+        MemberFollower started = new MemberFollower(
+                this,
+                view,
+                exchange,
+                files,
+                discovery,
                 coordinator.replica(),
-                new RingLinks(node, coordinator, files, self(), list, options.revocationTimeout()));
+                new RingLinks(node, coordinator, files, self(), running, options.revocationTimeout()));
         follower = started;
-        coordinator.replica().setFounders(Voters.of(founders()));
-        calledLists.forEach((host, theirs) -> onWorker(() -> started.learn(host, theirs), 0));
-        coordinator.onStatusChange(() -> onWorker(started::review, 0));
+        steer();
+        coordinator.onStatusChange(this::requestReview);
         Futures.ignore(worker.scheduleWithFixedDelay(guarded(started::tick), 0, TICK_MILLIS, TimeUnit.MILLISECONDS));
     }
 
+    /** Asks the voters to remove this node, if it is a pod without a vote. Blocks briefly. */
+    void leave() {
+        Set<String> voters = new HashSet<>(view.leave());
+        // A call that is already in flight has the previous announcement, and keeps a new one from starting.
+        for (int attempt = 0; attempt < 2 && !voters.isEmpty() && !isClosed(); attempt++) {
+            voters.removeAll(call(voters));
+        }
+    }
+
     Member self() {
-        return own.self();
+        return view.own().self();
     }
 
     /** Returns the newest list that this node knows. */
     MemberList list() {
-        return list;
+        return view.list();
+    }
+
+    boolean isFurtherPod(int id, List<String> addresses) {
+        return view.isFurtherPod(new Member(id, addresses.get(0), addresses));
     }
 
     /**
@@ -180,32 +221,140 @@ final class RingMembers implements AutoCloseable {
      * change, and then Raft's counts.
      */
     MemberList newest(NodeAddresses committed) {
-        MemberList known = list;
+        updateView();
+        MemberList known = view.list();
         return committed.version() > 0 && committed.version() >= known.version()
                 ? MemberList.of(known.cluster(), committed)
                 : known;
     }
 
-    /**
-     * Returns the voters with which this node may create a new state (Z-9). After a change at run time, the builder's
-     * voters may be gone, and nodes without state know nothing but the list. All its members are then founders.
-     */
+    /** Returns the voters with which this node may create a new state (Z-9). */
     SortedSet<Integer> founders() {
-        MemberList known = list;
-        if (known.isChanged()) {
-            return known.contains(self()) ? known.ids() : Collections.emptySortedSet();
+        return wrongIds == null ? view.founders() : Collections.emptySortedSet();
+    }
+
+    Restriction restriction() {
+        String name = ownName.problem(hasOnlyOwnName());
+        Restriction rivals = name != null ? Restriction.yielding(name) : view.restriction();
+        return rivals.delay() != null ? rivals : new Restriction(rivals.conflict(), rivals.mustYield(), linkWait);
+    }
+
+    private Announcement announcement() {
+        updateView();
+        return view.announcement();
+    }
+
+    /** The lock keeps an older status from overwriting a newer one. */
+    private void updateView() {
+        MemberFollower current = follower;
+        synchronized (view) {
+            Lineage lineage = current == null ? null : current.replica().lineage();
+            if (current != null && lineage != null) {
+                ReplicaStatus status = current.replica().status();
+                view.update(new ClusterView.Local(
+                        lineage,
+                        status.state(),
+                        status.voters(),
+                        2 * status.presentVoters().size() > status.voters().size(),
+                        status.addresses(),
+                        nodes(status)));
+            }
         }
-        return calledLists.isEmpty() ? options.voters().orElseGet(known::ids) : Collections.emptySortedSet();
+    }
+
+    static List<Integer> nodes(ReplicaStatus status) {
+        return status.members().stream().map(GroupMember::nodeId).toList();
+    }
+
+    /** Passes the decisions that safety depends on to the replica. The worker could be waiting for the disk. */
+    synchronized void steer() {
+        MemberFollower current = follower;
+        if (current != null) {
+            updateView();
+            Voters founders = Voters.of(founders());
+            Restriction restriction = restriction();
+            if (!founders.equals(givenFounders)) {
+                givenFounders = founders;
+                current.replica().setFounders(founders);
+            }
+            if (!restriction.equals(givenRestriction)) {
+                givenRestriction = restriction;
+                current.replica().restrict(restriction);
+            }
+        }
+    }
+
+    private synchronized void learn(String host, Contact contact) {
+        Announcement theirs = contact.theirs();
+        updateView();
+        boolean isStranger = view.isStranger(theirs);
+        if (initial != null && !isStranger && (!theirs.list().isChanged() || view.concernsThisNode(theirs))) {
+            Assignment own = view.own();
+            Optional<Assignment> correction = ids.correction(own, theirs.list());
+            if (correction.isPresent()) {
+                wrongIds = MemberConflicts.wrongIds(own, correction.get());
+                if (!options.awaitsMajority()) { // A start that waits restarts the node itself.
+                    warn("the ids", wrongIds);
+                }
+                steer();
+                return;
+            }
+        }
+        view.learn(contact);
+        if (isStranger) {
+            fetched.remove(host);
+            LOG.debug("The member list of {} is ignored, because it belongs to another state or cluster", host);
+        } else if (isExpected(host)) {
+            fetched.put(host, theirs.list());
+            if (initial != null) {
+                compareBuilders(host, theirs.list());
+            }
+        }
+        steer();
+        requestReview();
+    }
+
+    /** A node that waits to be added has other members than this one, which is no contradiction. */
+    private boolean isExpected(String host) {
+        return view.list().idOf(host) != 0
+                || view.own().members().idOf(host) != 0
+                || (discovery != null && discovery.service().equals(host));
+    }
+
+    boolean hasOnlyOwnName() {
+        return discovery == null
+                && LocalMember.isHostName(self().name())
+                && view.list().names().equals(List.of(self().name()));
+    }
+
+    /** A pod's name can have two addresses while the pod is replaced, but it is never the name of a service. Blocks. */
+    void checkName() {
+        if (discovery == null && LocalMember.isHostName(self().name())) {
+            ownName.check(self().name(), local -> hasOnlyOwnName() && exchange.isServing() ? call(local) : Set.of());
+            steer();
+        }
+    }
+
+    void requestReview() {
+        MemberFollower current = follower;
+        if (current != null && isReviewScheduled.compareAndSet(false, true)) {
+            onWorker(
+                    () -> {
+                        isReviewScheduled.set(false);
+                        current.review();
+                    },
+                    0);
+        }
     }
 
     /** Returns whether the ring's links follow this version or a later one. */
     boolean hasApplied(long version) {
-        return following().links.applied().version() >= version;
+        return following().links().applied().version() >= version;
     }
 
     /** Returns the state of the ring. Blocks briefly. */
     RingStatus ring() throws ExecutionException, TimeoutException, InterruptedException {
-        return following().links.ring();
+        return following().links().ring();
     }
 
     boolean isClosed() {
@@ -220,75 +369,96 @@ final class RingMembers implements AutoCloseable {
     /** Records the node ids and reports contradicting voters, before the start of an available node returns. */
     void started() {
         confirmIds();
-        warn("the voters", contradiction(following().replica.status()));
+        warn("the voters", contradiction(following().replica().status()));
     }
 
     /** Returns all known reasons why this node's list could keep it from becoming available. */
     List<String> conflicts() {
-        ReplicaStatus status = following().replica.status();
-        MemberList known = list;
+        ReplicaStatus status = following().replica().status();
+        MemberList known = view.list();
         List<@Nullable String> reasons = new ArrayList<>();
         reasons.add(wrongIds);
         reasons.add(exclusion());
+        if (view.awaitsAdmission()) {
+            reasons.add(MemberConflicts.notAdmitted(view.unresolved()));
+        }
         fetched.forEach((host, theirs) ->
                 reasons.add(MemberConflicts.otherBuilder(host, theirs, known).orElse(null)));
         reasons.add(contradiction(status));
         reasons.add(ignoredBuilder);
-        if (known.isChanged() && known.contains(self()) && status.commitIndex() == 0) {
+        if (known.isChanged() && founders().equals(known.ids()) && status.commitIndex() == 0) {
             reasons.add(MemberConflicts.foundersAfterChange(known));
         }
         return reasons.stream().filter(Objects::nonNull).toList();
     }
 
-    private Follower following() {
+    private MemberFollower following() {
         return Objects.requireNonNull(follower);
     }
 
-    private @Nullable String exclusion() {
-        return MemberConflicts.exclusion(self(), list, fetched.values()).orElse(null);
+    @Nullable
+    String exclusion() {
+        return view.isSelfManaged()
+                ? null
+                : MemberConflicts.exclusion(self(), view.list(), fetched.values()).orElse(null);
     }
 
-    private @Nullable String contradiction(ReplicaStatus status) {
+    @Nullable
+    String contradiction(ReplicaStatus status) {
         return MemberConflicts.withVoters(newest(status.addresses()), options.voters(), status.voters())
                 .orElse(null);
     }
 
-    /** Returns the hosts to ask: the members outside the ring or, while the node is unavailable, all known hosts. */
-    private Set<String> sources(List<Integer> ring, boolean isAvailable) {
-        Set<String> hosts = missing(isAvailable ? ring : List.of());
-        if (!isAvailable) {
-            own.members().members().forEach(member -> hosts.add(member.name()));
-            if (service != null) {
-                hosts.add(service);
-            }
+    private void compareBuilders(String host, MemberList theirs) {
+        warn(host, MemberConflicts.otherBuilder(host, theirs, view.list()).orElse(null));
+    }
+
+    boolean awaitsLinks() {
+        return linkWait != null;
+    }
+
+    /**
+     * A node that others reach only through a relay loses them when the relay stops, which is the next step of a rolling
+     * restart. Their DNS caches expire by themselves, but a broken link does not, so the wait is limited.
+     */
+    void lacksLinksTo(SortedSet<Integer> nodes) {
+        String problem = "This node has no direct link to the nodes " + nodes + ".";
+        if (nodes.isEmpty()) {
+            linkWait = null;
+        } else if (start.remaining().compareTo(start.timeout().dividedBy(4)) > 0) {
+            linkWait = problem + " It waits until DNS caches have the current addresses.";
+        } else {
+            LOG.warn("{} It starts anyway, but the failure of another node can cut it off.", problem);
+            linkWait = null;
         }
-        hosts.remove(self().name());
-        return hosts;
+        steer();
     }
 
-    private Set<String> missing(List<Integer> present) {
-        Set<String> hosts = new HashSet<>();
-        list.members().stream()
-                .filter(member -> !present.contains(member.id()) && member.id() != self().id())
-                .forEach(member -> hosts.add(member.name()));
-        return hosts;
+    /** Forgets the contradictions that no longer matter, and records the node ids. */
+    void available() {
+        fetched.clear();
+        confirmIds();
     }
 
-    private void remember(String host, MemberList theirs) {
-        fetched.put(host, theirs);
-        warn(host, MemberConflicts.otherBuilder(host, theirs, list).orElse(null));
+    void listChanged(MemberList list) {
+        if (discovery == null && !ids.isDurable() && list.contains(self())) {
+            warn(
+                    "the builder",
+                    MemberConflicts.unknownAfterRestart(view.own().members(), list)
+                            .orElse(null));
+        }
     }
 
     private void confirmIds() {
         try {
-            ids.confirm(own);
+            ids.confirm(view.own());
         } catch (IOException e) {
             warn("the ids", "Cannot store the node ids: " + e + ". Trying again.");
         }
     }
 
     /** Logs a problem unless it is the subject's previous one. Null means that the subject has no problem. */
-    private void warn(String subject, @Nullable String text) {
+    void warn(String subject, @Nullable String text) {
         if (text == null) {
             warnings.remove(subject);
         } else if (!text.equals(warnings.put(subject, text))) {
@@ -296,7 +466,7 @@ final class RingMembers implements AutoCloseable {
         }
     }
 
-    private void onWorker(Runnable task, long delayMillis) {
+    void onWorker(Runnable task, long delayMillis) {
         try {
             Futures.ignore(worker.schedule(guarded(task), delayMillis, TimeUnit.MILLISECONDS));
         } catch (RejectedExecutionException e) {
@@ -328,144 +498,6 @@ final class RingMembers implements AutoCloseable {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        }
-    }
-
-    /** Brings the list, the file, the links and Raft into line. Runs on the worker; the next tick repeats a failed step. */
-    private final class Follower {
-        private final Replica replica;
-        private final RingLinks links;
-        private MemberList stored = list;
-        private CompletableFuture<Void> proposal = CompletableFuture.completedFuture(null);
-        private boolean isPollScheduled;
-        private boolean isCallScheduled;
-        private @Nullable String lastContradiction;
-
-        Follower(Replica replica, RingLinks links) {
-            this.replica = replica;
-            this.links = links;
-        }
-
-        void tick() {
-            review();
-            ReplicaStatus status = replica.status();
-            boolean isAvailable = status.state() == State.AVAILABLE;
-            // A change of the members passes through a contradiction, so only a lasting one is reported.
-            String contradiction = contradiction(status);
-            if (Objects.equals(contradiction, lastContradiction)) {
-                warn("the voters", contradiction);
-            }
-            lastContradiction = contradiction;
-            warn("the exclusion", exclusion());
-            try {
-                fetchLater(sources(links.ring().members(), isAvailable));
-            } catch (ExecutionException | TimeoutException e) {
-                LOG.debug("No member lists are fetched, because the node does not respond: {}", e.toString());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
-
-        private void fetchLater(Set<String> hosts) {
-            Futures.ignore(exchange.fetch(hosts, (host, theirs) -> onWorker(() -> learn(host, theirs), 0)));
-        }
-
-        /** Calls the missing members of a changed list so often that each gets a call while it starts. */
-        private void callMissing() {
-            Set<String> hosts = missing(
-                    replica.status().members().stream().map(GroupMember::nodeId).toList());
-            if (!isCallScheduled && list.isChanged() && !hosts.isEmpty()) {
-                isCallScheduled = true;
-                fetchLater(hosts);
-                onWorker(this::callAgain, ListExchange.CALL_MILLIS);
-            }
-        }
-
-        private void callAgain() {
-            isCallScheduled = false;
-            callMissing();
-        }
-
-        private void learn(String host, MemberList theirs) {
-            Optional<Assignment> correction = ids.correction(own, theirs);
-            if (correction.isPresent()) {
-                wrongIds = MemberConflicts.wrongIds(own, correction.get());
-                if (!options.awaitsMajority()) { // A start that waits restarts the node itself.
-                    warn("the ids", wrongIds);
-                }
-                return;
-            }
-            if (theirs.supersedes(list)
-                    && theirs.version() > replica.status().addresses().version()) {
-                adopt(theirs);
-            }
-            remember(host, theirs);
-            review();
-        }
-
-        private void adopt(MemberList newer) {
-            if (!newer.equals(list)) {
-                list = newer;
-                replica.setFounders(Voters.of(founders()));
-                if (service == null && !ids.isDurable() && newer.contains(self())) {
-                    warn(
-                            "the builder",
-                            MemberConflicts.unknownAfterRestart(own.members(), newer)
-                                    .orElse(null));
-                }
-            }
-        }
-
-        void review() {
-            ReplicaStatus status = replica.status();
-            // A member that catches up replays earlier lists, which may lack its own node or the leader's.
-            if (status.state() != State.JOINING) {
-                adopt(newest(status.addresses()));
-            }
-            if (status.state() == State.AVAILABLE) {
-                fetched.clear();
-                confirmIds();
-                proposeIfAhead(status);
-            }
-            callMissing();
-            apply();
-        }
-
-        /** Raft lacks a list that release 0.3.0 has agreed on, and one that was lost together with the state. */
-        private void proposeIfAhead(ReplicaStatus status) {
-            if (list.version() > status.addresses().version()
-                    && status.olderNodes().isEmpty()
-                    && proposal.isDone()) {
-                proposal = replica.changeAddresses(list.toAddresses());
-                Futures.logFailureAtDebug(proposal, LOG, "Replicating the member list");
-            }
-        }
-
-        private void apply() {
-            MemberList next = list;
-            try {
-                if (!stored.equals(next)) {
-                    files.store(next);
-                    stored = next;
-                }
-                if (!links.advance(next) && !isPollScheduled) {
-                    isPollScheduled = true;
-                    onWorker(this::poll, HAND_OVER_POLL_MILLIS);
-                }
-            } catch (IOException e) {
-                if (!isClosed()) {
-                    warn("the disk", "Cannot store the members " + next + ": " + e + ". Trying again.");
-                }
-            } catch (ExecutionException | TimeoutException e) {
-                warn("the reload", "Cannot apply the members " + next + ": " + e.getMessage() + ". Trying again.");
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
-
-        private void poll() {
-            isPollScheduled = false;
-            apply();
         }
     }
 }

@@ -13,7 +13,8 @@ record StateOptions(
         Optional<Duration> operationTimeout,
         Duration revocationTimeout,
         OptionalLong maxStateBytes,
-        boolean awaitsMajority) {
+        boolean awaitsMajority,
+        boolean continuesAfterLoss) {
     static final Duration DEFAULT_REVOCATION_TIMEOUT = Duration.ofSeconds(10);
 
     static final StateOptions DEFAULTS = new StateOptions(
@@ -22,5 +23,6 @@ record StateOptions(
             Optional.empty(),
             DEFAULT_REVOCATION_TIMEOUT,
             OptionalLong.empty(),
+            false,
             false);
 }

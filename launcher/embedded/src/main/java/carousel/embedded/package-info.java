@@ -3,7 +3,7 @@
  * joins a cluster, and {@link carousel.embedded.ClusterNode} gives access to the node's services.
  */
 @NullMarked
-@Version("1.2.0")
+@Version("1.3.0")
 package carousel.embedded;
 
 import org.jspecify.annotations.NullMarked;

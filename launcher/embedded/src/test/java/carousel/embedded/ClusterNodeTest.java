@@ -124,7 +124,7 @@ class ClusterNodeTest {
                     .members(one, two)
                     .sharedSecret(new byte[128])
                     .localAddress(two)
-                    .timeout(Duration.ofSeconds(3));
+                    .timeout(Duration.ofSeconds(8));
             try (ClusterNode other = wrongKey.awaitMajority(false).start()) {
                 assertThrows(IllegalStateException.class, () -> other.awaitMembers(2));
             }
@@ -183,13 +183,13 @@ class ClusterNodeTest {
         NodeBuilder builder =
                 Carousel.cluster("alone").members(one, two).localAddress(one).timeout(Duration.ofSeconds(30));
         Executable waiting = () -> {
-            // On a busy host, the node may have formed its own ring before the first wait begins.
+            // On a busy host, each step of the start may have completed before its wait begins.
             try (ClusterNode node = builder.patience(Duration.ZERO).join()) {
                 node.awaitMembers(2);
             }
         };
         String error = assertThrows(IllegalStateException.class, waiting).toString();
-        assertTrue(error.contains("did not join a ring") || error.contains("Timed out after 0 ms"), error);
+        assertTrue(error.contains("within 0 ms") || error.contains("Timed out after 0 ms"), error);
     }
 
     /** Without this check, the node would look healthy but stay alone. */

@@ -2,12 +2,18 @@ package carousel.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import carousel.blocks.internal.replication.log.Lineage;
+import carousel.embedded.Announcement.Contact;
+import carousel.embedded.Announcement.Flag;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -15,21 +21,66 @@ import org.junit.jupiter.api.Test;
 class ListExchangeTest {
     private static final MemberList LIST = MemberList.empty("orders").add(1, List.of("a", "b"));
 
-    private static List<MemberList> fetch(ServerSocket server, String cluster, byte @Nullable [] key) {
-        List<MemberList> fetched = new CopyOnWriteArrayList<>();
-        try (ListExchange client = new ListExchange(cluster, server.getLocalPort(), new ListFrames(key))) {
-            client.fetch(List.of(server.getInetAddress().getHostAddress()), (host, list) -> fetched.add(list))
-                    .join();
+    private static final Announcement OWN = new Announcement(
+            1, "127.0.0.1", LIST, 7, List.of(1), List.of("a"), new Lineage(7, 8), Set.of(Flag.MAJORITY, Flag.LEAVING));
+
+    private final List<Contact> callers = new CopyOnWriteArrayList<>();
+
+    private ListExchange server(byte @Nullable [] key) {
+        return new ListExchange("orders", 0, new ListFrames(key), () -> OWN, (host, contact) -> callers.add(contact));
+    }
+
+    private static List<Contact> call(ServerSocket server, String cluster, byte @Nullable [] key, Announcement own) {
+        List<Contact> contacts = new CopyOnWriteArrayList<>();
+        try (ListExchange client = new ListExchange(
+                cluster,
+                server.getLocalPort(),
+                new ListFrames(key),
+                () -> own,
+                (host, contact) -> contacts.add(contact))) {
+            client.call(List.of(server.getInetAddress().getHostAddress())).join();
         }
-        return fetched;
+        return contacts;
+    }
+
+    private static List<MemberList> fetch(ServerSocket server, String cluster, byte @Nullable [] key) {
+        return call(server, cluster, key, OWN).stream()
+                .map(contact -> contact.theirs().list())
+                .toList();
+    }
+
+    @Test
+    void bothSidesLearnWhetherTheNamesMatchTheAddresses() throws IOException {
+        Announcement moved = new Announcement(2, "127.0.0.9", LIST, 0, List.of(), List.of(), Lineage.NONE, Set.of());
+        try (ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+                ListExchange exchange = server(null)) {
+            exchange.serve(server);
+            assertEquals(List.of(new Contact(OWN, true, true)), call(server, "orders", null, OWN));
+            assertEquals(List.of(new Contact(OWN, true, false)), call(server, "orders", null, moved));
+            assertEquals(List.of(new Contact(OWN, true, true), new Contact(moved, false, true)), callers);
+        }
+    }
+
+    @Test
+    void acceptsTheResponseOfAnOlderRelease() throws IOException {
+        ListFrames frames = new ListFrames(null);
+        try (ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+            CompletableFuture<List<Contact>> contacts =
+                    CompletableFuture.supplyAsync(() -> call(server, "orders", null, OWN));
+            try (Socket client = server.accept()) {
+                assertEquals("orders", new String(frames.read(client, 1024), StandardCharsets.UTF_8));
+                frames.write(client, LIST.encode());
+            }
+            assertEquals(List.of(new Contact(Announcement.ofOlderRelease(LIST), false, false)), contacts.join());
+        }
     }
 
     @Test
     void servesOnlyNodesWithTheClustersNameAndKey() throws IOException {
         byte[] key = {1};
         try (ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
-                ListExchange exchange = new ListExchange("orders", 0, new ListFrames(key))) {
-            exchange.serve(server, () -> LIST);
+                ListExchange exchange = server(key)) {
+            exchange.serve(server);
             assertEquals(List.of(), fetch(server, "orders", new byte[] {2}));
             assertEquals(List.of(), fetch(server, "orders", null));
             assertEquals(List.of(), fetch(server, "other", key));
@@ -44,8 +95,8 @@ class ListExchangeTest {
     void oneAddressCannotOccupyAllConnections() throws IOException {
         List<Socket> silent = new ArrayList<>();
         try (ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
-                ListExchange exchange = new ListExchange("orders", 0, new ListFrames(null))) {
-            exchange.serve(server, () -> LIST);
+                ListExchange exchange = server(null)) {
+            exchange.serve(server);
             InetAddress other = InetAddress.getByAddress(new byte[] {127, 0, 0, 2});
             for (int i = 0; i < 40; i++) {
                 silent.add(new Socket(server.getInetAddress(), server.getLocalPort(), other, 0));

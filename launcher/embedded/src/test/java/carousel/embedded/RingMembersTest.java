@@ -177,7 +177,7 @@ class RingMembersTest {
 
         cluster.stop(2, 3, 4);
         await("the start explains why one of three voters is too few", () -> {
-            Executable start = automatic(3, 3).timeout(Duration.ofSeconds(2))::start;
+            Executable start = automatic(3, 3).timeout(Duration.ofSeconds(4))::start;
             return assertThrows(IllegalStateException.class, start).toString().contains("no address for [1, 2]");
         });
         assertFalse(Files.exists(directory.resolve("node3/members")));
@@ -205,6 +205,18 @@ class RingMembersTest {
         starts.join();
         assertEquals(1, increment(3));
         assertEquals(List.of(2, 3, 4), voters(3));
+    }
+
+    @Test
+    void usersOfLocksContinueAfterAMajorityHasRestarted() {
+        IntFunction<NodeBuilder> builders =
+                id -> cluster.builder(id, 3).failureTimeout(FAILURE_TIMEOUT).autoContinueAfterLoss(true);
+        cluster.start(builders, 1, 2, 3);
+        long token = cluster.node(2).lock("jobs").tryAcquire().orElseThrow().fencingToken();
+        cluster.stop(2, 3);
+        cluster.start(builders, 2, 3);
+        cluster.node(1).awaitAvailable(Duration.ofSeconds(60));
+        assertTrue(cluster.node(3).lock("jobs").tryAcquire().orElseThrow().fencingToken() > token);
     }
 
     /**

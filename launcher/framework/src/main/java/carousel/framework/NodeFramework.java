@@ -4,6 +4,7 @@ import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationReader;
 import carousel.api.node.ExitStatus;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,8 +41,8 @@ public final class NodeFramework {
             + "org.slf4j.event;version=\"2.0.20\",org.slf4j.helpers;version=\"1.7.36\",org.slf4j.helpers;version=\"2.0.20\","
             + "org.slf4j.spi;version=\"1.7.36\",org.slf4j.spi;version=\"2.0.20\"";
 
-    private static final long START_TIMEOUT_MILLIS = 30_000;
-    private static final long STOP_TIMEOUT_MILLIS = 15_000;
+    private static final long MIN_START_TIMEOUT_MILLIS = 30_000;
+    private static final long MIN_STOP_TIMEOUT_MILLIS = 15_000;
     private static final long POLL_MILLIS = 20;
     private static final int NO_STATUS = -1;
 
@@ -71,27 +72,43 @@ public final class NodeFramework {
 
     private final Framework framework;
     private final Identity identity;
+    private final long startTimeoutMillis;
+    private final long stopTimeoutMillis;
     private final AtomicInteger exitStatus = new AtomicInteger(NO_STATUS);
     private final ConcurrentLinkedQueue<String> errors = new ConcurrentLinkedQueue<>();
     private volatile String failureReason = "see its SLF4J log for the reason";
 
-    private NodeFramework(Identity identity, Framework framework) {
+    private NodeFramework(Identity identity, Framework framework, Duration timeout) {
+        startTimeoutMillis = Math.max(MIN_START_TIMEOUT_MILLIS, timeout.toMillis());
+        stopTimeoutMillis = Math.max(MIN_STOP_TIMEOUT_MILLIS, timeout.toMillis());
         this.identity = identity;
         this.framework = framework;
     }
 
+    /** Starts the framework with the shortest timeouts. */
+    public static NodeFramework start(
+            Identity identity,
+            List<BundleSpec> bundles,
+            @Nullable ModuleConnector connector,
+            Consumer<BundleContext> preparation)
+            throws InterruptedException {
+        return start(identity, bundles, connector, preparation, Duration.ZERO);
+    }
+
     /**
-     * Starts the framework and blocks until all bundles have started, for up to 30 seconds.
+     * Starts the framework and blocks until all bundles have started.
      *
      * @param connector provides the bundles that are not files, or null if there are none
      * @param preparation called with the system bundle's context before any bundle is installed
+     * @param timeout the time that the bundles have to start, at least 30 seconds, and to stop, at least 15 seconds
      * @throws IllegalStateException if the framework or a bundle does not start; the message gives the reason
      */
     public static NodeFramework start(
             Identity identity,
             List<BundleSpec> bundles,
             @Nullable ModuleConnector connector,
-            Consumer<BundleContext> preparation)
+            Consumer<BundleContext> preparation,
+            Duration timeout)
             throws InterruptedException {
         Map<String, String> properties = new HashMap<>();
         properties.put("carousel.conf", identity.configuration().toString());
@@ -112,7 +129,7 @@ public final class NodeFramework {
         properties.put("felix.resolver.parallelism", "1"); // Resolver threads would outlive the framework by a minute.
         properties.put("felix.bootdelegation.implicit", "false");
         properties.put(Constants.FRAMEWORK_BOOTDELEGATION, "jdk.*"); // For Netty's Java Flight Recorder events.
-        NodeFramework node = new NodeFramework(identity, factory().newFramework(properties, connector));
+        NodeFramework node = new NodeFramework(identity, factory().newFramework(properties, connector), timeout);
         boolean started = false;
         try {
             node.run(bundles, preparation);
@@ -160,7 +177,7 @@ public final class NodeFramework {
         framework.start();
         CountDownLatch up = new CountDownLatch(1);
         framework.adapt(FrameworkStartLevel.class).setStartLevel(top, event -> up.countDown());
-        await(up, START_TIMEOUT_MILLIS, "The bundles of " + identity + " did not start");
+        await(up, startTimeoutMillis, "The bundles of " + identity + " did not start");
         if (!errors.isEmpty()) {
             throw new IllegalStateException("Some bundles of " + identity + " failed to start: " + errors);
         }
@@ -240,7 +257,7 @@ public final class NodeFramework {
     }
 
     /**
-     * Stops all bundles cleanly and blocks until they have stopped, for up to 15 seconds.
+     * Stops all bundles cleanly and blocks until they have stopped, for up to the timeout of {@link #start}.
      *
      * @throws IllegalStateException if they do not stop
      */
@@ -253,7 +270,7 @@ public final class NodeFramework {
             stopBundlesWithoutNewThread();
             return;
         }
-        if (framework.waitForStop(STOP_TIMEOUT_MILLIS).getType() == FrameworkEvent.WAIT_TIMEDOUT) {
+        if (framework.waitForStop(stopTimeoutMillis).getType() == FrameworkEvent.WAIT_TIMEDOUT) {
             throw notStopped();
         }
     }
@@ -262,7 +279,7 @@ public final class NodeFramework {
     private void stopBundlesWithoutNewThread() throws InterruptedException {
         CountDownLatch stopped = new CountDownLatch(1);
         framework.adapt(FrameworkStartLevel.class).setStartLevel(1, event -> stopped.countDown());
-        boolean hasStopped = stopped.await(STOP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        boolean hasStopped = stopped.await(stopTimeoutMillis, TimeUnit.MILLISECONDS);
         retryStopLater();
         if (!hasStopped) {
             throw notStopped();
@@ -284,6 +301,6 @@ public final class NodeFramework {
 
     private IllegalStateException notStopped() {
         return new IllegalStateException(
-                "The bundles of " + identity + " did not stop within " + STOP_TIMEOUT_MILLIS + " ms.");
+                "The bundles of " + identity + " did not stop within " + stopTimeoutMillis + " ms.");
     }
 }

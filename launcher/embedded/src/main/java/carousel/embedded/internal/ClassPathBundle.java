@@ -1,4 +1,4 @@
-package carousel.embedded;
+package carousel.embedded.internal;
 
 import carousel.framework.BundleIndex;
 import java.io.FileNotFoundException;

@@ -1,4 +1,4 @@
-package carousel.embedded;
+package carousel.embedded.internal;
 
 import carousel.framework.BundleIndex;
 import carousel.framework.NodeFramework;
@@ -17,7 +17,7 @@ import org.osgi.framework.connect.ModuleConnector;
  * Connects the bundles on the application's class path to the framework. The framework wires them, but the
  * application's class loader loads their classes.
  */
-final class ClassPathBundles implements ModuleConnector {
+public final class ClassPathBundles implements ModuleConnector {
     private static final String SCHEME = "classpath:";
 
     private final ClassLoader classPath;
@@ -28,7 +28,7 @@ final class ClassPathBundles implements ModuleConnector {
      *
      * @throws IllegalStateException if the class path contains no Carousel bundles
      */
-    ClassPathBundles(ClassLoader classPath) {
+    public ClassPathBundles(ClassLoader classPath) {
         this.classPath = classPath;
         try {
             bundles = BundleIndex.read(classPath).stream()
@@ -38,7 +38,7 @@ final class ClassPathBundles implements ModuleConnector {
         }
     }
 
-    List<NodeFramework.BundleSpec> parts() {
+    public List<NodeFramework.BundleSpec> parts() {
         return bundles.entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
                 .map(entry -> new NodeFramework.BundleSpec(

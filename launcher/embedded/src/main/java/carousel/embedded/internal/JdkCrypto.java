@@ -1,4 +1,4 @@
-package carousel.embedded;
+package carousel.embedded.internal;
 
 import carousel.api.crypto.CryptoProvider;
 import carousel.api.crypto.CryptoSettings;
@@ -14,11 +14,11 @@ import org.osgi.util.tracker.ServiceTracker;
  * have the same wire format. The distributions' {@code nss} bundle is not used, because it contains Bouncy Castle
  * classes that could conflict with the application's own copy.
  */
-final class JdkCrypto extends ServiceTracker<CryptoProvider, ServiceRegistration<CryptoProvider>> {
+public final class JdkCrypto extends ServiceTracker<CryptoProvider, ServiceRegistration<CryptoProvider>> {
     private static final String DELEGATE_MODEL = "openssl";
     private static final String ALIAS_MODEL = "nss";
 
-    JdkCrypto(BundleContext context) {
+    public JdkCrypto(BundleContext context) {
         super(context, CryptoProvider.class, null);
     }
 

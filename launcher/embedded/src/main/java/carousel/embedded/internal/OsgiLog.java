@@ -1,4 +1,4 @@
-package carousel.embedded;
+package carousel.embedded.internal;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -12,10 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Forwards errors and warnings from the OSGi log service to SLF4J. */
-final class OsgiLog extends ServiceTracker<LogReaderService, LogReaderService> implements LogListener {
+public final class OsgiLog extends ServiceTracker<LogReaderService, LogReaderService> implements LogListener {
     private static final Logger LOG = LoggerFactory.getLogger("OSGI");
 
-    OsgiLog(BundleContext context) {
+    public OsgiLog(BundleContext context) {
         super(context, LogReaderService.class, null);
     }
 

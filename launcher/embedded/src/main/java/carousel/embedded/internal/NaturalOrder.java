@@ -1,4 +1,4 @@
-package carousel.embedded;
+package carousel.embedded.internal;
 
 import java.math.BigInteger;
 import java.util.Comparator;
@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
  * Orders strings by comparing embedded numbers by value, so 10.0.0.2 comes before 10.0.0.10. It does not resolve names,
  * so the order is the same on every machine.
  */
-final class NaturalOrder implements Comparator<String> {
-    static final NaturalOrder INSTANCE = new NaturalOrder();
+public final class NaturalOrder implements Comparator<String> {
+    public static final NaturalOrder INSTANCE = new NaturalOrder();
 
     private static final Pattern PARTS = Pattern.compile("[0-9]+|[^0-9]+");
 

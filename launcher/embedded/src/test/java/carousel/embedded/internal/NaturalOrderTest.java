@@ -1,4 +1,4 @@
-package carousel.embedded;
+package carousel.embedded.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
