@@ -26,11 +26,13 @@ import org.springframework.util.unit.DataSize;
  * @param voters Ids of the members that vote when the cluster first starts. The default is all members.
  * @param failureTimeout How long a member may be silent before the others continue without it.
  * @param operationTimeout How long an operation on a lock, map or counter may take. The default is 30 seconds.
- * @param startTimeout How long each step of the start may take. The default is 60 seconds.
+ * @param startTimeout How long the whole start may take. The default is 60 seconds.
  * @param awaitMajority Whether the application's start waits for a majority of the voters.
  * @param maxStateSize Limit on the replicated state, which every member keeps in memory. The default is 64 MB.
  * @param settings Further keys of corosync.conf, such as [totem.token_retransmits_before_loss_const].
  * @param revocationTimeout How long a release waits for the holder's callback. The default is 10 seconds.
+ * @param autoContinueAfterLoss Whether to continue after a majority has restarted without data. Only for applications
+ *     that use nothing but locks, because writes may be undone.
  */
 @ConfigurationProperties("carousel")
 public record CarouselProperties(
@@ -51,10 +53,53 @@ public record CarouselProperties(
         @DefaultValue("true") boolean awaitMajority,
         @Nullable DataSize maxStateSize,
         @DefaultValue Map<String, String> settings,
-        @Nullable Duration revocationTimeout) {
+        @Nullable Duration revocationTimeout,
+        @DefaultValue("false") boolean autoContinueAfterLoss) {
     /** Creates the properties. Spring binds through this constructor. */
     @ConstructorBinding
     public CarouselProperties {}
+
+    /** Creates the properties of a node that does not continue after a loss by itself. */
+    public CarouselProperties(
+            @Nullable String clusterName,
+            List<String> members,
+            Map<Integer, List<String>> nodes,
+            @Nullable Discovery discovery,
+            @Nullable String localAddress,
+            int port,
+            Transport transport,
+            @Nullable String sharedSecret,
+            @Nullable String sharedSecretFile,
+            @Nullable String dataDirectory,
+            List<Integer> voters,
+            @Nullable Duration failureTimeout,
+            @Nullable Duration operationTimeout,
+            @Nullable Duration startTimeout,
+            boolean awaitMajority,
+            @Nullable DataSize maxStateSize,
+            Map<String, String> settings,
+            @Nullable Duration revocationTimeout) {
+        this(
+                clusterName,
+                members,
+                nodes,
+                discovery,
+                localAddress,
+                port,
+                transport,
+                sharedSecret,
+                sharedSecretFile,
+                dataDirectory,
+                voters,
+                failureTimeout,
+                operationTimeout,
+                startTimeout,
+                awaitMajority,
+                maxStateSize,
+                settings,
+                revocationTimeout,
+                false);
+    }
 
     /** Creates the properties with the default revocation timeout. */
     public CarouselProperties(
@@ -100,7 +145,7 @@ public record CarouselProperties(
      * The StatefulSet whose pods are the members.
      *
      * @param service DNS name of the StatefulSet's headless service.
-     * @param initialSize Number of pods that form the cluster at its first start. Keep it when the cluster is resized.
+     * @param initialSize Number of pods that form the cluster at its first start, and vote. Never change it.
      */
     public record Discovery(
             @Nullable String service, @Nullable Integer initialSize) {}

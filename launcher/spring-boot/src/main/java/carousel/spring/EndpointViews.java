@@ -20,6 +20,7 @@ final class EndpointViews {
         view.put("conflict", status.conflict().orElse(""));
         view.put("voters", unsigned(status.voters()));
         view.put("reachableVoters", unsigned(status.reachableVoters()));
+        view.put("tolerableFailures", status.tolerableFailures());
         view.put("stateBytes", status.stateBytes());
         view.put("maxStateBytes", status.maxStateBytes());
         view.put("heldLocks", status.heldLocks());

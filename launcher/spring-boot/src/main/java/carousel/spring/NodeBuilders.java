@@ -27,7 +27,8 @@ final class NodeBuilders {
         NodeBuilder builder = Carousel.cluster(name)
                 .closeAtExit(false)
                 .transport(properties.transport())
-                .awaitMajority(properties.awaitMajority());
+                .awaitMajority(properties.awaitMajority())
+                .autoContinueAfterLoss(properties.autoContinueAfterLoss());
         addMembers(builder, properties, isCustomized);
         addSecret(builder, properties);
         apply("local-address", properties.localAddress(), builder::localAddress);

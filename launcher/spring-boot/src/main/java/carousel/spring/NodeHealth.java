@@ -21,7 +21,8 @@ record NodeHealth(boolean isUp, Map<String, Object> details) {
         details.put("state", status.state().name());
         details.put("voters", status.voters());
         details.put("reachableVoters", status.reachableVoters());
-        if (!status.available()) {
+        details.put("tolerableFailures", status.tolerableFailures());
+        if (status.tolerableFailures() == 0) {
             details.put("reason", status.reason());
         }
         status.conflict().ifPresent(conflict -> details.put("conflict", conflict));

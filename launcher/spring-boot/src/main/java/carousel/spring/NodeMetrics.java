@@ -25,6 +25,8 @@ final class NodeMetrics implements MeterBinder {
         gauge("voters", "Members that vote", status -> status.voters().size()).register(registry);
         gauge("voters.reachable", "Voters that count toward the majority", NodeMetrics::reachableVoters)
                 .register(registry);
+        gauge("failures.tolerable", "Voters that may still fail", CoordinatorStatus::tolerableFailures)
+                .register(registry);
         gauge("state.size", "Size of all maps and counters", CoordinatorStatus::stateBytes)
                 .baseUnit(BaseUnits.BYTES)
                 .register(registry);

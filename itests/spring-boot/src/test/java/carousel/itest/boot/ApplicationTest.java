@@ -147,6 +147,7 @@ class ApplicationTest {
                 .containsExactlyInAnyOrderElementsOf(Manual.names("Metrics"));
         assertThat(registry.get("carousel.available").gauge().value()).isEqualTo(1);
         assertThat(registry.get("carousel.voters").gauge().value()).isEqualTo(2);
+        assertThat(registry.get("carousel.failures.tolerable").gauge().value()).isEqualTo(0);
         assertThat(registry.get("carousel.state.limit").gauge().value()).isEqualTo(2 << 20);
         assertThat(registry.get("carousel.operations")
                         .tag("outcome", "completed")
@@ -224,6 +225,8 @@ class ApplicationTest {
             throws InterruptedException {
         assertThat(query(context, "healthEndpoint", "healthForPath('carousel').status"))
                 .isEqualTo("UP");
+        assertThat(query(context, "healthEndpoint", "healthForPath('carousel').details"))
+                .contains("tolerableFailures=0", "one more failure");
         peer.close();
         while (context.getBean(ClusterNode.class).coordinator().status().state()
                 != CoordinatorStatus.State.NO_MAJORITY) {
