@@ -53,8 +53,9 @@ final class Availability {
             }
             long waitedNanos = System.nanoTime() - startNanos;
             if (deadline.hasPassed()) {
-                throw new IllegalStateException("Timed out after " + deadline.timeout().toMillis()
-                        + " ms waiting for a majority of the voters. " + explain(node, ring, replica));
+                throw new IllegalStateException(
+                        "Timed out after " + deadline.timeout().toMillis()
+                                + " ms waiting for a majority of the voters. " + explain(node, ring, replica));
             }
             if (!isReported && waitedNanos > REPORT_NANOS) {
                 isReported = true;

@@ -105,7 +105,8 @@ public final class ClusterNode implements AutoCloseable {
         }
     }
 
-    private static NodeFramework run(@Nullable String name, Path configuration, NodeHome home, Deadline deadline, CountDownLatch inRing) {
+    private static NodeFramework run(
+            @Nullable String name, Path configuration, NodeHome home, Deadline deadline, CountDownLatch inRing) {
         boolean started = false;
         try {
             NettyPreload preload = new NettyPreload();

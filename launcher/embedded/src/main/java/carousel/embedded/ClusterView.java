@@ -354,7 +354,8 @@ final class ClusterView {
     synchronized Set<String> voterHosts() {
         Set<String> hosts = new TreeSet<>();
         list.members().stream()
-                .filter(member -> voters.contains(member.id()) && member.id() != own.self().id())
+                .filter(member -> voters.contains(member.id())
+                        && member.id() != own.self().id())
                 .forEach(member -> hosts.add(member.name()));
         return hosts;
     }
@@ -363,7 +364,8 @@ final class ClusterView {
     synchronized Set<String> missing(Collection<Integer> present) {
         Set<String> hosts = new TreeSet<>();
         list.members().stream()
-                .filter(member -> !present.contains(member.id()) && member.id() != own.self().id())
+                .filter(member -> !present.contains(member.id())
+                        && member.id() != own.self().id())
                 .filter(member -> !isFurtherPod(member) || voters.contains(member.id()))
                 .forEach(member -> hosts.add(member.name()));
         return hosts;

@@ -96,12 +96,12 @@ record LocalMember(Member member, @Nullable ServerSocket server) {
             }
             if (System.nanoTime() - deadlineNanos >= 0
                     || awaited.stream().noneMatch(member -> isHostName(member.name()))) {
-                throw new IllegalStateException(
-                        "This machine has none of the addresses " + names(awaited)
-                                + ". Add one of its addresses to the members, or select its member with NodeBuilder.localAddress."
-                                + (candidates.size() == 1 && isHostName(candidates.get(0).name())
-                                        ? " If that is the name of a service, it cannot be a member. " + NameAddresses.ADVICE
-                                        : ""));
+                throw new IllegalStateException("This machine has none of the addresses " + names(awaited)
+                        + ". Add one of its addresses to the members, or select its member with NodeBuilder.localAddress."
+                        + (candidates.size() == 1
+                                        && isHostName(candidates.get(0).name())
+                                ? " If that is the name of a service, it cannot be a member. " + NameAddresses.ADVICE
+                                : ""));
             }
             if (attempt == 0) {
                 LOG.warn("Waiting until a name resolves to an address of this machine: {}", names(awaited));

@@ -19,11 +19,12 @@ final class Majority {
         try {
             for (NodeStatus status = node.status(); !isReached(status); status = node.status()) {
                 if (deadline.hasPassed()) {
-                    throw new IllegalStateException("Timed out after " + deadline.timeout().toMillis()
-                            + " ms waiting for a majority of the members " + status.nodeNames()
-                            + ". The ring has the nodes "
-                            + status.ring().members()
-                            + ". Start more members, and check their addresses, port and key.");
+                    throw new IllegalStateException(
+                            "Timed out after " + deadline.timeout().toMillis()
+                                    + " ms waiting for a majority of the members " + status.nodeNames()
+                                    + ". The ring has the nodes "
+                                    + status.ring().members()
+                                    + ". Start more members, and check their addresses, port and key.");
                 }
                 Thread.sleep(POLL_MILLIS);
             }

@@ -204,7 +204,8 @@ final class MemberChanges implements NodeList {
                     .filter(node -> node.id() != nodeId && inRing.contains(node.id()))
                     .filter(node -> status.members().stream().noneMatch(member -> member.nodeId() == node.id()))
                     .toList();
-            Set<String> responding = ring.call(withoutMember.stream().map(Member::name).toList());
+            Set<String> responding =
+                    ring.call(withoutMember.stream().map(Member::name).toList());
             return withoutMember.stream()
                     .filter(node -> !responding.contains(node.name()))
                     .map(Member::id)

@@ -83,7 +83,9 @@ final class MemberFollower {
         lastContradiction = contradiction;
         members.warn("the exclusion", members.exclusion());
         Set<String> hosts = new HashSet<>();
-        if (++ticks % SERVICE_CALL_TICKS == 0 && discovery != null && status.leader() == members.self().id()) {
+        if (++ticks % SERVICE_CALL_TICKS == 0
+                && discovery != null
+                && status.leader() == members.self().id()) {
             hosts.add(discovery.service());
         }
         // The first instance behind a service is alone at its start.

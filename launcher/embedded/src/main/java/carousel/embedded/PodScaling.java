@@ -33,7 +33,8 @@ final class PodScaling {
 
     /** Returns whether a node is a pod of this StatefulSet beyond the initial size. */
     boolean isFurtherPod(int id, String name) {
-        return id > discovery.initialSize() && discovery.sibling(ownName, id).name().equals(name);
+        return id > discovery.initialSize()
+                && discovery.sibling(ownName, id).name().equals(name);
     }
 
     /** Forgets the absences, which mean nothing while this node has no majority. */

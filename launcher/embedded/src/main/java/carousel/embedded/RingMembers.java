@@ -400,7 +400,8 @@ final class RingMembers implements AutoCloseable {
     String exclusion() {
         return view.isSelfManaged()
                 ? null
-                : MemberConflicts.exclusion(self(), view.list(), fetched.values()).orElse(null);
+                : MemberConflicts.exclusion(self(), view.list(), fetched.values())
+                        .orElse(null);
     }
 
     @Nullable

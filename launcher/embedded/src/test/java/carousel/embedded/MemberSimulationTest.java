@@ -249,7 +249,8 @@ class MemberSimulationTest {
             }
             events.merge("healthy end", 1, Integer::sum);
             for (Pod pod : pods) {
-                // A pod that has seen an older state with a majority waits for all nodes of that state, or for a restart.
+                // A pod that has seen an older state with a majority waits for all nodes of that state, or for a
+                // restart.
                 if (set.histories.size() > 1 && pod.view.restriction().mustYield()) {
                     return;
                 }

@@ -84,8 +84,7 @@ final class SimulatedPods {
 
         /** Returns the address of a pod's name, or 0. Names of the other namespace resolve only if they differ. */
         int resolve(String name) {
-            Integer found = cache.computeIfAbsent(
-                    name, unused -> records.getOrDefault(name, otherRecords.get(name)));
+            Integer found = cache.computeIfAbsent(name, unused -> records.getOrDefault(name, otherRecords.get(name)));
             return found == null ? 0 : found;
         }
 
@@ -156,7 +155,8 @@ final class SimulatedPods {
         for (Pod candidate : ring) {
             SortedSet<Integer> founders = candidate.view.founders();
             List<Pod> agreeing = ring.stream()
-                    .filter(pod -> founders.contains(pod.id) && pod.view.founders().equals(founders))
+                    .filter(pod ->
+                            founders.contains(pod.id) && pod.view.founders().equals(founders))
                     .toList();
             if (ring.stream().allMatch(pod -> pod.volume.history == null)
                     && founders.contains(candidate.id)
