@@ -393,7 +393,7 @@ final class LockRequests {
             grant(request, queue.token());
         } else if (request.onlyIfFree) {
             tryOnce(request);
-        } else if (ticket != null && !(request.mayBeQueued && queue.tickets().contains(ticket))) {
+        } else if (ticket != null && !(request.mayBeQueued && queue.contains(ticket))) {
             send(request, LockAction.ENQUEUE); // Also after the majority has dropped the ticket during a partition.
         }
     }

@@ -7,6 +7,7 @@ import carousel.blocks.internal.admin.GroupAdministration;
 import carousel.blocks.internal.callbacks.AvailabilityEvents;
 import carousel.blocks.internal.callbacks.Callbacks;
 import carousel.blocks.internal.callbacks.MapWatch;
+import carousel.blocks.internal.callbacks.MapWatches;
 import carousel.blocks.internal.host.NodeList;
 import carousel.blocks.internal.objects.LockQueue;
 import carousel.blocks.internal.objects.ObjectCommands;
@@ -20,14 +21,10 @@ import carousel.blocks.internal.replication.ReplicaMember;
 import carousel.blocks.internal.replication.ReplicaStatus;
 import carousel.text.log.Futures;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -51,10 +48,7 @@ final class SharedObjects {
     private final LockRequests locks;
     private final AvailabilityEvents availability;
     private final Replica replica;
-
-    /** The watches of each table. The lists are immutable. */
-    private final Map<String, List<MapWatch<byte[]>>> watches = new ConcurrentHashMap<>();
-
+    private final MapWatches<byte[]> watches = new MapWatches<>(table -> machine.state().table(table));
     private final DeferredOperation.Context operations;
     private volatile boolean isLoaded;
 
@@ -192,22 +186,9 @@ final class SharedObjects {
     }
 
     Subscription watch(String table, String mapName, String prefix, MapWatch.Receiver<byte[]> receiver) {
-        MapWatch<byte[]> watch = new MapWatch<>(
-                mapName, prefix, () -> machine.state().table(table), value -> value.length, receiver, callbacks);
-        watches.merge(table, List.of(watch), (present, added) -> {
-            List<MapWatch<byte[]>> all = new ArrayList<>(present);
-            all.addAll(added);
-            return all;
-        });
-        watch.start();
-        return () -> {
-            watch.close();
-            watches.computeIfPresent(table, (name, present) -> {
-                List<MapWatch<byte[]>> rest = new ArrayList<>(present);
-                rest.remove(watch);
-                return rest.isEmpty() ? null : rest;
-            });
-        };
+        MapWatch<byte[]> watch = new MapWatch<>(mapName, prefix, value -> value.length, receiver, callbacks);
+        watches.add(table, watch);
+        return () -> watches.remove(table, watch);
     }
 
     CoordinatorStatus status() {
@@ -248,9 +229,7 @@ final class SharedObjects {
 
         @Override
         public void entriesChanged(String table, Collection<String> keys) {
-            for (MapWatch<byte[]> watch : watches.getOrDefault(table, List.of())) {
-                watch.entriesChanged(keys);
-            }
+            watches.entriesChanged(table, keys);
         }
 
         @Override
@@ -269,7 +248,7 @@ final class SharedObjects {
 
         @Override
         public void replaced() {
-            watches.values().forEach(ofTable -> ofTable.forEach(MapWatch::replaced));
+            watches.replaced();
             locks.replaced();
         }
 

@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the changes of one map to one listener, on the application's executor. Thread-safe; no method blocks.
+ * Passes the changes of one map to one listener, on the application's executor. Add it to {@link MapWatches} to
+ * start it. Thread-safe; no method blocks.
  *
  * <p>Changes are queued one by one, up to a limit. Beyond it, the queue ends with two versions of the map, and the
  * listener later receives their differences. The memory that a blocked listener holds therefore does not grow with the
@@ -37,7 +37,6 @@ public final class MapWatch<V> {
 
     private final String description;
     private final String prefix;
-    private final Supplier<Tree<V>> map;
     private final ToIntFunction<V> valueBytes;
     private final Receiver<V> receiver;
     private final Callbacks callbacks;
@@ -45,79 +44,61 @@ public final class MapWatch<V> {
     private volatile boolean isClosed;
 
     // All guarded by this.
-    /** The version of the map that the listener arrives at after the queue, or null before {@link #start}. */
-    private @Nullable Tree<V> latest;
-
-    /** Whether the queue ends with a comparison against {@link #latest}, which also covers any further change. */
-    private boolean isMerging;
+    /** If the queue ends with a comparison, the version that it leads to. Further changes only replace this. */
+    private @Nullable Tree<V> mergedVersion;
 
     private long backlogBytes;
 
-    /**
-     * @param map returns the current version of the map
-     * @param valueBytes returns the approximate size of a value
-     */
+    /** @param valueBytes returns the approximate size of a value */
     public MapWatch(
             String mapName,
             String prefix,
-            Supplier<Tree<V>> map,
             ToIntFunction<V> valueBytes,
             Receiver<V> receiver,
             Callbacks callbacks) {
         description = "listener of the map " + mapName;
         this.prefix = prefix;
-        this.map = map;
         this.valueBytes = valueBytes;
         this.receiver = receiver;
         this.callbacks = callbacks;
         calls = callbacks.newApplicationQueue();
     }
 
-    /** Reports the current entries. Call it after this object has begun to receive changes, so that none is missed. */
-    public synchronized void start() {
-        Tree<V> initial = map.get();
-        latest = initial;
+    String prefix() {
+        return prefix;
+    }
+
+    /** Reports the present entries. */
+    void start(Tree<V> initial) {
         calls.execute(() -> reportDifferences(Tree.empty(), initial));
     }
 
-    /** Reports that the current version differs from the previous one in at most this key. */
-    public void entryChanged(String key) {
-        entriesChanged(List.of(key));
-    }
-
-    /** Reports that the current version differs from the previous one in at most these keys, which are distinct. */
-    public synchronized void entriesChanged(Collection<String> keys) {
-        Tree<V> before = latest;
-        if (before == null) {
-            return;
-        }
-        Tree<V> after = map.get();
-        latest = after;
-        if (isMerging) {
+    /** Reports a version that differs in at most these keys with the prefix. The keys are distinct. */
+    synchronized void entriesChanged(Tree<V> before, Tree<V> after, Collection<String> keys) {
+        if (mergedVersion != null) {
+            mergedVersion = after;
             return;
         }
         List<Change<V>> changes = new ArrayList<>(keys.size());
         long bytes = 0;
         for (String key : keys) {
-            if (key.startsWith(prefix)) {
-                V previous = before.get(key);
-                V value = after.get(key);
-                if (!Objects.deepEquals(previous, value)) {
-                    changes.add(new Change<>(key, previous, value));
-                    bytes += EVENT_OVERHEAD_BYTES + 2L * key.length() + length(previous) + length(value);
-                }
+            V previous = before.get(key);
+            V value = after.get(key);
+            if (!Objects.deepEquals(previous, value)) {
+                changes.add(new Change<>(key, previous, value));
+                bytes += EVENT_OVERHEAD_BYTES + 2L * key.length() + length(previous) + length(value);
             }
         }
         if (!changes.isEmpty()) {
-            enqueue(before, changes, bytes);
+            enqueue(before, after, changes, bytes);
         }
     }
 
     /** Queues all changes of one version or none, because a merge starts from a whole version and would repeat some. */
-    private void enqueue(Tree<V> before, List<Change<V>> changes, long bytes) {
+    private void enqueue(Tree<V> before, Tree<V> after, List<Change<V>> changes, long bytes) {
         if (backlogBytes + bytes > Limits.MAX_LISTENER_BACKLOG_BYTES) {
             LOG.warn("The {} is blocked or slow. It will receive only the latest value of each key", description);
-            mergeFrom(before);
+            replaced(before, after);
             return;
         }
         backlogBytes += bytes;
@@ -135,29 +116,24 @@ public final class MapWatch<V> {
         backlogBytes -= bytes;
     }
 
-    /** Reports that the current version may differ from the previous one in any key. */
-    public synchronized void replaced() {
-        Tree<V> before = latest;
-        if (before != null) {
-            latest = map.get();
-            if (!isMerging) {
-                mergeFrom(before);
-            }
+    /** Reports a version that may differ in any key. */
+    synchronized void replaced(Tree<V> before, Tree<V> after) {
+        boolean isMerging = mergedVersion != null;
+        mergedVersion = after;
+        if (!isMerging) {
+            calls.execute(() -> reportMerged(before));
         }
     }
 
-    private void mergeFrom(Tree<V> before) {
-        isMerging = true;
-        calls.execute(() -> {
-            Tree<V> after;
-            synchronized (this) {
-                after = latest;
-                isMerging = false;
-            }
-            if (after != null) {
-                reportDifferences(before, after);
-            }
-        });
+    private void reportMerged(Tree<V> before) {
+        Tree<V> after;
+        synchronized (this) {
+            after = mergedVersion;
+            mergedVersion = null;
+        }
+        if (after != null) {
+            reportDifferences(before, after);
+        }
     }
 
     /** Reports the keys that differ, in ascending order. */
@@ -197,9 +173,9 @@ public final class MapWatch<V> {
         calls.execute(task);
     }
 
-    /** Discards the queued changes and ignores further ones. */
-    public synchronized void close() {
+    /** Discards the queued changes. */
+    synchronized void close() {
         isClosed = true;
-        latest = null;
+        mergedVersion = null;
     }
 }

@@ -68,7 +68,7 @@ public final class LockTable implements StateMachine {
         byte kind = command.get();
         Ticket ticket = new Ticket(command.getLong(), owner(sender));
         Ticket before = queue.holder();
-        LockQueue after = kind == ENQUEUE ? queue.with(ticket, stamp) : queue.without(ticket::equals, stamp);
+        LockQueue after = kind == ENQUEUE ? queue.with(ticket, stamp) : queue.without(ticket, stamp);
         queue = after;
         Ticket holder = after.holder();
         if (holder != null && !holder.equals(before)) {
@@ -80,7 +80,7 @@ public final class LockTable implements StateMachine {
     @Override
     public void membersChanged(List<GroupMember> members, long stamp) {
         LockQueue after =
-                queue.without(ticket -> !members.contains(ticket.member().address()), stamp);
+                queue.withoutAll(ticket -> !members.contains(ticket.member().address()), stamp);
         queue = after;
         watcher.replaced();
     }
@@ -109,7 +109,7 @@ public final class LockTable implements StateMachine {
             ReplicaMember member = owner(new GroupMember(bytes.getInt(), bytes.getInt()));
             tickets.add(new Ticket(bytes.getLong(), member));
         }
-        queue = new LockQueue(tickets, token);
+        queue = LockQueue.of(tickets, token);
         watcher.replaced();
     }
 }

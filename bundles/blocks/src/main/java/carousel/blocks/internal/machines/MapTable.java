@@ -6,6 +6,7 @@ import carousel.api.cpg.GroupMember;
 import carousel.blocks.StateMachine;
 import carousel.blocks.internal.callbacks.Callbacks;
 import carousel.blocks.internal.callbacks.MapWatch;
+import carousel.blocks.internal.callbacks.MapWatches;
 import carousel.blocks.internal.objects.Tree;
 import carousel.blocks.internal.objects.Utf8;
 import carousel.blocks.internal.replication.ChunkedSnapshots;
@@ -13,6 +14,7 @@ import carousel.text.wire.Decoder;
 import carousel.text.wire.Encoder;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -39,6 +41,10 @@ public final class MapTable implements StateMachine, ChunkedSnapshots {
     /** The command that sets or removes a key only if it has the expected value. */
     public static final byte REPLACE = 1;
 
+    /** The only table of {@link #watches}. */
+    private static final String TABLE = "";
+
+    private final MapWatches<String> watches;
     private final @Nullable MapWatch<String> watch;
     private final long maxBytes;
 
@@ -48,9 +54,10 @@ public final class MapTable implements StateMachine, ChunkedSnapshots {
 
     public MapTable(String name, MapWatch.@Nullable Receiver<String> listener, long maxBytes, Callbacks callbacks) {
         this.maxBytes = maxBytes;
-        watch = listener == null ? null : new MapWatch<>(name, "", () -> values, String::length, listener, callbacks);
+        watches = new MapWatches<>(table -> values);
+        watch = listener == null ? null : new MapWatch<>(name, "", String::length, listener, callbacks);
         if (watch != null) {
-            watch.start();
+            watches.add(TABLE, watch);
         }
     }
 
@@ -111,9 +118,7 @@ public final class MapTable implements StateMachine, ChunkedSnapshots {
             }
             bytes = after;
             values = values.with(key, value);
-            if (watch != null) {
-                watch.entryChanged(key);
-            }
+            watches.entriesChanged(TABLE, List.of(key));
         }
         return new Encoder().putNullableBytes(utf8(before)).toArray();
     }
@@ -162,9 +167,7 @@ public final class MapTable implements StateMachine, ChunkedSnapshots {
             public void finish() {
                 values = loaded;
                 bytes = loadedBytes;
-                if (watch != null) {
-                    watch.replaced();
-                }
+                watches.replaced();
             }
         };
     }

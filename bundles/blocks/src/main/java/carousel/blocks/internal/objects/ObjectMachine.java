@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -148,7 +149,7 @@ public final class ObjectMachine implements Machine {
             // The operator saw an older state. The token keeps the command from hitting a later holder.
             if (queue.isHeldWith(token)) {
                 setLock(name, queue.withoutHolder(stamp));
-                observer.lockRevoked(queue.tickets().get(0));
+                observer.lockRevoked(Objects.requireNonNull(queue.holder()));
                 result = ACCEPTED;
             }
         }
@@ -170,7 +171,7 @@ public final class ObjectMachine implements Machine {
     private void changeLock(int kind, String name, Ticket ticket, long stamp) {
         LockQueue queue = state.lock(name);
         if (kind == ObjectCommands.RELEASE) {
-            setLock(name, queue.without(ticket::equals, stamp));
+            setLock(name, queue.without(ticket, stamp));
         } else if (kind == ObjectCommands.ENQUEUE || queue.holder() == null) {
             setLock(name, queue.with(ticket, stamp));
         }
@@ -201,7 +202,7 @@ public final class ObjectMachine implements Machine {
             }
         }
         for (Map.Entry<String, LockQueue> lock : state.locks().entries()) {
-            setLock(lock.getKey(), lock.getValue().without(ticket -> !present.contains(ticket.member()), stamp));
+            setLock(lock.getKey(), lock.getValue().withoutAll(ticket -> !present.contains(ticket.member()), stamp));
         }
     }
 

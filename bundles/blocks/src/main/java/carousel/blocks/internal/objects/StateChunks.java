@@ -144,7 +144,7 @@ final class StateChunks {
                     case EPHEMERAL -> state = state.withOwner(source.getString(), source.getString(), member(source));
                     case TICKET -> tickets.add(new Ticket(source.getLong(), member(source)));
                     case LOCK -> {
-                        state = state.withLock(source.getString(), new LockQueue(tickets, source.getLong()));
+                        state = state.withLock(source.getString(), LockQueue.of(tickets, source.getLong()));
                         tickets = new ArrayList<>();
                     }
                     case STAGING -> {

@@ -1,5 +1,6 @@
 package carousel.blocks.internal.objects;
 
+import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NoSuchElementException;
@@ -37,6 +38,11 @@ public final class Tree<V> {
     /** Returns a tree without entries. */
     public static <V> Tree<V> empty() {
         return new Tree<>(TreeNode.EMPTY, 0, 0);
+    }
+
+    /** Returns a key of fixed length that sorts like a number, which must not be negative. */
+    static String sortKey(long number) {
+        return HexFormat.of().toHexDigits(number);
     }
 
     /** Returns the number of entries, in constant time. */
@@ -156,6 +162,11 @@ public final class Tree<V> {
         return node.size() <= MAX_SLOTS
                 ? TreeNode.parent(node)
                 : TreeNode.parent(node.splice(half, node.size(), TreeNode.EMPTY), node.splice(0, half, TreeNode.EMPTY));
+    }
+
+    /** Returns the entry with the lowest key, or null if the tree is empty. */
+    Map.@Nullable Entry<String, V> first() {
+        return size == 0 ? null : new PrefixIterator("").next();
     }
 
     /** Returns all entries in the order of their keys. */

@@ -23,6 +23,7 @@ class MapWatchTest {
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final Callbacks callbacks = new Callbacks(tasks::add, null, (delay, task) -> () -> {});
     private Tree<Integer> map = Tree.empty();
+    private final MapWatches<Integer> watches = new MapWatches<>(table -> map);
 
     private void runTasks() {
         while (!tasks.isEmpty()) {
@@ -32,14 +33,14 @@ class MapWatchTest {
 
     /** Each value counts as one MiB, so a few changes fill the backlog. */
     private MapWatch<Integer> start(String prefix, MapWatch.Receiver<Integer> receiver) {
-        MapWatch<Integer> watch = new MapWatch<>("map", prefix, () -> map, value -> 1 << 20, receiver, callbacks);
-        watch.start();
+        MapWatch<Integer> watch = new MapWatch<>("map", prefix, value -> 1 << 20, receiver, callbacks);
+        watches.add("map", watch);
         return watch;
     }
 
-    private void set(MapWatch<Integer> watch, String key, @Nullable Integer value) {
+    private void set(String key, @Nullable Integer value) {
         map = map.with(key, value);
-        watch.entryChanged(key);
+        watches.entriesChanged("map", List.of(key));
     }
 
     @Test
@@ -50,13 +51,13 @@ class MapWatchTest {
             events.add(key + " " + previous + " " + value);
             throw new AssertionError("This listener fails on purpose.");
         });
-        set(watch, "a1", 2);
-        set(watch, "a1", 2);
-        set(watch, "b", 2);
-        set(watch, "a1", null);
+        set("a1", 2);
+        set("a1", 2);
+        set("b", 2);
+        set("a1", null);
         runTasks();
-        set(watch, "a2", 1);
-        watch.close();
+        set("a2", 1);
+        watches.remove("map", watch);
         runTasks();
         assertEquals(List.of("a1 null 1", "a1 1 2", "a1 2 null"), events);
         assertEquals(3, callbacks.listenerFailures());
@@ -66,16 +67,16 @@ class MapWatchTest {
     void blockedListenerGetsFewEventsAndArrivesAtTheCurrentEntries() {
         Map<String, Integer> copy = new HashMap<>();
         List<Boolean> isConsistent = new ArrayList<>();
-        MapWatch<Integer> watch = start("", (key, previous, value) -> {
+        start("", (key, previous, value) -> {
             isConsistent.add(Objects.equals(previous, value == null ? copy.remove(key) : copy.put(key, value)));
         });
         Random random = new Random(1);
         for (int round = 0; round < 100; round++) {
             for (int i = random.nextInt(500); i > 0; i--) {
-                set(watch, "key" + random.nextInt(10), random.nextInt(3) == 0 ? null : i);
+                set("key" + random.nextInt(10), random.nextInt(3) == 0 ? null : i);
                 if (random.nextInt(100) == 0) {
                     map = Tree.<Integer>empty().with("key" + random.nextInt(10), -i);
-                    watch.replaced();
+                    watches.replaced();
                 }
             }
             isConsistent.clear();
@@ -90,18 +91,51 @@ class MapWatchTest {
     @Test
     void versionWithSeveralKeysIsReportedOnceAlthoughItOverflowsTheBacklog() {
         List<String> events = new ArrayList<>();
-        MapWatch<Integer> watch = start("", (key, previous, value) -> events.add(key));
+        start("", (key, previous, value) -> events.add(key));
         runTasks();
         List<String> keys = new ArrayList<>();
         for (int i = 10; i < 40; i++) {
             keys.add("key" + i);
             map = map.with("key" + i, i);
             if (keys.size() % 10 == 0) {
-                watch.entriesChanged(keys.subList(keys.size() - 10, keys.size()));
+                watches.entriesChanged("map", keys.subList(keys.size() - 10, keys.size()));
             }
         }
         runTasks();
         assertEquals(keys, events);
+    }
+
+    @Test
+    void eachKeyReachesExactlyTheWatchesOfItsPrefixes() {
+        Random random = new Random(1);
+        List<String> prefixes = new ArrayList<>();
+        List<String> notified = new ArrayList<>();
+        for (int i = 0; i < 60; i++) {
+            String prefix = randomKey(random);
+            MapWatch<Integer> watch = start(prefix, (key, previous, value) -> notified.add(prefix));
+            if (i % 3 == 0) {
+                watches.remove("map", watch);
+                watches.remove("map", watch);
+            } else {
+                prefixes.add(prefix);
+            }
+        }
+        for (int i = 0; i < 1000; i++) {
+            String key = randomKey(random);
+            notified.clear();
+            set(key, i);
+            runTasks();
+            assertEquals(
+                    prefixes.stream().filter(key::startsWith).sorted().toList(),
+                    notified.stream().sorted().toList(),
+                    key);
+        }
+    }
+
+    private static String randomKey(Random random) {
+        StringBuilder key = new StringBuilder();
+        random.ints(random.nextInt(6), 'a', 'd').forEach(key::appendCodePoint);
+        return key.toString();
     }
 
     @Test

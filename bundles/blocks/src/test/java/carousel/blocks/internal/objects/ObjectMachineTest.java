@@ -85,7 +85,7 @@ class ObjectMachineTest {
         assertEquals(300, copy.state().table("table0").size());
         assertEquals(0, copy.state().ephemerals().size());
         assertEquals(
-                new LockQueue(before.lock("a").tickets().subList(1, 2), 2000),
+                LockQueue.of(before.lock("a").tickets().subList(1, 2), 2000),
                 copy.state().lock("a"));
     }
 
