@@ -43,7 +43,8 @@ public final class DistributedLock {
      * Takes the lock if it is free. Blocks for one round trip to a majority, and is not interruptible.
      *
      * @return the handle, or empty if the lock has a holder
-     * @throws NotAppliedException if no majority is reachable
+     * @throws NotAppliedException if no majority is reachable; at the latest half a second after this member has
+     *     become unavailable
      */
     public Optional<LockHandle> tryAcquire() {
         try {
@@ -55,6 +56,9 @@ public final class DistributedLock {
 
     /**
      * Blocks until the lock is granted or the timeout expires. The request also waits while no majority is reachable.
+     *
+     * <p>A free lock is granted however short the timeout is. To that end, an available member waits up to five further
+     * seconds for the first response of the majority.
      *
      * @param timeout zero has the meaning of {@link #tryAcquire()}
      * @return the handle, or empty after the timeout

@@ -45,6 +45,12 @@ final class LockRequests {
     private static final Logger LOG = LoggerFactory.getLogger(LockRequests.class);
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
+    /** How long a request may wait after its timeout to learn whether the lock was free. It outlasts an election. */
+    private static final Duration FIRST_ATTEMPT_GRACE = Duration.ofSeconds(5);
+
+    /** How long a request for a free lock waits for a member that is no longer available, but may be returning. */
+    private static final Duration UNAVAILABLE_GRACE = Duration.ofMillis(500);
+
     /** The replicated queues. */
     interface Queues {
         /** Returns the local copy of the locks that have a holder. */
@@ -80,6 +86,7 @@ final class LockRequests {
     private long handledInterruptions;
     private BooleanSupplier period = () -> false;
     private boolean isSuspended;
+    private boolean hasBeenAvailable;
     private @Nullable RuntimeException end;
 
     /** This member, or null while it is not available. */
@@ -126,6 +133,13 @@ final class LockRequests {
         private boolean mayBeQueued;
         private boolean isSending;
         private boolean awaitsCalls;
+        private boolean awaitsAvailability;
+
+        /** Whether the group has applied one of this request's commands. */
+        private boolean isAnswered;
+
+        /** Whether the timeout has passed, so that only the command in flight can still get the lock. */
+        private boolean isOverdue;
 
         /** Whether a suspended member is giving up a ticket that has reached the head of its queue. */
         private boolean isYielding;
@@ -214,7 +228,7 @@ final class LockRequests {
         serial.execute(() -> {
             requests.put(request.number, request);
             if (timeout != null && !onlyIfFree) {
-                request.cancelTimer = callbacks.schedule(timeout, () -> serial.execute(() -> expire(request)));
+                startTimer(request, timeout, () -> expire(request));
             }
             advance(request);
         });
@@ -222,7 +236,30 @@ final class LockRequests {
     }
 
     private void expire(Request request) {
-        if (!request.outcome.isDone()) {
+        if (request.outcome.isDone()) {
+            return;
+        }
+        if (request.isSending && !request.isAnswered && !request.isOverdue) {
+            // A timeout that is shorter than one commit would otherwise report a free lock as taken.
+            request.isOverdue = true;
+            startTimer(request, FIRST_ATTEMPT_GRACE, () -> expire(request));
+        } else {
+            abandon(request, false);
+        }
+        advance(request);
+    }
+
+    private void startTimer(Request request, Duration delay, Runnable task) {
+        request.cancelTimer = callbacks.schedule(delay, () -> serial.execute(task));
+    }
+
+    /** The command in flight would fail only after the operation timeout, because it may still be applied. */
+    private void failIfUnavailable(Request request) {
+        request.awaitsAvailability = false;
+        if (self == null && !request.outcome.isDone()) {
+            request.outcome.completeExceptionally(new NotAppliedException(
+                    CorosyncStatus.TRY_AGAIN,
+                    "The request for the lock was withdrawn, because this member does not reach a majority."));
             abandon(request, false);
             advance(request);
         }
@@ -292,6 +329,7 @@ final class LockRequests {
         serial.execute(() -> {
             period = newPeriod;
             self = member;
+            hasBeenAvailable = true;
             advanceAll();
         });
     }
@@ -375,9 +413,16 @@ final class LockRequests {
             request.outcome.completeExceptionally(new NotAppliedException(status, "This member is leaving its group."));
             abandon(request, false);
         }
+        if (request.isOverdue && !request.outcome.isDone() && (ticket == null || !(request.isSending || isFirst))) {
+            abandon(request, false);
+        }
         if (!request.isWanted) {
             withdraw(request);
             return;
+        }
+        if (request.onlyIfFree && ticket == null && hasBeenAvailable && !request.awaitsAvailability) {
+            request.awaitsAvailability = true;
+            startTimer(request, UNAVAILABLE_GRACE, () -> failIfUnavailable(request));
         }
         if (handle != null || request.isSending) {
             return;
@@ -486,6 +531,7 @@ final class LockRequests {
                     if (failure == null) {
                         request.mayBeQueued = action != LockAction.RELEASE;
                         request.isYielding = false;
+                        request.isAnswered = true;
                         resume(request);
                     } else {
                         failed(request, Futures.cause(failure), mayHaveBeenQueued);

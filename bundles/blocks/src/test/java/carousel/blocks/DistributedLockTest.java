@@ -60,6 +60,44 @@ class DistributedLockTest {
         assertEquals(0, cluster.node(3).status().acquiredLocks());
     }
 
+    /** Delays all commits by more than the timeout, and returns the outcome. */
+    private Optional<LockHandle> tryDuringInterruption(int node) {
+        cluster.group.cutLinks(List.of(Set.of(1), Set.of(2), Set.of(3), Set.of(4)));
+        CompletableFuture<Optional<LockHandle>> request = lock(node).tryAcquireAsync(Duration.ofMillis(1));
+        cluster.group.advance(100);
+        cluster.group.cutLinks(List.of());
+        return cluster.await(request);
+    }
+
+    @Test
+    void timeoutShorterThanACommitGetsAFreeLockButDoesNotWaitForATakenOne() {
+        LockHandle held = tryDuringInterruption(2).orElseThrow();
+        assertEquals(Optional.empty(), tryDuringInterruption(3));
+        cluster.settle();
+        assertTrue(held.isHeld());
+        assertEquals(0, cluster.node(3).status().waitingLockRequests());
+    }
+
+    @Test
+    void attemptsEndSoonAfterTheMemberBecomesUnavailableAndLeaveNoTicket() {
+        cluster.group.cutLinks(List.of(Set.of(1, 2, 4), Set.of(3)));
+        CompletableFuture<Optional<LockHandle>> sent = lock(3).tryAcquireAsync();
+        CompletableFuture<Optional<LockHandle>> timed = lock(3).tryAcquireAsync(Duration.ofMillis(1));
+        while (cluster.node(3).isAvailable()) {
+            cluster.group.advance(100);
+        }
+        CompletableFuture<Optional<LockHandle>> later = lock(3).tryAcquireAsync();
+        cluster.group.advance(1000);
+        assertTrue(sent.isDone() && timed.isDone() && later.isDone());
+        cluster.failure(NotAppliedException.class, sent);
+        cluster.failure(NotAppliedException.class, later);
+        assertEquals(Optional.empty(), timed.join());
+        cluster.group.cutLinks(List.of());
+        cluster.settle();
+        assertTrue(cluster.await(lock(1).tryAcquireAsync()).isPresent());
+        assertEquals(0, cluster.node(3).status().waitingLockRequests());
+    }
+
     @Test
     void isolatedHolderLosesTheLockAndItsWaitersQueueAgain() {
         LockHandle held = cluster.await(lock(3).acquireAsync());
