@@ -4,8 +4,11 @@ import static carousel.blocks.internal.objects.ObjectCommands.CONDITIONAL;
 import static carousel.blocks.internal.objects.ObjectCommands.EPHEMERAL;
 
 import carousel.api.CorosyncStatus;
+import carousel.blocks.internal.objects.NewerCommands;
 import carousel.blocks.internal.objects.ObjectCommands;
 import carousel.blocks.internal.objects.SharedState;
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
@@ -119,7 +122,7 @@ public final class DistributedMap<V> {
         return set(key, 0, Optional.of(value)).await();
     }
 
-    /** Runs {@link #put} without blocking. */
+    /** Runs {@link #put(String, Object)} without blocking. */
     public CompletableFuture<Optional<V>> putAsync(String key, V value) {
         return set(key, 0, Optional.of(value)).async();
     }
@@ -129,7 +132,7 @@ public final class DistributedMap<V> {
         return set(key, CONDITIONAL, Optional.of(value)).await();
     }
 
-    /** Runs {@link #putIfAbsent} without blocking. */
+    /** Runs {@link #putIfAbsent(String, Object)} without blocking. */
     public CompletableFuture<Optional<V>> putIfAbsentAsync(String key, V value) {
         return set(key, CONDITIONAL, Optional.of(value)).async();
     }
@@ -150,7 +153,7 @@ public final class DistributedMap<V> {
         return set(key, EPHEMERAL, Optional.of(value)).async();
     }
 
-    /** Combines {@link #putEphemeral} with the condition and the result of {@link #putIfAbsent}. */
+    /** Combines {@link #putEphemeral} with the condition and the result of {@link #putIfAbsent(String, Object)}. */
     public Optional<V> putEphemeralIfAbsent(String key, V value) {
         return set(key, EPHEMERAL | CONDITIONAL, Optional.of(value)).await();
     }
@@ -206,6 +209,60 @@ public final class DistributedMap<V> {
                 },
                 previous -> Arrays.equals(previous, encoded.get()));
     }
+
+    // ---- Writes with a time to live
+
+    /**
+     * Sets an entry that is removed after a time, and returns the previous value. A later write to the key replaces the
+     * time, and a write without one makes the entry permanent.
+     *
+     * <p>The removal is a write of the group, so all members and watches see it at the same point. It never comes early,
+     * and normally at most 0.2 s late. It needs a majority, and time in which all members are stopped does not count.
+     *
+     * @throws IllegalArgumentException if the time is not positive
+     * @throws NotAppliedException also while a member of a release before 0.5.0 is in the group
+     */
+    public Optional<V> put(String key, V value, Duration timeToLive) {
+        objects.awaitJoined();
+        return setExpiring(key, 0, value, timeToLive, () -> {}).await();
+    }
+
+    /**
+     * Runs {@link #put(String, Object, Duration)} without blocking. While this member is still joining, it cannot know
+     * the releases of the others, so the future fails with {@link NotAppliedException}.
+     */
+    public CompletableFuture<Optional<V>> putAsync(String key, V value, Duration timeToLive) {
+        return setExpiring(key, 0, value, timeToLive, objects::requireJoined).async();
+    }
+
+    /**
+     * Combines {@link #put(String, Object, Duration)} with the condition and the result of {@link #putIfAbsent(String,
+     * Object)}. A present entry keeps its time.
+     */
+    public Optional<V> putIfAbsent(String key, V value, Duration timeToLive) {
+        objects.awaitJoined();
+        return setExpiring(key, CONDITIONAL, value, timeToLive, () -> {}).await();
+    }
+
+    /** Runs {@link #putIfAbsent(String, Object, Duration)} like {@link #putAsync(String, Object, Duration)}. */
+    public CompletableFuture<Optional<V>> putIfAbsentAsync(String key, V value, Duration timeToLive) {
+        return setExpiring(key, CONDITIONAL, value, timeToLive, objects::requireJoined).async();
+    }
+
+    private DeferredOperation<Optional<V>> setExpiring(
+            String key, int flags, V value, Duration timeToLive, Runnable precondition) {
+        return objects.write(
+                limit -> {
+                    ByteBuffer command = ObjectCommands.putExpiring(
+                            table, Limits.checkKey(key), limit, flags, encode(value), Limits.checkTimeToLive(timeToLive));
+                    precondition.run();
+                    NewerCommands.requireExpirySupport(objects.replica().status(), "A time to live");
+                    return command;
+                },
+                previous -> decodePrevious(key, previous));
+    }
+
+    // ---- Encoding
 
     private byte @Nullable [] encodeIfPresent(Optional<V> value) {
         return value.isPresent() ? encode(value.get()) : null;

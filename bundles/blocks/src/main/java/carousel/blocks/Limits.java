@@ -1,9 +1,11 @@
 package carousel.blocks;
 
 import carousel.api.CorosyncStatus;
+import carousel.blocks.internal.objects.Expiries;
 import carousel.blocks.internal.objects.SharedState;
 import carousel.blocks.internal.objects.Utf8;
 import carousel.blocks.internal.replication.Replica;
+import java.time.Duration;
 
 /** The limits of a {@link Coordinator}. An operation that exceeds one fails with a {@link LimitExceededException}. */
 public final class Limits {
@@ -64,6 +66,16 @@ public final class Limits {
     static byte[] checkValue(byte[] value) {
         checkLength("encoded value", value.length, "MAX_VALUE_BYTES", MAX_VALUE_BYTES);
         return value;
+    }
+
+    /** Returns a time to live in milliseconds. It is rounded up, with one more for the rounding of the clocks. */
+    static long checkTimeToLive(Duration time) {
+        if (time.isNegative() || time.isZero()) {
+            throw new IllegalArgumentException("The time to live is " + time + ", expected more than 0.");
+        }
+        return time.compareTo(Duration.ofMillis(Expiries.MAX_MILLIS - 2)) >= 0
+                ? Expiries.MAX_MILLIS
+                : time.plusNanos(999_999).toMillis() + 1;
     }
 
     static long checkTransaction(long bytes) {

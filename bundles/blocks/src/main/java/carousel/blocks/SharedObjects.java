@@ -9,6 +9,8 @@ import carousel.blocks.internal.callbacks.Callbacks;
 import carousel.blocks.internal.callbacks.MapWatch;
 import carousel.blocks.internal.callbacks.MapWatches;
 import carousel.blocks.internal.host.NodeList;
+import carousel.blocks.internal.objects.Expiries;
+import carousel.blocks.internal.objects.ExpiryTimer;
 import carousel.blocks.internal.objects.LockQueue;
 import carousel.blocks.internal.objects.ObjectCommands;
 import carousel.blocks.internal.objects.ObjectMachine;
@@ -47,22 +49,27 @@ final class SharedObjects {
     private final ObjectMachine machine = new ObjectMachine(new Observer());
     private final LockRequests locks;
     private final AvailabilityEvents availability;
+    private final ExpiryTimer expiryTimer;
     private final Replica replica;
     private final MapWatches<byte[]> watches = new MapWatches<>(table -> machine.state().table(table));
     private final DeferredOperation.Context operations;
     private volatile boolean isLoaded;
 
     /** @param opener opens a replica whose futures complete on a direct executor */
-    SharedObjects(Function<Machine, Replica> opener, Callbacks callbacks, long maxStateBytes) {
+    SharedObjects(Function<Machine, Replica> opener, Environment environment, Callbacks callbacks, long maxStateBytes) {
         this.callbacks = callbacks;
         this.maxStateBytes = maxStateBytes;
         operations = new DeferredOperation.Context(callbacks);
         availability = new AvailabilityEvents(callbacks);
         locks = new LockRequests(new Queues(), callbacks, 0); // The incarnation makes the tickets of a process unique.
+        expiryTimer = new ExpiryTimer(this::openedReplica, environment, callbacks::runOwn);
         synchronized (this) { // The replica's threads start here, and can call the observer before the assignment.
             replica = opener.apply(machine);
         }
-        Futures.whenDone(replica.closed(), LOG, "Ending the lock requests", (closed, failure) -> endLockRequests());
+        Futures.whenDone(replica.closed(), LOG, "Ending the lock requests", (closed, failure) -> {
+            expiryTimer.close();
+            endLockRequests();
+        });
     }
 
     /** Fails all lock requests with the reason why the replica has left its group. */
@@ -72,6 +79,11 @@ final class SharedObjects {
     }
 
     Replica replica() {
+        return replica;
+    }
+
+    /** Returns the replica to a thread that it may have started before the constructor has returned. */
+    private synchronized Replica openedReplica() {
         return replica;
     }
 
@@ -113,6 +125,13 @@ final class SharedObjects {
             throw new NotAppliedException(
                     CorosyncStatus.TRY_AGAIN,
                     "This member is not available yet. " + replica.status().reason());
+        }
+    }
+
+    /** Blocks while {@link #isJoining} is true, as a plain write would, so that the releases of the others are known. */
+    void awaitJoined() {
+        if (isJoining()) {
+            read(state -> state).await();
         }
     }
 
@@ -233,6 +252,11 @@ final class SharedObjects {
         }
 
         @Override
+        public void expiriesChanged(Expiries expiries, @Nullable ReplicaMember advancer) {
+            expiryTimer.changed(expiries, advancer != null && advancer.equals(self));
+        }
+
+        @Override
         public void lockGranted(String name, LockQueue.Ticket holder) {
             if (holder.member().equals(self)) {
                 locks.granted(name, holder);
@@ -259,9 +283,7 @@ final class SharedObjects {
             }
             self = member;
             isLoaded = true;
-            synchronized (SharedObjects.this) {
-                locks.available(member, replica.availability());
-            }
+            locks.available(member, openedReplica().availability());
             availability.set(true);
         }
 

@@ -4,6 +4,7 @@ import carousel.blocks.internal.objects.NewerCommands;
 import carousel.blocks.internal.objects.ObjectCommands;
 import carousel.blocks.internal.objects.TransactionCommand;
 import carousel.blocks.internal.objects.Utf8;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ public final class Transaction {
     private final SharedObjects objects;
     private final TransactionCommand command;
     private long sizeBytes;
+    private boolean hasTimeToLive;
 
     /** The steps that were begun but not added. Without one of them, a write could lose its condition. */
     private int incompleteSteps;
@@ -67,10 +69,22 @@ public final class Transaction {
         return condition(map, key, null);
     }
 
-    /** Sets the value of a key. The entry is permanent afterwards, even if it was ephemeral. */
+    /** Sets the value of a key. The entry is permanent afterwards, even if it was ephemeral or expiring. */
     public <V> Transaction put(DistributedMap<V> map, String key, V value) {
         incompleteSteps++;
         return write(map, key, map.encode(value));
+    }
+
+    /** Sets the value of a key with a time to live; see {@link DistributedMap#put(String, Object, Duration)}. */
+    public <V> Transaction put(DistributedMap<V> map, String key, V value, Duration timeToLive) {
+        incompleteSteps++;
+        long timeToLiveMillis = Limits.checkTimeToLive(timeToLive);
+        byte[] encoded = map.encode(value);
+        check(map, key, encoded);
+        sizeBytes = Limits.checkTransaction(sizeBytes + Long.BYTES);
+        command.setExpiring(map.table(), key, encoded, timeToLiveMillis);
+        hasTimeToLive = true;
+        return added();
     }
 
     /** Removes a key. It is no failure if the key is absent. */
@@ -122,9 +136,7 @@ public final class Transaction {
      * @throws NotAppliedException also while a member of release 0.3.0 is in the group
      */
     public boolean commit() {
-        if (objects.isJoining()) { // The read waits, as a plain write would, until the other members are known.
-            objects.read(state -> state).await();
-        }
+        objects.awaitJoined();
         return operation(() -> {}).await();
     }
 
@@ -145,6 +157,9 @@ public final class Transaction {
                     }
                     precondition.run();
                     NewerCommands.requireSupport(objects.replica().status(), "A transaction");
+                    if (hasTimeToLive) {
+                        NewerCommands.requireExpirySupport(objects.replica().status(), "A time to live");
+                    }
                     return command.toBuffer();
                 },
                 ObjectCommands::isAccepted);

@@ -50,6 +50,7 @@ class OlderMembersTest {
         ReplicaSettings settings = ReplicaSettings.of(Coordinator.DEFAULT_GROUP, Voters.NONE, Runnable::run);
         SharedObjects objects = new SharedObjects(
                 machine -> withOlderNodes(GroupReplica.open(cluster.group.cpg(4), settings, machine, environment)),
+                environment,
                 SimulatedCallbacks.of(cluster.group),
                 Limits.DEFAULT_MAX_STATE_BYTES);
         GroupAdministration administration =

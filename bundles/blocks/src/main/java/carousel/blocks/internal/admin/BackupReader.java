@@ -3,6 +3,7 @@ package carousel.blocks.internal.admin;
 import carousel.blocks.Limits;
 import carousel.blocks.admin.Administration.Backup;
 import carousel.blocks.internal.objects.EntryBatch;
+import carousel.blocks.internal.objects.Expiries;
 import carousel.blocks.internal.objects.ObjectNames;
 import carousel.blocks.internal.objects.SharedState;
 import carousel.blocks.internal.objects.Utf8;
@@ -36,7 +37,7 @@ final class BackupReader implements Closeable {
      * @param stateBytes the size of the entries, as {@code maxStateBytes} counts it
      * @param checksum covers the whole file
      */
-    record Summary(Backup backup, long stamp, long stateBytes, long checksum) {}
+    record Summary(Backup backup, long stamp, long stateBytes, boolean hasExpiries, long checksum) {}
 
     private final Path file;
     private final InputStream in;
@@ -45,6 +46,7 @@ final class BackupReader implements Closeable {
     private long recordOffset;
     private int recordKind;
 
+    private boolean hasExpiries;
     private String group = "";
     private long createdMillis;
     private long stamp;
@@ -101,9 +103,11 @@ final class BackupReader implements Closeable {
         checksum.update(start);
         // The checksum comes first, so that a damaged version is not mistaken for a newer one.
         int version = new Decoder(readChecked(Integer.BYTES)).getInt();
-        if (version != BackupFormat.VERSION) {
+        hasExpiries = version == BackupFormat.VERSION_WITH_EXPIRIES;
+        if (version != BackupFormat.VERSION && !hasExpiries) {
             throw new IOException("The backup " + file + " has the format version " + Integer.toUnsignedString(version)
-                    + ", expected " + BackupFormat.VERSION + ". Restore it with the release that wrote it.");
+                    + ", expected " + BackupFormat.VERSION + " or " + BackupFormat.VERSION_WITH_EXPIRIES
+ + ". Restore it with the release that wrote it.");
         }
     }
 
@@ -164,7 +168,7 @@ final class BackupReader implements Closeable {
         return null;
     }
 
-    private void checkEntry(String table, String key, byte[] value) {
+    private void checkEntry(String table, String key, byte[] value, long timeToLiveMillis) {
         int order = table.compareTo(lastTable);
         if (order < 0 || (order == 0 && key.compareTo(lastKey) <= 0)) {
             throw new IllegalArgumentException("the entries are not in ascending order");
@@ -179,6 +183,12 @@ final class BackupReader implements Closeable {
             throw new IllegalArgumentException("an entry is neither a valid map entry nor a valid counter");
         }
         stateBytes += (order > 0 ? SharedState.tableBytes(table) : 0) + SharedState.entryBytes(key, value);
+        if (timeToLiveMillis != 0) {
+            if (!hasExpiries || timeToLiveMillis < 0 || timeToLiveMillis > Expiries.MAX_MILLIS) {
+                throw new IllegalArgumentException("an entry has an invalid time to live");
+            }
+            stateBytes += SharedState.expiryBytes(table, key);
+        }
         entries++;
         lastTable = table;
         lastKey = key;
@@ -187,7 +197,7 @@ final class BackupReader implements Closeable {
     /** Describes the file, after {@link #nextBatch} has returned null. */
     Summary summary() {
         Backup backup = new Backup(group, Instant.ofEpochMilli(createdMillis), entries, offset);
-        return new Summary(backup, stamp, stateBytes, checksum.getValue());
+        return new Summary(backup, stamp, stateBytes, hasExpiries, checksum.getValue());
     }
 
     /** Returns the payload of the next record, and sets {@link #recordKind}. */

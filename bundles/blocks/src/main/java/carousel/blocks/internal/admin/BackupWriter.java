@@ -24,7 +24,7 @@ final class BackupWriter {
     private BackupWriter() {}
 
     /**
-     * Writes the permanent entries of a state to a new file, and blocks until it is durable.
+     * Writes the entries that are not ephemeral to a new file, and blocks until it is durable.
      *
      * @param stamp at least every fencing token that was issued up to this state
      */
@@ -51,7 +51,7 @@ final class BackupWriter {
                 out,
                 new Encoder()
                         .putLong(BackupFormat.MAGIC)
-                        .putInt(BackupFormat.VERSION)
+                        .putInt(state.expiries().isEmpty() ? BackupFormat.VERSION : BackupFormat.VERSION_WITH_EXPIRIES)
                         .toArray());
         writeRecord(out, BackupFormat.HEADER, header);
         EntryBatch batch = new EntryBatch();
@@ -59,7 +59,8 @@ final class BackupWriter {
             for (Map.Entry<String, byte[]> entry : table.getValue().entries()) {
                 // An ephemeral entry would have no owner after a restore, so nothing would ever remove it.
                 if (!state.isEphemeral(table.getKey(), entry.getKey())) {
-                    batch.add(table.getKey(), entry.getKey(), entry.getValue());
+                    long remainingMillis = state.expiries().remainingMillis(table.getKey(), entry.getKey());
+                    batch.add(table.getKey(), entry.getKey(), entry.getValue(), remainingMillis);
                     entries++;
                 }
                 if (batch.sizeBytes() >= BackupFormat.BATCH_BYTES) {

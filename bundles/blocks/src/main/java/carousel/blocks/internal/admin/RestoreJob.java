@@ -82,13 +82,13 @@ final class RestoreJob {
      * so the stamps rise before the swap grants any lock (Z-15).
      */
     private void raiseStamps(Summary summary) {
-        requireSupport();
+        requireSupport(summary);
         after(member.replica().raiseStamps(summary.stamp()), () -> begin(summary));
     }
 
     private void begin(Summary summary) throws IOException {
         reader = BackupReader.open(file);
-        requireSupport();
+        requireSupport(summary);
         mayHaveStaged = true;
         afterAccepted(member.replica().submit(RestoreCommands.begin(id)), () -> stageNext(summary));
     }
@@ -96,7 +96,7 @@ final class RestoreJob {
     private void stageNext(Summary summary) throws IOException {
         BackupReader source = Objects.requireNonNull(reader);
         byte[] batch = source.nextBatch();
-        requireSupport();
+        requireSupport(summary);
         if (batch != null) {
             afterAccepted(member.replica().submit(RestoreCommands.stage(id, batch)), () -> stageNext(summary));
             return;
@@ -118,8 +118,11 @@ final class RestoreJob {
         });
     }
 
-    private void requireSupport() {
+    private void requireSupport(Summary summary) {
         NewerCommands.requireSupport(member.replica().status(), "A restore");
+        if (summary.hasExpiries()) {
+            NewerCommands.requireExpirySupport(member.replica().status(), "Restoring entries with a time to live");
+        }
     }
 
     private void afterAccepted(CompletableFuture<byte[]> command, Step next) {

@@ -9,29 +9,36 @@ import org.jspecify.annotations.Nullable;
  * unchanged, so the format must not change (replication-backup 1.2).
  *
  * <pre>
- * u8 1  TABLE  string name; starts each batch, and applies to the entries that follow
- * u8 2  ENTRY  string key, array value
+ * u8 1  TABLE     string name; starts each batch, and applies to the entries that follow
+ * u8 2  ENTRY     string key, array value
+ * u8 3  EXPIRING  the fields of ENTRY, i64 remaining time to live in ms
  * </pre>
  */
 public final class EntryBatch {
     private static final byte TABLE = 1;
     private static final byte ENTRY = 2;
+    private static final byte EXPIRING = 3;
 
     /** Receives the entries of a batch. */
     @FunctionalInterface
     public interface Visitor {
-        void entry(String table, String key, byte[] value);
+        /** @param timeToLiveMillis 0 for a permanent entry */
+        void entry(String table, String key, byte[] value, long timeToLiveMillis);
     }
 
     private final Encoder out = new Encoder();
     private @Nullable String lastTable;
 
-    public void add(String table, String key, byte[] value) {
+    /** @param timeToLiveMillis 0 for a permanent entry */
+    public void add(String table, String key, byte[] value, long timeToLiveMillis) {
         if (!table.equals(lastTable)) {
             out.putByte(TABLE).putString(table);
             lastTable = table;
         }
-        out.putByte(ENTRY).putString(key).putBytes(value);
+        out.putByte(timeToLiveMillis == 0 ? ENTRY : EXPIRING).putString(key).putBytes(value);
+        if (timeToLiveMillis != 0) {
+            out.putLong(timeToLiveMillis);
+        }
     }
 
     public int sizeBytes() {
@@ -54,8 +61,8 @@ public final class EntryBatch {
             int kind = in.getByte();
             if (kind == TABLE) {
                 table = in.getString();
-            } else if (kind == ENTRY && table != null) {
-                visitor.entry(table, in.getString(), in.getBytes());
+            } else if ((kind == ENTRY || kind == EXPIRING) && table != null) {
+                visitor.entry(table, in.getString(), in.getBytes(), kind == ENTRY ? 0 : in.getLong());
             } else {
                 throw new IllegalArgumentException("an item of kind " + kind + " is not allowed there");
             }

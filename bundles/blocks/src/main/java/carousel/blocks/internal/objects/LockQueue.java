@@ -64,11 +64,6 @@ public final class LockQueue {
         return token;
     }
 
-    /** Returns the number of tickets after the holder's. */
-    public int waiting() {
-        return waiters.size();
-    }
-
     /** Returns a copy of all tickets, starting with the holder's. */
     public List<Ticket> tickets() {
         List<Ticket> tickets = new ArrayList<>(1 + waiters.size());

@@ -22,12 +22,14 @@ import org.jspecify.annotations.Nullable;
  * u8  9  RESTORE_STAGE    i64 id, an {@link EntryBatch}
  * u8 10  RESTORE_SWAP     i64 id
  * u8 11  RESTORE_ABORT    i64 id
- * result of 1 and 2       array previous value; or no bytes if the state would exceed the limit
+ * u8 12  PUT_EXPIRING     the fields of PUT, i64 time to live in ms
+ * u8 13  ADVANCE_CLOCK    i64 stamp of the previous value, i64 value in ms, i64 stamp of the last write seen
+ * result of 1, 2 and 12   array previous value; or no bytes if the state would exceed the limit
  * result of 6 to 11       u8 1 if it took effect, otherwise 0; or no bytes if the state would exceed the limit
  * </pre>
  *
  * <p>The limit of the state's size is part of the command, so that members with different limits still agree. Kinds
- * from 6 on are unknown to release 0.3.0; see {@link NewerCommands}.
+ * from 6 on are unknown to release 0.3.0, and those from 12 on to release 0.4.0; see {@link NewerCommands}.
  */
 public final class ObjectCommands {
     /** The flag of a put that takes effect only if the entry has the expected value, or is absent if that is null. */
@@ -47,6 +49,8 @@ public final class ObjectCommands {
     static final byte RESTORE_STAGE = 9;
     static final byte RESTORE_SWAP = 10;
     static final byte RESTORE_ABORT = 11;
+    static final byte PUT_EXPIRING = 12;
+    static final byte ADVANCE_CLOCK = 13;
 
     /** The size of a put without the contents of its strings and arrays. An add is shorter. */
     private static final int PUT_OVERHEAD_BYTES = 2 + Long.BYTES + 4 * Integer.BYTES;
@@ -70,6 +74,32 @@ public final class ObjectCommands {
                 .putByte(flags)
                 .putNullableBytes(expected)
                 .putNullableBytes(value)
+                .toBuffer();
+    }
+
+    /** Returns a command like {@link #put} for an entry with a time to live. Its condition is an absent key. */
+    public static ByteBuffer putExpiring(
+            String table,
+            String key,
+            long limitBytes,
+            int flags,
+            byte[] value,
+            long timeToLiveMillis) {
+        return entry(PUT_EXPIRING, table, key, limitBytes, value.length + Long.BYTES)
+                .putByte(flags)
+                .putNullableBytes(null)
+                .putNullableBytes(value)
+                .putLong(timeToLiveMillis)
+                .toBuffer();
+    }
+
+    /** Returns a command that sets the clock of the {@link Expiries}, unless another one has set it since. */
+    static ByteBuffer advanceClock(long previousStamp, long clockMillis, long seenStamp) {
+        return new Encoder()
+                .putByte(ADVANCE_CLOCK)
+                .putLong(previousStamp)
+                .putLong(clockMillis)
+                .putLong(seenStamp)
                 .toBuffer();
     }
 

@@ -1,5 +1,6 @@
 package carousel.blocks.internal.objects;
 
+import carousel.blocks.internal.objects.Expiries.Expiry;
 import carousel.blocks.internal.objects.LockQueue.Ticket;
 import carousel.blocks.internal.objects.SharedState.Ephemeral;
 import carousel.blocks.internal.objects.SharedState.Staging;
@@ -7,6 +8,7 @@ import carousel.blocks.internal.replication.Machine;
 import carousel.blocks.internal.replication.ReplicaMember;
 import carousel.text.wire.Decoder;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies {@link ObjectCommands} to a {@link SharedState}. It runs no application code and never blocks.
@@ -31,6 +34,9 @@ public final class ObjectMachine implements Machine {
     public interface Observer {
         /** Reports all keys of a table that one command may have changed, each once. */
         void entriesChanged(String table, Collection<String> keys);
+
+        /** Reports a new version of the expiries, and the member whose advance of the clock caused it, if any. */
+        default void expiriesChanged(Expiries expiries, @Nullable ReplicaMember advancer) {}
 
         /** Reports that a lock has a new holder. */
         void lockGranted(String name, Ticket holder);
@@ -67,13 +73,28 @@ public final class ObjectMachine implements Machine {
     public byte[] apply(ReplicaMember sender, long stamp, ByteBuffer bytes) {
         Decoder command = new Decoder(bytes);
         int kind = command.getByte();
+        Expiries before = state.expiries();
+        byte[] result = execute(kind, sender, stamp, command);
+        Expiries after = state.expiries();
+        if (after != before) {
+            observer.expiriesChanged(after, kind == ObjectCommands.ADVANCE_CLOCK ? sender : null);
+        }
+        return result;
+    }
+
+    private byte[] execute(int kind, ReplicaMember sender, long stamp, Decoder command) {
         return switch (kind) {
-            case ObjectCommands.PUT, ObjectCommands.ADD -> changeEntry(kind, sender, command);
+            case ObjectCommands.PUT, ObjectCommands.PUT_EXPIRING, ObjectCommands.ADD ->
+                changeEntry(kind, sender, stamp, command);
+            case ObjectCommands.ADVANCE_CLOCK -> {
+                advanceClock(stamp, command);
+                yield NO_RESULT;
+            }
             case ObjectCommands.ENQUEUE, ObjectCommands.ENQUEUE_IF_FREE, ObjectCommands.RELEASE -> {
                 changeLock(kind, command.getString(), new Ticket(command.getLong(), sender), stamp);
                 yield NO_RESULT;
             }
-            case ObjectCommands.TRANSACTION -> transact(command);
+            case ObjectCommands.TRANSACTION -> transact(stamp, command);
             case ObjectCommands.FORCE_RELEASE ->
                 forceRelease(command.getList(Decoder::getString), command.getLong(), stamp);
             case ObjectCommands.RESTORE_BEGIN,
@@ -86,7 +107,7 @@ public final class ObjectMachine implements Machine {
         };
     }
 
-    private byte[] changeEntry(int kind, ReplicaMember sender, Decoder command) {
+    private byte[] changeEntry(int kind, ReplicaMember sender, long stamp, Decoder command) {
         String name = command.getString();
         String key = command.getString();
         long limitBytes = command.getLong();
@@ -106,7 +127,9 @@ public final class ObjectMachine implements Machine {
             value = command.getNullableBytes();
         }
         SharedState next = before.withEntry(name, place, value);
-        if ((flags & ObjectCommands.EPHEMERAL) != 0 && value != null) {
+        if (kind == ObjectCommands.PUT_EXPIRING) {
+            next = next.withExpiry(new Expiry(name, place.key(), stamp, command.getLong()));
+        } else if ((flags & ObjectCommands.EPHEMERAL) != 0 && value != null) {
             next = next.withOwner(name, key, sender);
         }
         if (!fits(next, limitBytes)) {
@@ -117,16 +140,32 @@ public final class ObjectMachine implements Machine {
         return ObjectCommands.encodePrevious(previous);
     }
 
+    private void advanceClock(long stamp, Decoder command) {
+        if (command.getLong() != state.expiries().clockStamp()) {
+            return;
+        }
+        Expiries advanced = state.expiries().withClock(command.getLong(), stamp).withStarted(command.getLong());
+        SharedState next = state.withExpiries(advanced, 0);
+        Map<String, List<String>> removed = new LinkedHashMap<>();
+        for (Expiry expiry : advanced.ended()) {
+            next = next.withEntry(expiry.table(), expiry.key(), null);
+            removed.computeIfAbsent(expiry.table(), name -> new ArrayList<>()).add(expiry.key());
+        }
+        state = next;
+        removed.forEach(observer::entriesChanged);
+    }
+
     /** Returns false if a change would grow the state beyond the limit. A state above the limit can still shrink. */
     private boolean fits(SharedState next, long limitBytes) {
         return next.bytes() <= limitBytes || next.bytes() <= state.bytes();
     }
 
-    private byte[] transact(Decoder command) {
+    private byte[] transact(long stamp, Decoder command) {
         long limitBytes = command.getLong();
         Map<String, Set<String>> written = new LinkedHashMap<>();
         SharedState next = TransactionCommand.evaluate(
                 state,
+                stamp,
                 command,
                 (table, key) -> written.computeIfAbsent(table, name -> new LinkedHashSet<>())
                         .add(key));
@@ -225,6 +264,7 @@ public final class ObjectMachine implements Machine {
     public Restore restore() {
         return new StateChunks.Reader(state, restored -> {
             state = restored;
+            observer.expiriesChanged(restored.expiries(), null);
             observer.replaced();
         });
     }

@@ -1,5 +1,6 @@
 package carousel.blocks.internal.objects;
 
+import carousel.blocks.internal.objects.Expiries.Expiry;
 import carousel.blocks.internal.objects.SharedState.Ephemeral;
 import carousel.blocks.internal.objects.SharedState.Staging;
 import carousel.blocks.internal.replication.ReplicaMember;
@@ -60,15 +61,20 @@ public final class RestoreCommands {
         }
         return switch (kind) {
             case ObjectCommands.RESTORE_STAGE ->
-                state.withStaging(new Staging(id, staging.owner(), withBatch(staging.entries(), command)));
+                state.withStaging(new Staging(id, staging.owner(), withBatch(staging.entries(), stamp, command)));
             case ObjectCommands.RESTORE_SWAP -> swapped(state, staging.entries(), stamp);
             default -> state.withStaging(null);
         };
     }
 
-    private static SharedState withBatch(SharedState entries, Decoder batch) {
+    private static SharedState withBatch(SharedState entries, long stamp, Decoder batch) {
         SharedState[] result = {entries};
-        EntryBatch.read(batch, (table, key, value) -> result[0] = result[0].withEntry(table, key, value));
+        EntryBatch.read(batch, (table, key, value, timeToLiveMillis) -> {
+            result[0] = result[0].withEntry(table, key, value);
+            if (timeToLiveMillis != 0) { // The time starts after the swap, because only the visible clock advances.
+                result[0] = result[0].withExpiry(new Expiry(table, key, stamp, timeToLiveMillis));
+            }
+        });
         return result[0];
     }
 

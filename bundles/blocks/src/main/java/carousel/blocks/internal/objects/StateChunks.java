@@ -3,6 +3,7 @@ package carousel.blocks.internal.objects;
 import static java.util.Collections.emptyIterator;
 
 import carousel.api.cpg.GroupMember;
+import carousel.blocks.internal.objects.Expiries.Expiry;
 import carousel.blocks.internal.objects.LockQueue.Ticket;
 import carousel.blocks.internal.objects.SharedState.Ephemeral;
 import carousel.blocks.internal.objects.SharedState.Staging;
@@ -30,10 +31,13 @@ import org.jspecify.annotations.Nullable;
  * u8 4  TICKET     i64 number, member
  * u8 5  LOCK       string name, i64 token; takes the tickets since the previous lock
  * u8 6  STAGING    i64 id, member owner; the tables that follow are those of a restore in progress
+ * u8 7  CLOCK      i64 value in ms, i64 stamp; only if an entry has a time to live
+ * u8 8  EXPIRY     string table, string key, i64 stamp, i64 ms; follows its entry and the clock
  * member           i32 node id, i32 process id, i64 incarnation
  * </pre>
  *
  * <p>Release 0.3.0 reads every snapshot except one with a STAGING record. It could not finish or abort that restore.
+ * Releases before 0.5.0 reject a snapshot with a CLOCK record.
  */
 final class StateChunks {
     private static final byte TABLE = 1;
@@ -42,6 +46,8 @@ final class StateChunks {
     private static final byte TICKET = 4;
     private static final byte LOCK = 5;
     private static final byte STAGING = 6;
+    private static final byte CLOCK = 7;
+    private static final byte EXPIRY = 8;
 
     private StateChunks() {}
 
@@ -55,11 +61,17 @@ final class StateChunks {
         private Map.@Nullable Entry<String, LockQueue> lock;
         private @Nullable Staging staging;
 
+        /** The expiries of the current tables, until their clock has been written. */
+        private Expiries clock;
+
+        private Iterator<Map.Entry<String, Expiry>> expiries = emptyIterator();
+
         Writer(SharedState state) {
             tables = state.tables().entries().iterator();
             ephemerals = state.ephemerals().entries().iterator();
             locks = state.locks().entries().iterator();
             staging = state.staging();
+            clock = state.expiries();
         }
 
         @Override
@@ -81,6 +93,17 @@ final class StateChunks {
                 Map.Entry<String, Tree<byte[]>> table = tables.next();
                 chunk.putByte(TABLE).putString(table.getKey());
                 entries = table.getValue().entries().iterator();
+            } else if (!clock.isEmpty()) {
+                chunk.putByte(CLOCK).putLong(clock.clockMillis()).putLong(clock.clockStamp());
+                expiries = clock.entries().iterator();
+                clock = Expiries.NONE;
+            } else if (expiries.hasNext()) {
+                Expiry expiry = expiries.next().getValue();
+                chunk.putByte(EXPIRY)
+                        .putString(expiry.table())
+                        .putString(expiry.key())
+                        .putLong(expiry.stamp())
+                        .putLong(expiry.millis());
             } else if (ephemerals.hasNext()) {
                 Ephemeral entry = ephemerals.next().getValue();
                 put(chunk.putByte(EPHEMERAL).putString(entry.table()).putString(entry.key()), entry.owner());
@@ -98,6 +121,7 @@ final class StateChunks {
             } else if (staging != null) {
                 put(chunk.putByte(STAGING).putLong(staging.id()), staging.owner());
                 tables = staging.entries().tables().entries().iterator();
+                clock = staging.entries().expiries();
                 staging = null;
             } else {
                 return false;
@@ -142,6 +166,11 @@ final class StateChunks {
                     case TABLE -> table = source.getString();
                     case ENTRY -> addEntry(source.getString(), source.getBytes());
                     case EPHEMERAL -> state = state.withOwner(source.getString(), source.getString(), member(source));
+                    case CLOCK ->
+                        state = state.withExpiries(Expiries.NONE.withClock(source.getLong(), source.getLong()), 0);
+                    case EXPIRY ->
+                        state = state.withExpiry(
+                                new Expiry(source.getString(), source.getString(), source.getLong(), source.getLong()));
                     case TICKET -> tickets.add(new Ticket(source.getLong(), member(source)));
                     case LOCK -> {
                         state = state.withLock(source.getString(), LockQueue.of(tickets, source.getLong()));

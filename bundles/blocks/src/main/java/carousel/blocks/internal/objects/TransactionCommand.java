@@ -1,5 +1,6 @@
 package carousel.blocks.internal.objects;
 
+import carousel.blocks.internal.objects.Expiries.Expiry;
 import carousel.text.wire.Decoder;
 import carousel.text.wire.Encoder;
 import java.nio.ByteBuffer;
@@ -14,12 +15,14 @@ import org.jspecify.annotations.Nullable;
  * u8 1  IF_HELD   string lock, i64 fencing token
  * u8 2  IF_VALUE  string table, string key, array expected; null stands for an absent key
  * u8 3  SET       string table, string key, array value; null removes the key
+ * u8 4  EXPIRING  the fields of SET, i64 time to live in ms
  * </pre>
  */
 public final class TransactionCommand {
     private static final byte IF_HELD = 1;
     private static final byte IF_VALUE = 2;
     private static final byte SET = 3;
+    private static final byte EXPIRING = 4;
 
     private final Encoder out = new Encoder(256);
 
@@ -40,6 +43,10 @@ public final class TransactionCommand {
         out.putByte(SET).putString(table).putString(key).putNullableBytes(value);
     }
 
+    public void setExpiring(String table, String key, byte[] value, long timeToLiveMillis) {
+        out.putByte(EXPIRING).putString(table).putString(key).putBytes(value).putLong(timeToLiveMillis);
+    }
+
     /** Returns a view of the command so far. */
     public ByteBuffer toBuffer() {
         return out.toBuffer();
@@ -51,7 +58,7 @@ public final class TransactionCommand {
      *
      * @param written receives the table and the key of each write, even if a later condition is false
      */
-    static @Nullable SharedState evaluate(SharedState before, Decoder steps, BiConsumer<String, String> written) {
+    static @Nullable SharedState evaluate(SharedState before, long stamp, Decoder steps, BiConsumer<String, String> written) {
         SharedState after = before;
         while (steps.hasRemaining()) {
             // Conditions read the state before the transaction, so their position among the writes does not matter.
@@ -69,10 +76,13 @@ public final class TransactionCommand {
                         return null;
                     }
                 }
-                case SET -> {
+                case SET, EXPIRING -> {
                     String table = steps.getString();
                     String key = steps.getString();
                     after = after.withEntry(table, key, steps.getNullableBytes());
+                    if (kind == EXPIRING) {
+                        after = after.withExpiry(new Expiry(table, key, stamp, steps.getLong()));
+                    }
                     written.accept(table, key);
                 }
                 default ->

@@ -8,6 +8,7 @@
  *   <li>A <i>stamp</i> is a number that rises with each log entry. The stamp of a grant is its fencing token.
  *   <li>A member's <i>session</i> lasts until the group removes the member. Its tickets, its <i>ephemeral</i> entries
  *       and its unfinished restore end with it.
+ *   <li>The <i>clock</i> of the {@link carousel.blocks.internal.objects.Expiries} is part of the state.
  *   <li>A restore <i>stages</i> the entries of a backup next to the visible tables, and then <i>swaps</i> the two.
  * </ul>
  */

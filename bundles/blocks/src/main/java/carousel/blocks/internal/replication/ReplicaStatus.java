@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param logBytes the heap that the log occupies
  * @param members the reachable members, including this one and those that do not vote
  * @param olderNodes the nodes with a reachable member of release 0.3.0, which fails at a command that it does not know
+ * @param nodesBefore05 the same for all releases before 0.5.0
  * @param addresses the committed addresses
  * @param stamp the stamp of the last committed entry, which is at least that of the last applied one
  */
@@ -34,6 +35,7 @@ public record ReplicaStatus(
         long logBytes,
         List<GroupMember> members,
         List<Integer> olderNodes,
+        List<Integer> nodesBefore05,
         NodeAddresses addresses,
         long stamp) {
     /** Whether a member serves requests, and why not. */

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.blocks.Coordinator;
 import carousel.blocks.Limits;
 import carousel.blocks.admin.Administration.Backup;
+import carousel.blocks.internal.objects.Expiries;
 import carousel.blocks.internal.objects.ObjectCommands;
 import carousel.blocks.internal.objects.SharedState;
 import carousel.blocks.internal.objects.Tree;
@@ -47,7 +48,7 @@ class BackupFileTest {
 
     private Path write(long stamp) throws IOException {
         Path file = directory.resolve("backup" + ++files);
-        SharedState state = new SharedState(tables, Tree.empty(), Tree.empty(), 0, null);
+        SharedState state = new SharedState(tables, Tree.empty(), Expiries.NONE, Tree.empty(), 0, null);
         BackupWriter.write(file, Coordinator.DEFAULT_GROUP, CREATED_MILLIS, stamp, state);
         return file;
     }
@@ -97,11 +98,11 @@ class BackupFileTest {
 
     @Test
     void reportsANewerVersion() throws IOException {
-        ByteBuffer newer = ByteBuffer.wrap(recorded()).putInt(Long.BYTES, 2);
+        ByteBuffer newer = ByteBuffer.wrap(recorded()).putInt(Long.BYTES, 3);
         CRC32C checksum = new CRC32C();
         checksum.update(newer.array(), 0, PREAMBLE_BYTES - Integer.BYTES);
         newer.putInt(PREAMBLE_BYTES - Integer.BYTES, (int) checksum.getValue());
-        assertRejected("has the format version 2, expected 1", newer.array());
+        assertRejected("has the format version 3, expected 1 or 2", newer.array());
     }
 
     @Test

@@ -136,13 +136,52 @@ class ObjectMachineTest {
                 batch, hex.formatHex(Objects.requireNonNull(machine.snapshot().nextChunk())));
     }
 
+    @Test
+    void storedFormatOfExpiriesIsStableAndEndsWithTheLastOne() {
+        HexFormat hex = HexFormat.of();
+        String key = "000000016d" + "000000016b";
+        String limit = "7fffffffffffffff";
+        String entry = "01000000016d" + "02000000016b0000000109";
+        apply(ONE, ByteBuffer.wrap(hex.parseHex("0c" + key + limit + "00ffffffff0000000108" + "0000000000000001")));
+        apply(ONE, ByteBuffer.wrap(hex.parseHex("06" + limit + "04" + key + "0000000109" + "0000000000000020")));
+        apply(ONE, ByteBuffer.wrap(hex.parseHex("0d" + "0000000000000066" + "0000000000000010" + "0000000000000066")));
+        assertEquals(
+                entry + "07" + "0000000000000010" + "0000000000000067" + "08" + key + "0000000000000000"
+                        + "0000000000000030",
+                hex.formatHex(Objects.requireNonNull(machine.snapshot().nextChunk())));
+        apply(ONE, ObjectCommands.put("m", "k", Long.MAX_VALUE, 0, null, new byte[] {9}));
+        assertEquals(entry, hex.formatHex(Objects.requireNonNull(machine.snapshot().nextChunk())));
+    }
+
+    @Test
+    void clockIgnoresAnOutdatedAdvanceAndStartsOnlyTheTimesThatItsSenderSaw() {
+        apply(ONE, ObjectCommands.putExpiring("m", "seen", Long.MAX_VALUE, 0, new byte[1], 100));
+        long first = stamp;
+        apply(ONE, ObjectCommands.putExpiring("m", "later", Long.MAX_VALUE, 0, new byte[1], 100));
+        apply(ONE, ObjectCommands.advanceClock(first, 1000, first));
+        long advanced = stamp;
+        apply(TWO, ObjectCommands.advanceClock(first, 9000, advanced));
+        ObjectMachine copy = new ObjectMachine(new Unobserved());
+        transfer(machine, copy);
+        assertEquals(machine.state().bytes(), copy.state().bytes());
+        for (ObjectMachine member : List.of(machine, copy)) {
+            member.apply(TWO, 201, ObjectCommands.advanceClock(advanced, 1099, advanced));
+            assertEquals(2, member.state().table("m").size());
+            member.apply(TWO, 202, ObjectCommands.advanceClock(201, 1198, advanced));
+            assertNull(member.state().table("m").get("seen"));
+            assertEquals(1, member.state().table("m").size());
+            member.apply(TWO, 203, ObjectCommands.advanceClock(202, 1199, advanced));
+            assertEquals(0, member.state().bytes());
+        }
+    }
+
     private boolean isAccepted(ByteBuffer command) {
         return ObjectCommands.isAccepted(machine.apply(ONE, ++stamp, command));
     }
 
     private static byte[] batch(String key) {
         EntryBatch batch = new EntryBatch();
-        batch.add("m", key, new byte[10]);
+        batch.add("m", key, new byte[10], 0);
         return batch.toArray();
     }
 

@@ -13,19 +13,26 @@ import carousel.text.wire.Encoder;
  * @param leaseMillis the lease that the sender grants as the leader (Z-18)
  * @param checksum the running checksum at the report's commit index, or 0 (Z-20)
  * @param history the terms of the committed entries, and of all entries if the sender leads (Z-20)
+ * @param level rises with each release that adds commands. Release 0.4.0 neither sends nor reads it, and has 0
  */
 public record ReportExtension(
-        long sequence, boolean hasDatagrams, boolean hasLeader, long leaseMillis, long checksum, TermHistory history) {
+        long sequence, boolean hasDatagrams, boolean hasLeader, long leaseMillis, long checksum, TermHistory history, int level) {
+    /** The level of release 0.5.0, which adds entries with a time to live. */
+    public static final int LEVEL_0_5 = 1;
+
     void write(Encoder out) {
         history.write(out.putLong(sequence)
                 .putBoolean(hasDatagrams)
                 .putBoolean(hasLeader)
                 .putLong(leaseMillis)
                 .putLong(checksum));
+        if (level > 0) {
+            out.putByte(level);
+        }
     }
 
     static ReportExtension read(Decoder in) {
         return new ReportExtension(
-                in.getLong(), in.getBoolean(), in.getBoolean(), in.getLong(), in.getLong(), TermHistory.read(in));
+                in.getLong(), in.getBoolean(), in.getBoolean(), in.getLong(), in.getLong(), TermHistory.read(in), in.hasRemaining() ? in.getByte() : 0);
     }
 }

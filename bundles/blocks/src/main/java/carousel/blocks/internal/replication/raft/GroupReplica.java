@@ -310,6 +310,7 @@ public final class GroupReplica implements Replica {
                         status.logBytes(),
                         List.of(),
                         List.of(),
+                        List.of(),
                         status.addresses(),
                         status.stamp())
                 : status;

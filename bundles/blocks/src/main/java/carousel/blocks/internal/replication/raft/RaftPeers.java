@@ -37,6 +37,11 @@ final class RaftPeers {
             return report.process();
         }
 
+        int level() {
+            ReportExtension extension = report.extension();
+            return extension == null ? 0 : extension.level();
+        }
+
         boolean hasDatagrams() {
             ReportExtension extension = report.extension();
             return extension != null && extension.hasDatagrams();
@@ -140,6 +145,15 @@ final class RaftPeers {
     List<Integer> olderNodes() {
         return reports.values().stream()
                 .filter(peer -> peer.report().extension() == null)
+                .map(Peer::node)
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the nodes with a member of a release before 0.5.0. */
+    List<Integer> nodesBefore05() {
+        return reports.values().stream()
+                .filter(peer -> peer.level() < ReportExtension.LEVEL_0_5)
                 .map(Peer::node)
                 .distinct()
                 .toList();

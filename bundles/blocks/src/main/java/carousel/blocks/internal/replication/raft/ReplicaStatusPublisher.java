@@ -33,6 +33,7 @@ final class ReplicaStatusPublisher {
             0,
             List.of(),
             List.of(),
+            List.of(),
             NodeAddresses.NONE,
             0);
     private volatile @Nullable Lineage lineage;
@@ -71,6 +72,7 @@ final class ReplicaStatusPublisher {
                 logBytes,
                 status.members(),
                 status.olderNodes(),
+                status.nodesBefore05(),
                 status.addresses(),
                 stamp);
     }
@@ -116,6 +118,7 @@ final class ReplicaStatusPublisher {
                 0,
                 consensus.peers.reporting(),
                 consensus.peers.olderNodes(),
+                consensus.peers.nodesBefore05(),
                 consensus.ledger().addresses(),
                 0);
         if (consensus.identity() != 0) {

@@ -373,7 +373,8 @@ final class Roles {
                         hasWorkingLeader(),
                         heartbeats.leaseMillis(),
                         consensus.ledger().checksum(),
-                        leader != null ? leader.history() : consensus.ledger().history())));
+                        leader != null ? leader.history() : consensus.ledger().history(),
+                        ReportExtension.LEVEL_0_5)));
         // The ring introduces this process to members that do not know it. Datagrams also arrive while the ring stalls.
         consensus.outbox.multicast(report);
         if (consensus.outbox.usesDatagrams()) {
