@@ -75,6 +75,37 @@ class LockLeaseTest {
         }
     }
 
+    /**
+     * The holder's threads stand still while a replacement with its node id starts, in half of the runs with its process
+     * id too. The others see the holder leave with either reason that is not the holder's own decision.
+     */
+    @Test
+    void replacementDoesNotEndTheLeaseOfItsPredecessor() {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            SimulatedCoordinators cluster = new SimulatedCoordinators(seed);
+            SimulatedThreads.SimulatedProcess process = cluster.group.threads().newProcess(256 << 20);
+            Coordinator holder = Coordinator.builder(cluster.group.cpg(4, 7))
+                    .open(null, process, SimulatedCallbacks.of(cluster.group));
+            LockHandle held = cluster.await(holder.lock("a").acquireAsync());
+            CompletableFuture<Boolean> overlap =
+                    cluster.node(1).lock("a").acquireAsync().thenApply(next -> held.isHeld());
+            cluster.settle();
+            process.block("");
+            if (seed % 4 < 2) {
+                cluster.group.crash(4);
+                cluster.group.restart(4);
+            } else {
+                cluster.group.kill(4);
+            }
+            cluster.group.settle();
+            Coordinator replacement = Coordinator.builder(cluster.group.cpg(4, 7 + seed % 2))
+                    .open(null, cluster.group.environment(), SimulatedCallbacks.of(cluster.group));
+            cluster.group.advance(3 * toleratedPauseMillis(cluster));
+            assertFalse(overlap.getNow(true), "seed " + seed);
+            assertTrue(replacement.isAvailable(), "seed " + seed);
+        }
+    }
+
     @Test
     void shortInterruptionCostsNoLock() {
         for (int seed = 0; seed < SEEDS; seed++) {

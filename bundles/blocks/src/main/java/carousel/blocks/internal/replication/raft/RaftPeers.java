@@ -84,9 +84,9 @@ final class RaftPeers {
 
     void membershipChanged(List<GroupMember> members, List<GroupChange.Changed> left) {
         for (GroupChange.Changed change : left) {
-            // A ring node reports the leave of a member only after that member has learned of it. A parent can report
-            // the leave of a satellite that does not know, so a satellite's member says farewell itself.
-            if (change.reason() != GroupChange.Reason.NODEDOWN
+            // Only a member's own leave shows that it knows. A replacement of its node reports it as PROCDOWN. A parent
+            // can report the leave of a satellite that does not know, so a satellite's member says farewell itself.
+            if (change.reason() == GroupChange.Reason.LEAVE
                     && ringNodes.contains(change.member().nodeId())) {
                 leaseReleased(change.member());
             }

@@ -26,6 +26,9 @@ final class SessionLog {
     private final Consensus consensus;
     private final Consumer<Payload> appender;
 
+    /** Whether this leader was the only voter at its election. */
+    private final boolean isElectedAlone;
+
     /** Until then, a lease of an earlier leader may be running. This leader knows nothing about those. */
     private long inheritedLeasesEndMillis;
 
@@ -44,6 +47,7 @@ final class SessionLog {
     SessionLog(Consensus consensus, long inheritedLeaseMillis, Consumer<Payload> appender) {
         this.consensus = consensus;
         this.appender = appender;
+        isElectedAlone = consensus.configuration().majority() == 1;
         inheritedLeasesEndMillis = endOf(inheritedLeaseMillis);
     }
 
@@ -87,7 +91,8 @@ final class SessionLog {
         NavigableMap<GroupMember, Long> after = presentMembers(before);
         isWaiting = false;
         before.forEach((address, process) -> {
-            if (!after.containsKey(address) && mayHoldLease(address, process)) {
+            // A successor with the same address has to wait. In containers, all members have the same process id.
+            if (!process.equals(after.get(address)) && mayHoldLease(address, process)) {
                 after.put(address, process);
                 isWaiting = true;
             }
@@ -112,16 +117,26 @@ final class SessionLog {
         });
     }
 
-    /** Returns whether a member that is not in the process group may be running without knowing that. */
+    /**
+     * Returns whether a process that is not in the process group may be running without knowing that. The return of its
+     * node id proves nothing, because a replacement can start while the process is only cut off.
+     */
     private boolean mayHoldLease(GroupMember address, long process) {
-        // A ring node that is reachable and no longer lists the member has restarted, or has notified the member.
-        boolean isNodePresent = consensus.peers.ringNodes().contains(address.nodeId())
-                && consensus.peers.addresses().stream().anyMatch(other -> other.nodeId() == address.nodeId());
-        if (isNodePresent || consensus.peers.hasReleasedLease(process)) {
+        if (consensus.peers.hasReleasedLease(process) || isEarlierProcessOfOnlyVoter(address, process)) {
             return false;
         }
         long endMillis = Math.max(inheritedLeasesEndMillis, leaseEndMillis.getOrDefault(process, Long.MIN_VALUE));
         return consensus.environment.monotonicMillis() < endMillis;
+    }
+
+    /**
+     * The only voter has granted such a process its leases itself, from the data directory that it has now locked. A
+     * cluster of one therefore restarts without a delay.
+     */
+    private boolean isEarlierProcessOfOnlyVoter(GroupMember address, long process) {
+        return isElectedAlone
+                && address.nodeId() == consensus.address.nodeId()
+                && !leaseEndMillis.containsKey(process);
     }
 
     /**
