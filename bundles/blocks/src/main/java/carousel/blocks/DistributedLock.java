@@ -1,6 +1,8 @@
 package carousel.blocks;
 
+import carousel.blocks.concurrent.FencedLock;
 import carousel.blocks.internal.objects.LockQueue;
+import carousel.blocks.internal.objects.ObjectNames;
 import carousel.text.log.Futures;
 import java.time.Duration;
 import java.util.Objects;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * LockHandle#fencingToken fencing token}.
  *
  * <p>The lock belongs to a {@link LockHandle}, not to a thread. It is not reentrant: a second request of the same
- * thread waits like any other. Thread-safe, and cheap to create.
+ * thread waits like any other. {@link #asLock} returns a view that is. Thread-safe, and cheap to create.
  *
  * <p>A request fails with {@link NotAppliedException} if the member has left its group, and with {@link
  * LimitExceededException} beyond {@link Limits#MAX_LOCK_REQUESTS}. A failed request never keeps the lock.
@@ -47,8 +49,12 @@ public final class DistributedLock {
      *     become unavailable
      */
     public Optional<LockHandle> tryAcquire() {
+        return awaitUninterruptibly(Duration.ZERO);
+    }
+
+    private Optional<LockHandle> awaitUninterruptibly(@Nullable Duration timeout) {
         try {
-            return objects.locks().request(name, Duration.ZERO).outcome.join();
+            return objects.locks().request(name, timeout).outcome.join();
         } catch (CompletionException e) {
             throw DeferredOperation.unchecked(Futures.cause(e));
         }
@@ -95,6 +101,11 @@ public final class DistributedLock {
         return objects.locks()
                 .request(name, Objects.requireNonNull(timeout, "timeout"))
                 .deliver(outcome -> outcome);
+    }
+
+    /** Returns this lock as a reentrant {@link java.util.concurrent.locks.Lock}. Does not block. */
+    public FencedLock asLock() {
+        return objects.holds().view(name.substring(ObjectNames.LOCK_PREFIX.length()), this, () -> awaitUninterruptibly(null).orElseThrow());
     }
 
     /**

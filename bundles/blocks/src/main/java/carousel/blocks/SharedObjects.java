@@ -9,6 +9,7 @@ import carousel.blocks.internal.callbacks.Callbacks;
 import carousel.blocks.internal.callbacks.MapWatch;
 import carousel.blocks.internal.callbacks.MapWatches;
 import carousel.blocks.internal.host.NodeList;
+import carousel.blocks.internal.locks.ThreadHolds;
 import carousel.blocks.internal.objects.Expiries;
 import carousel.blocks.internal.objects.ExpiryTimer;
 import carousel.blocks.internal.objects.LockQueue;
@@ -48,6 +49,7 @@ final class SharedObjects {
     private final long maxStateBytes;
     private final ObjectMachine machine = new ObjectMachine(new Observer());
     private final LockRequests locks;
+    private final ThreadHolds holds = new ThreadHolds();
     private final AvailabilityEvents availability;
     private final ExpiryTimer expiryTimer;
     private final Replica replica;
@@ -93,6 +95,10 @@ final class SharedObjects {
 
     LockRequests locks() {
         return locks;
+    }
+
+    ThreadHolds holds() {
+        return holds;
     }
 
     AvailabilityEvents availability() {
