@@ -6,12 +6,13 @@
   <!-- One jar for Spring Boot 3 and 4, compiled against the older. itests/spring-boot tests it with both. -->
   <artifactId>carousel-spring-boot-starter</artifactId>
   <name>Carousel Spring Boot Starter</name>
-  <description>Runs a cluster node as a Spring bean, with health checks, metrics and a ShedLock provider</description>
+  <description>Runs a cluster node as a Spring bean, with health checks, metrics, a ShedLock provider and a LockRegistry</description>
   <properties>
     <japicmp3.skip>false</japicmp3.skip>
     <spring-boot3.version>3.5.16</spring-boot3.version>
     <spring-boot4.version>4.2.0</spring-boot4.version>
     <shedlock.version>6.6.1</shedlock.version>
+    <spring-integration.version>6.5.10</spring-integration.version>
     <micrometer.version>1.16.9</micrometer.version>
   </properties>
   <dependencies>
@@ -23,6 +24,8 @@
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-autoconfigure</artifactId><version>${spring-boot3.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-actuator</artifactId><version>${spring-boot3.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-health</artifactId><version>${spring-boot4.version}</version><scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+    <dependency><groupId>org.springframework.integration</groupId><artifactId>spring-integration-core</artifactId><version>${spring-integration.version}</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <!-- Spring's classes carry these annotations, and javac warns if it cannot find them. -->
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.19.2</version><scope>provided</scope></dependency>
