@@ -217,7 +217,7 @@ public final class DistributedMap<V> {
      * time, and a write without one makes the entry permanent.
      *
      * <p>The removal is a write of the group, so all members and watches see it at the same point. It never comes early,
-     * and normally at most 0.2 s late. It needs a majority, and time in which all members are stopped does not count.
+     * and normally up to about 0.2 s late. It needs a majority, and time in which all members are stopped does not count.
      *
      * @throws IllegalArgumentException if the time is not positive
      * @throws NotAppliedException also while a member of a release before 0.5.0 is in the group

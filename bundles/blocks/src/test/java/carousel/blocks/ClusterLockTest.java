@@ -172,7 +172,7 @@ class ClusterLockTest {
         assertEquals(List.of(2), nodes(run));
         long first = run.grants.get(0).holding().token();
         run.kill(2); // while it holds the lock
-        run.group.advance(SETTLE_MILLIS);
+        run.group.advance(SETTLE_MILLIS + 6000); // Its lease has to end first.
         assertEquals(List.of(3), nodes(run));
         long second = run.grants.get(0).holding().token();
         run.closeAll();

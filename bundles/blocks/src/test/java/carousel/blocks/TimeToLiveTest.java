@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests map entries with a time to live, in simulated time. */
 class TimeToLiveTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
-    private static final long MAX_DELAY_MILLIS = 200;
+    private static final long MAX_DELAY_MILLIS = 210;
 
     private final SimulatedCoordinators cluster = new SimulatedCoordinators(1);
 

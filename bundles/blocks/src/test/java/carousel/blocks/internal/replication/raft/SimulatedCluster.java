@@ -205,6 +205,12 @@ final class SimulatedCluster {
     /** Settles the group, and checks the state of members. */
     void expect(State expected, int... members) {
         settle(() -> Arrays.stream(members).allMatch(node -> state(node) == expected));
+        // A restarted member has the address of its predecessor, and so waits until that one's lease has ended.
+        for (int i = 0; i < 60 && expected == State.AVAILABLE; i++) {
+            if (Arrays.stream(members).anyMatch(node -> state(node) == State.JOINING)) {
+                group.advance(100);
+            }
+        }
         for (int node : members) {
             assertEquals(expected, state(node), node + ": " + replica(node).status());
         }
