@@ -2,16 +2,13 @@ package carousel.embedded;
 
 import static carousel.embedded.LoopbackNodes.await;
 import static carousel.embedded.LoopbackNodes.inBackground;
+import static carousel.embedded.ReleasedJars.CURRENT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.blocks.NotAppliedException;
 import carousel.embedded.UpgradeInstance.Grant;
-import java.io.IOException;
-import java.io.InputStream;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -23,17 +20,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Upgrades running nodes from the released jars carousel.embedded and carousel.blocks 0.3.0, and rolls one back. The
- * ring's bundles are the current ones on both sides.
- */
+/** Upgrades running nodes from the {@link ReleasedJars} under writes, and rolls one back. */
 @Timeout(300)
 class RollingUpgradeTest {
-    private static final ClassLoader CURRENT = RollingUpgradeTest.class.getClassLoader();
     private static final long WRITE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     @TempDir
@@ -45,44 +40,13 @@ class RollingUpgradeTest {
     private final AtomicLong lastCount = new AtomicLong();
     private volatile boolean isFinished;
 
-    /** Prefers the released jars' classes, and links its own copy of the application against them. */
-    private static final class Release extends URLClassLoader {
-        Release() throws IOException {
-            super(new URL[] {jar("carousel.embedded"), jar("carousel.blocks")}, CURRENT);
-        }
-
-        private static URL jar(String name) throws IOException {
-            return Path.of("../../cnf/released/carousel", name, "0.3.0", name + "-0.3.0.jar")
-                    .toRealPath()
-                    .toUri()
-                    .toURL();
-        }
-
-        @Override
-        protected synchronized Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-            Class<?> loaded = findLoadedClass(name);
-            if (loaded != null) {
-                return loaded;
-            }
-            String file = name.replace('.', '/') + ".class";
-            if (!name.equals(UpgradeApplication.class.getName())) {
-                return findResource(file) == null ? super.loadClass(name, resolve) : findClass(name);
-            }
-            try (InputStream in = Objects.requireNonNull(CURRENT.getResourceAsStream(file))) {
-                byte[] code = in.readAllBytes();
-                return defineClass(name, code, 0, code.length);
-            } catch (IOException e) {
-                throw new ClassNotFoundException(name, e);
-            }
-        }
-    }
-
-    @Test
-    void keepsLocksDataAndAChangedMemberList() throws Exception {
-        try (Release release = new Release();
+    @ParameterizedTest
+    @ValueSource(strings = {"0.3.0", "0.4.0"})
+    void keepsLocksDataAndAChangedMemberList(String version) throws Exception {
+        try (ReleasedJars release = new ReleasedJars(version);
                 addresses) {
             try {
-                upgrade(release);
+                upgrade(release, version);
             } finally {
                 isFinished = true;
                 instances.values().forEach(UpgradeInstance::close);
@@ -90,7 +54,7 @@ class RollingUpgradeTest {
         }
     }
 
-    private void upgrade(Release release) throws Exception {
+    private void upgrade(ReleasedJars release, String version) throws Exception {
         CompletableFuture<Void> first = inBackground(() -> start(release, 1));
         start(release, 2);
         first.join();
@@ -103,11 +67,12 @@ class RollingUpgradeTest {
         CompletableFuture<Void> writer = inBackground(this::write);
 
         restart(CURRENT, 1, writer);
-        String refusal = assertThrows(
-                        NotAppliedException.class, () -> instance(1).removeMember(3))
-                .toString();
-        assertTrue(refusal.contains("[2, 3] run release 0.3.0"), refusal);
+        if (version.equals("0.3.0")) {
+            assertRejected("[2, 3] run release 0.3.0", () -> instance(1).removeMember(3));
+        }
+        assertRejected("needs release 0.5.0 on all members, but the nodes [2, 3]", () -> instance(1).putBriefly("a"));
         restart(CURRENT, 2, writer);
+        assertRejected("the nodes [3] run an older one", () -> instance(2).putBriefly("a"));
         restart(CURRENT, 3, writer);
 
         // Two changes through Raft give the released node a log entry and a file that it must be able to read.
@@ -117,8 +82,14 @@ class RollingUpgradeTest {
         Objects.requireNonNull(instances.remove(4)).close();
         instance(1).removeMember(4);
         restart(release, 1, writer);
+        assertRejected("the nodes [1] run an older one", () -> instance(3).putBriefly("a"));
         isFinished = true;
         writer.join();
+    }
+
+    private static void assertRejected(String reason, Executable operation) {
+        String refusal = assertThrows(NotAppliedException.class, operation).toString();
+        assertTrue(refusal.contains(reason), refusal);
     }
 
     private UpgradeInstance instance(int id) {
@@ -130,13 +101,7 @@ class RollingUpgradeTest {
         List<String> members = IntStream.rangeClosed(1, Math.max(2, id))
                 .mapToObj(addresses::address)
                 .toList();
-        try {
-            instances.put(id, (UpgradeInstance) version.loadClass(UpgradeApplication.class.getName())
-                    .getConstructor(List.class, String.class, Path.class)
-                    .newInstance(members, addresses.address(id), directory.resolve("node" + id)));
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("Node " + id + " did not start", e);
-        }
+        instances.put(id, ReleasedJars.start(version, members, addresses.address(id), directory.resolve("node" + id)));
     }
 
     private void restart(ClassLoader version, int id, CompletableFuture<Void> writer) throws InterruptedException {

@@ -1,15 +1,18 @@
 package carousel.embedded;
 
+import carousel.blocks.Codec;
 import carousel.blocks.LockHandle;
 import carousel.blocks.NotAppliedException;
 import carousel.blocks.OutcomeUnknownException;
 import carousel.framework.LoopbackNetwork;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 
-/** The application of {@link RollingUpgradeTest}. It must call only methods that release 0.3.0 has. */
+/** The application of the upgrade tests. The JVM links each call at its first use, so one class serves all releases. */
 public final class UpgradeApplication implements UpgradeInstance {
     private final ClusterNode node;
 
@@ -41,6 +44,31 @@ public final class UpgradeApplication implements UpgradeInstance {
     @Override
     public boolean isTaken(String lock) {
         return node.lock(lock).holder().isPresent();
+    }
+
+    @Override
+    public void put(String key, String value) {
+        node.map("map", Codec.STRING).put(key, value);
+    }
+
+    @Override
+    public Map<String, String> entries() {
+        return node.map("map", Codec.STRING).getByPrefix("");
+    }
+
+    @Override
+    public void putBriefly(String key) {
+        node.map("map", Codec.STRING).put(key, "", Duration.ofMillis(1));
+    }
+
+    @Override
+    public void backup(Path file) throws IOException {
+        node.coordinator().administration().backup(file);
+    }
+
+    @Override
+    public void restore(Path file) throws IOException {
+        node.coordinator().administration().restore(file);
     }
 
     @Override

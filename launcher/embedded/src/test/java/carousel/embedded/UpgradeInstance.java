@@ -1,5 +1,8 @@
 package carousel.embedded;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /** One instance of an application. It uses only the JDK's types, so that each release can implement it. */
@@ -13,6 +16,18 @@ public interface UpgradeInstance extends AutoCloseable {
     Grant acquire(String lock) throws InterruptedException;
 
     boolean isTaken(String lock);
+
+    void put(String key, String value);
+
+    Map<String, String> entries();
+
+    /** Sets an entry with a short time to live. Needs release 0.5.0. */
+    void putBriefly(String key);
+
+    /** Needs release 0.4.0, as does {@link #restore}. */
+    void backup(Path file) throws IOException;
+
+    void restore(Path file) throws IOException;
 
     void addMember(int id, String address);
 
