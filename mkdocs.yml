@@ -108,6 +108,7 @@ nav:
       - internals/consistency-test.md
       - internals/deployment-test.md
       - internals/keepalived-test.md
+      - internals/kubernetes-test.md
       - internals/dependencies.md
       - scenarios/README.md
   - Protocols:

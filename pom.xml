@@ -77,6 +77,7 @@
     <module>launcher/spring-boot</module>
     <module>samples/java</module>
     <module>samples/spring-boot</module>
+    <module>samples/kubernetes</module>
     <module>launcher/karaf</module>
     <module>launcher/launcher</module>
     <module>launcher/demo</module>

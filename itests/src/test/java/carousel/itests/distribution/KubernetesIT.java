@@ -1,0 +1,40 @@
+package carousel.itests.distribution;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import carousel.itests.fixture.Alone;
+import carousel.itests.fixture.ProgramRun;
+import carousel.itests.fixture.Soak;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Runs the test in docs/internals/kubernetes-test.md with a new seed, and the tests of its checks. */
+@Alone
+class KubernetesIT {
+    private static final int TIMEOUT_SECONDS = 840;
+    private static final int CANNOT_RUN = 77;
+    private static final Path SCRIPTS =
+            Path.of(System.getProperty("carousel.program")).resolveSibling("itests/kubernetes");
+
+    @Test
+    void checksFindEachKindOfFault() throws Exception {
+        Packages.assumeInstalled("/usr/bin/python3");
+        ProgramRun run = ProgramRun.of(SCRIPTS, List.of("python3", "-B", "test_history.py"));
+        assertEquals(0, run.status(), run.errors());
+    }
+
+    @Test
+    @Soak.Slice11
+    @Timeout(TIMEOUT_SECONDS + 60)
+    void keepsOneStateAndOneHolderWhilePodsChange() throws Exception {
+        Packages.assumeInstalled("/usr/bin/python3", "/usr/bin/containerd", "/var/cache/carousel-kubernetes/bin/kubelet");
+        assumeTrue("root".equals(System.getProperty("user.name")), "skipped: Kubernetes needs root");
+        ProgramRun run = ProgramRun.of(SCRIPTS, List.of("./run", "--seconds", "270"), TIMEOUT_SECONDS);
+        System.out.print(run.output());
+        assumeTrue(run.status() != CANNOT_RUN, () -> "skipped: no container can boot here: " + run.errors());
+        assertEquals(0, run.status(), run.output() + run.errors());
+    }
+}
