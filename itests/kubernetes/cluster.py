@@ -120,7 +120,7 @@ class Cluster:
             """))
         self._tasks.until("containerd listens", Path("/run/containerd/containerd.sock").exists)
         busybox = Path(shutil.which("busybox") or "busybox")
-        images.load(self._work, PAUSE_IMAGE, {"/sleep": busybox}, ["/sleep", "365d"], [])
+        images.load(self._work, PAUSE_IMAGE, {"/sleep": busybox}, ["/sleep", "31536000"], [])
 
     def _start_control_plane(self) -> None:
         self._spawn("etcd", data_dir="/run/etcd", listen_client_urls=ETCD, advertise_client_urls=ETCD,

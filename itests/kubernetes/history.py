@@ -106,5 +106,6 @@ class History:
         with self._lock:
             starts = sorted(grant.first_nanos for grant in self._grants["invoices"].values())
             gap_seconds = max((after - before for before, after in itertools.pairwise(starts)), default=0) / 1e9
-            return (f"{self._namespace}: {sum(map(len, self._grants.values()))} grants, {len(self._invoices)} invoices, "
+            grants = sum(map(len, self._grants.values()))
+            return (f"{self._namespace}: {grants} grants, {len(self._invoices)} invoices, "
                     f"{len(self._losses)} lost locks, longest gap between grants {gap_seconds:.1f} s")

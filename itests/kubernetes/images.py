@@ -76,10 +76,13 @@ def archive_classes(sample: Path) -> None:
     inputs = [sample / "orders.jar", java_home() / "lib/modules", *(sample / "lib").iterdir()]
     if archive.exists() and all(file.stat().st_ctime < archive.stat().st_ctime for file in inputs):
         return
-    options = [f"-XX:ArchiveClassesAtExit={CLASS_ARCHIVE}", "-Dspring.context.exit=onRefresh"]
+    # Outside a pod, the JVM would find the host's covered cgroup mounts, and fail to read its limits.
+    options = [f"-XX:ArchiveClassesAtExit={CLASS_ARCHIVE}", "-XX:-UseContainerSupport"]
+    options.append("-Dspring.context.exit=onRefresh")
     command = [str(java_home() / "bin/java"), *JAVA_OPTIONS, *options, "-jar", "orders.jar"]
     run = subprocess.run([*command, "--carousel.members=127.0.0.1"], cwd=sample, capture_output=True, text=True)
     if run.returncode != 0:
+        archive.unlink(missing_ok=True)
         raise RuntimeError(f"The sample does not start:\n{run.stdout}{run.stderr}")
 
 

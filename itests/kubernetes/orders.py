@@ -147,9 +147,9 @@ class OrdersScenario:
 
     def _lose_volume(self, fault: Fault) -> None:
         namespace, name = self._begin(fault)
-        options = fault.choose([[], ["--force"]])
+        force = fault.choose(["--force=false", "--force=true"])
         self._kubectl(namespace, "delete", "pvc", f"data-{name}", "--ignore-not-found", "--wait=false")
-        self._kubectl(namespace, "delete", "pod", name, "--ignore-not-found", "--wait=false", *options)
+        self._kubectl(namespace, "delete", "pod", name, "--ignore-not-found", "--wait=false", force)
 
     # ---- Checks
 

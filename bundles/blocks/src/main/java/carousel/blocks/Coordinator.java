@@ -224,7 +224,10 @@ public final class Coordinator implements AutoCloseable {
                     .withStatusListener(
                             status -> Objects.requireNonNull(statusTask.get()).run());
             SharedObjects objects = new SharedObjects(
-                    machine -> GroupReplica.open(cpg, settings, machine, environment), environment, callbacks, maxStateBytes);
+                    machine -> GroupReplica.open(cpg, settings, machine, environment),
+                    environment,
+                    callbacks,
+                    maxStateBytes);
             objects.locks().setRevocationTimeout(revocationTimeout);
             return new Coordinator(objects, statusTask, group, environment);
         }

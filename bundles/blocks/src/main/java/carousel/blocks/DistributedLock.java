@@ -105,7 +105,11 @@ public final class DistributedLock {
 
     /** Returns this lock as a reentrant {@link java.util.concurrent.locks.Lock}. Does not block. */
     public FencedLock asLock() {
-        return objects.holds().view(name.substring(ObjectNames.LOCK_PREFIX.length()), this, () -> awaitUninterruptibly(null).orElseThrow());
+        return objects.holds()
+                .view(
+                        name.substring(ObjectNames.LOCK_PREFIX.length()),
+                        this,
+                        () -> awaitUninterruptibly(null).orElseThrow());
     }
 
     /**

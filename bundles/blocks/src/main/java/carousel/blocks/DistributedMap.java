@@ -246,7 +246,8 @@ public final class DistributedMap<V> {
 
     /** Runs {@link #putIfAbsent(String, Object, Duration)} like {@link #putAsync(String, Object, Duration)}. */
     public CompletableFuture<Optional<V>> putIfAbsentAsync(String key, V value, Duration timeToLive) {
-        return setExpiring(key, CONDITIONAL, value, timeToLive, objects::requireJoined).async();
+        return setExpiring(key, CONDITIONAL, value, timeToLive, objects::requireJoined)
+                .async();
     }
 
     private DeferredOperation<Optional<V>> setExpiring(
@@ -254,7 +255,12 @@ public final class DistributedMap<V> {
         return objects.write(
                 limit -> {
                     ByteBuffer command = ObjectCommands.putExpiring(
-                            table, Limits.checkKey(key), limit, flags, encode(value), Limits.checkTimeToLive(timeToLive));
+                            table,
+                            Limits.checkKey(key),
+                            limit,
+                            flags,
+                            encode(value),
+                            Limits.checkTimeToLive(timeToLive));
                     precondition.run();
                     NewerCommands.requireExpirySupport(objects.replica().status(), "A time to live");
                     return command;

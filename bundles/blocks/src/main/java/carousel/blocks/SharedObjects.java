@@ -53,7 +53,8 @@ final class SharedObjects {
     private final AvailabilityEvents availability;
     private final ExpiryTimer expiryTimer;
     private final Replica replica;
-    private final MapWatches<byte[]> watches = new MapWatches<>(table -> machine.state().table(table));
+    private final MapWatches<byte[]> watches =
+            new MapWatches<>(table -> machine.state().table(table));
     private final DeferredOperation.Context operations;
     private volatile boolean isLoaded;
 

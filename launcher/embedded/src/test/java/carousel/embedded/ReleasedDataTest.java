@@ -69,7 +69,8 @@ class ReleasedDataTest {
         start(ReleasedJars.CURRENT, 2);
         first.join();
         assertEquals("[1, 2] [1, 2]", instance(1).describeMembers());
-        assertTrue(entries.equals(instance(1).entries()) && entries.equals(instance(2).entries()));
+        assertTrue(entries.equals(instance(1).entries())
+                && entries.equals(instance(2).entries()));
         assertEquals(count + 1, instance(1).increment());
         assertTrue(instance(1).acquire("lock").token() > token);
 

@@ -70,7 +70,9 @@ class RollingUpgradeTest {
         if (version.equals("0.3.0")) {
             assertRejected("[2, 3] run release 0.3.0", () -> instance(1).removeMember(3));
         }
-        assertRejected("needs release 0.5.0 on all members, but the nodes [2, 3]", () -> instance(1).putBriefly("a"));
+        assertRejected(
+                "needs release 0.5.0 on all members, but the nodes [2, 3]",
+                () -> instance(1).putBriefly("a"));
         restart(CURRENT, 2, writer);
         assertRejected("the nodes [3] run an older one", () -> instance(2).putBriefly("a"));
         restart(CURRENT, 3, writer);

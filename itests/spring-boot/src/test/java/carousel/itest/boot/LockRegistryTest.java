@@ -62,9 +62,9 @@ class LockRegistryTest {
         assertThatThrownBy(() -> registry.obtain(new Object())).isInstanceOf(IllegalArgumentException.class);
     }
 
-    private static void checkExecuteLocked(ClusterNode node, CarouselLockRegistry registry) throws Exception {
+    private static void checkExecuteLocked(ClusterNode node, CarouselLockRegistry registry) throws Throwable {
         CheckedCallable<Integer, IOException> count = () -> registry.obtain("a").getHoldCount();
-        CheckedCallable<Object, Exception> nested = () -> registry.executeLocked("a", Duration.ofNanos(1), count);
+        CheckedCallable<Object, Throwable> nested = () -> registry.executeLocked("a", Duration.ofNanos(1), count);
         Object holds = registry.executeLocked("a", nested);
         assertThat(holds).isEqualTo(2);
 

@@ -107,7 +107,7 @@ final class BackupReader implements Closeable {
         if (version != BackupFormat.VERSION && !hasExpiries) {
             throw new IOException("The backup " + file + " has the format version " + Integer.toUnsignedString(version)
                     + ", expected " + BackupFormat.VERSION + " or " + BackupFormat.VERSION_WITH_EXPIRIES
- + ". Restore it with the release that wrote it.");
+                    + ". Restore it with the release that wrote it.");
         }
     }
 

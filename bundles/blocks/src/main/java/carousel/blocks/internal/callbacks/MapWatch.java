@@ -51,11 +51,7 @@ public final class MapWatch<V> {
 
     /** @param valueBytes returns the approximate size of a value */
     public MapWatch(
-            String mapName,
-            String prefix,
-            ToIntFunction<V> valueBytes,
-            Receiver<V> receiver,
-            Callbacks callbacks) {
+            String mapName, String prefix, ToIntFunction<V> valueBytes, Receiver<V> receiver, Callbacks callbacks) {
         description = "listener of the map " + mapName;
         this.prefix = prefix;
         this.valueBytes = valueBytes;

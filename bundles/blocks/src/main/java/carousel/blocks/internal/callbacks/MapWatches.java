@@ -77,7 +77,9 @@ public final class MapWatches<V> {
         Map<String, List<String>> keysByPrefix = new LinkedHashMap<>();
         for (String key : keys) {
             for (String prefix : prefixesOf(key, watches.byPrefix)) {
-                keysByPrefix.computeIfAbsent(prefix, absent -> new ArrayList<>()).add(key);
+                keysByPrefix
+                        .computeIfAbsent(prefix, absent -> new ArrayList<>())
+                        .add(key);
             }
         }
         keysByPrefix.forEach((prefix, matching) -> Objects.requireNonNull(watches.byPrefix.get(prefix))

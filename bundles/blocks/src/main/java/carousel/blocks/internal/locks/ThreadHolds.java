@@ -178,7 +178,7 @@ public final class ThreadHolds {
 
         @Override
         public boolean equals(@Nullable Object other) {
-            return other instanceof View view && view.member() == member() && view.name.equals(name);
+            return other instanceof View view && view.member().equals(member()) && view.name.equals(name);
         }
 
         @Override

@@ -22,14 +22,14 @@ public final class EntryBatch {
     /** Receives the entries of a batch. */
     @FunctionalInterface
     public interface Visitor {
-        /** @param timeToLiveMillis 0 for a permanent entry */
+        /** Takes one entry. Its time to live is 0 if it is permanent. */
         void entry(String table, String key, byte[] value, long timeToLiveMillis);
     }
 
     private final Encoder out = new Encoder();
     private @Nullable String lastTable;
 
-    /** @param timeToLiveMillis 0 for a permanent entry */
+    /** Takes one entry. Its time to live is 0 if it is permanent. */
     public void add(String table, String key, byte[] value, long timeToLiveMillis) {
         if (!table.equals(lastTable)) {
             out.putByte(TABLE).putString(table);

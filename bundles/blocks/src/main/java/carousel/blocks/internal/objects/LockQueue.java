@@ -133,7 +133,9 @@ public final class LockQueue {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof LockQueue queue && token == queue.token && tickets().equals(queue.tickets());
+        return other instanceof LockQueue queue
+                && token == queue.token
+                && tickets().equals(queue.tickets());
     }
 
     @Override

@@ -79,12 +79,7 @@ public final class ObjectCommands {
 
     /** Returns a command like {@link #put} for an entry with a time to live. Its condition is an absent key. */
     public static ByteBuffer putExpiring(
-            String table,
-            String key,
-            long limitBytes,
-            int flags,
-            byte[] value,
-            long timeToLiveMillis) {
+            String table, String key, long limitBytes, int flags, byte[] value, long timeToLiveMillis) {
         return entry(PUT_EXPIRING, table, key, limitBytes, value.length + Long.BYTES)
                 .putByte(flags)
                 .putNullableBytes(null)

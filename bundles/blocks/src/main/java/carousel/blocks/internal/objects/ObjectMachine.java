@@ -76,7 +76,7 @@ public final class ObjectMachine implements Machine {
         Expiries before = state.expiries();
         byte[] result = execute(kind, sender, stamp, command);
         Expiries after = state.expiries();
-        if (after != before) {
+        if (!after.equals(before)) {
             observer.expiriesChanged(after, kind == ObjectCommands.ADVANCE_CLOCK ? sender : null);
         }
         return result;

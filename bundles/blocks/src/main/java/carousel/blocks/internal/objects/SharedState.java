@@ -26,7 +26,8 @@ public record SharedState(
     public static final int ENTRY_OVERHEAD_BYTES = 128;
 
     /** The state of a new group. */
-    public static final SharedState EMPTY = new SharedState(Tree.empty(), Tree.empty(), Expiries.NONE, Tree.empty(), 0, null);
+    public static final SharedState EMPTY =
+            new SharedState(Tree.empty(), Tree.empty(), Expiries.NONE, Tree.empty(), 0, null);
 
     private static final Tree<byte[]> EMPTY_TABLE = Tree.empty();
 
@@ -88,7 +89,12 @@ public record SharedState(
             growth += after.size() == 0 ? -tableBytes(name) : tableBytes(name);
         }
         SharedState next = new SharedState(
-                tables.with(name, after.size() == 0 ? null : after), ephemerals, expiries, locks, bytes + growth, staging);
+                tables.with(name, after.size() == 0 ? null : after),
+                ephemerals,
+                expiries,
+                locks,
+                bytes + growth,
+                staging);
         if (previous == null) {
             return next;
         }

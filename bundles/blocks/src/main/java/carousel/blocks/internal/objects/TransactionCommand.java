@@ -58,7 +58,8 @@ public final class TransactionCommand {
      *
      * @param written receives the table and the key of each write, even if a later condition is false
      */
-    static @Nullable SharedState evaluate(SharedState before, long stamp, Decoder steps, BiConsumer<String, String> written) {
+    static @Nullable SharedState evaluate(
+            SharedState before, long stamp, Decoder steps, BiConsumer<String, String> written) {
         SharedState after = before;
         while (steps.hasRemaining()) {
             // Conditions read the state before the transaction, so their position among the writes does not matter.

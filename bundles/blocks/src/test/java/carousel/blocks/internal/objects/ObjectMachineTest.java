@@ -150,7 +150,8 @@ class ObjectMachineTest {
                         + "0000000000000030",
                 hex.formatHex(Objects.requireNonNull(machine.snapshot().nextChunk())));
         apply(ONE, ObjectCommands.put("m", "k", Long.MAX_VALUE, 0, null, new byte[] {9}));
-        assertEquals(entry, hex.formatHex(Objects.requireNonNull(machine.snapshot().nextChunk())));
+        assertEquals(
+                entry, hex.formatHex(Objects.requireNonNull(machine.snapshot().nextChunk())));
     }
 
     @Test

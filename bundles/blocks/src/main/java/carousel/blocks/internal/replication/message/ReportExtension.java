@@ -16,7 +16,13 @@ import carousel.text.wire.Encoder;
  * @param level rises with each release that adds commands. Release 0.4.0 neither sends nor reads it, and has 0
  */
 public record ReportExtension(
-        long sequence, boolean hasDatagrams, boolean hasLeader, long leaseMillis, long checksum, TermHistory history, int level) {
+        long sequence,
+        boolean hasDatagrams,
+        boolean hasLeader,
+        long leaseMillis,
+        long checksum,
+        TermHistory history,
+        int level) {
     /** The level of release 0.5.0, which adds entries with a time to live. */
     public static final int LEVEL_0_5 = 1;
 
@@ -33,6 +39,12 @@ public record ReportExtension(
 
     static ReportExtension read(Decoder in) {
         return new ReportExtension(
-                in.getLong(), in.getBoolean(), in.getBoolean(), in.getLong(), in.getLong(), TermHistory.read(in), in.hasRemaining() ? in.getByte() : 0);
+                in.getLong(),
+                in.getBoolean(),
+                in.getBoolean(),
+                in.getLong(),
+                in.getLong(),
+                TermHistory.read(in),
+                in.hasRemaining() ? in.getByte() : 0);
     }
 }

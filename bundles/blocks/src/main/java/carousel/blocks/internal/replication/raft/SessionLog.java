@@ -134,9 +134,7 @@ final class SessionLog {
      * cluster of one therefore restarts without a delay.
      */
     private boolean isEarlierProcessOfOnlyVoter(GroupMember address, long process) {
-        return isElectedAlone
-                && address.nodeId() == consensus.address.nodeId()
-                && !leaseEndMillis.containsKey(process);
+        return isElectedAlone && address.nodeId() == consensus.address.nodeId() && !leaseEndMillis.containsKey(process);
     }
 
     /**

@@ -206,7 +206,7 @@ final class SimulatedCluster {
     void expect(State expected, int... members) {
         settle(() -> Arrays.stream(members).allMatch(node -> state(node) == expected));
         // A restarted member has the address of its predecessor, and so waits until that one's lease has ended.
-        for (int i = 0; i < 60 && expected == State.AVAILABLE; i++) {
+        for (int i = 0; i < 60 && expected != State.JOINING; i++) {
             if (Arrays.stream(members).anyMatch(node -> state(node) == State.JOINING)) {
                 group.advance(100);
             }
