@@ -2,6 +2,8 @@ package carousel.blocks.internal.replication.raft;
 
 import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.replication.log.Payload;
+import carousel.blocks.internal.replication.log.Payload.Command;
+import carousel.blocks.internal.replication.log.Payload.CommandReference;
 import carousel.blocks.internal.replication.log.Payload.Members;
 import carousel.blocks.internal.replication.log.RaftLedger;
 import carousel.blocks.internal.replication.raft.RaftPeers.Peer;
@@ -99,6 +101,11 @@ final class SessionLog {
         });
         if (after.equals(members) && !isEntryNeeded) {
             return;
+        }
+        if (members == null && !after.containsValue(consensus.process())) {
+            // Z-20 tells two leaders of one term apart by its first entry, which must therefore name this process.
+            // No member applies a command with the number 0.
+            appender.accept(new Command(new CommandReference(consensus.process(), 0, 0, false), new byte[0]));
         }
         // A state machine that knows only addresses must see a restarted process leave before it joins again.
         NavigableMap<GroupMember, Long> withoutRestarted = new TreeMap<>(after);
