@@ -288,7 +288,7 @@ final class ClusterView {
     }
 
     /** Returns the list that this node should propose to Raft, if there is one. */
-    synchronized Optional<MemberList> proposal(Collection<Integer> ring) {
+    synchronized Optional<MemberList> proposal() {
         if (!isAvailable() || confirmedList().isEmpty()) {
             if (scaling != null) {
                 scaling.reset();
@@ -302,7 +302,7 @@ final class ClusterView {
         if (scaling == null || !isVoter()) {
             return Optional.empty();
         }
-        MemberList next = scaling.next(announcement(), ring, recent(), clockMillis.getAsLong());
+        MemberList next = scaling.next(announcement(), local.present(), recent(), clockMillis.getAsLong());
         return next.equals(list) ? Optional.empty() : Optional.of(next);
     }
 
@@ -375,11 +375,20 @@ final class ClusterView {
         return rivals.hosts(announcement(), clockMillis.getAsLong());
     }
 
+    private boolean needsCall(String name) {
+        Heard heard = contacts.get(name);
+        return heard == null || !heard.contact().isMutual();
+    }
+
     /** Returns the hosts to call: the members outside the ring or, while the node is unavailable, all known hosts. */
     synchronized Set<String> sources(Collection<Integer> ring) {
         Set<String> hosts = missing(ring);
         hosts.addAll(rivalHosts());
-        if (!isAvailable()) {
+        if (awaitsAdmission() && hearsServingNode()) {
+            // Many pods can wait at once, so each calls only the members whose latest announcement is of no use.
+            hosts.addAll(voterHosts());
+            list.names().stream().filter(this::needsCall).forEach(hosts::add);
+        } else if (!isAvailable()) {
             hosts.addAll(list.names());
             hosts.addAll(own.members().names());
             Discovery discovery = settings.discovery();

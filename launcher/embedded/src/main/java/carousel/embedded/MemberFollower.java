@@ -154,9 +154,9 @@ final class MemberFollower {
         reviewed = list;
     }
 
-    private void propose() throws ExecutionException, TimeoutException, InterruptedException {
+    private void propose() {
         if (proposal.isDone() && replica.status().olderNodes().isEmpty()) {
-            view.proposal(links.ring().members()).ifPresent(next -> {
+            view.proposal().ifPresent(next -> {
                 proposal = replica.changeAddresses(next.toAddresses());
                 Futures.logFailureAtDebug(proposal, LOG, "Replicating the member list");
                 Futures.ignore(proposal.thenRun(members::requestReview));

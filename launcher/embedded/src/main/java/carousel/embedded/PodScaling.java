@@ -20,6 +20,9 @@ final class PodScaling {
     /** How long further pods wait for the previous ones. A ring forms badly while its nodes have different lists. */
     private static final long SETTLE_MILLIS = 10_000;
 
+    /** Each added pod opens links to all members and fetches the state, which must not delay the members' heartbeats. */
+    private static final int MAX_ADDED_PODS = 4;
+
     private final Discovery discovery;
     private final String ownName;
     private final Map<Integer, Long> absentSinceMillis = new HashMap<>();
@@ -46,9 +49,10 @@ final class PodScaling {
      * Returns the next version of the list, or the same list if nothing is to be changed.
      *
      * @param own the announcement of this node, which has the committed list
+     * @param present the nodes whose members are in the process group
      * @param contacts the recent contacts with nodes of this cluster
      */
-    MemberList next(Announcement own, Collection<Integer> ring, Collection<Contact> contacts, long nowMillis) {
+    MemberList next(Announcement own, Collection<Integer> present, Collection<Contact> contacts, long nowMillis) {
         MemberList list = own.list();
         if (list.version() != version) {
             version = list.version();
@@ -69,7 +73,7 @@ final class PodScaling {
                     .orElse(null);
             if (theirs != null && theirs.has(Flag.LEAVING) && theirs.listOrigin() == own.listOrigin()) {
                 gone.add(pod.id());
-            } else if (ring.contains(pod.id())) {
+            } else if (present.contains(pod.id())) {
                 absentSinceMillis.remove(pod.id());
             } else if (nowMillis - absentSinceMillis.computeIfAbsent(pod.id(), id -> nowMillis) >= ABSENCE_MILLIS
                     && theirs == null) {
@@ -79,10 +83,11 @@ final class PodScaling {
             }
         }
         MemberList next = list.without(gone);
+        int maxSize = Math.min(Discovery.MAX_PODS, next.ids().size() + MAX_ADDED_PODS);
         if (isSettled || nowMillis - versionSinceMillis >= SETTLE_MILLIS) {
             for (Contact contact : contacts) {
                 Announcement theirs = contact.theirs();
-                if (mayJoin(contact, list) && next.ids().size() < Discovery.MAX_PODS) {
+                if (mayJoin(contact, list) && next.ids().size() < maxSize) {
                     next = next.with(theirs.id(), List.of(theirs.name()));
                 }
             }

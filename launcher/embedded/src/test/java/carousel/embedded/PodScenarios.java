@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.blocks.CoordinatorStatus;
 import carousel.blocks.CoordinatorStatus.State;
 import carousel.blocks.LockHandle;
-import carousel.framework.LoopbackNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,7 +90,6 @@ final class PodScenarios {
         return Carousel.cluster("orders")
                 .discover("orders." + namespace, initialSize)
                 .localAddress("orders-" + (id - 1))
-                .links(LoopbackNetwork.LINK_KEYS)
                 .failureTimeout(Duration.ofSeconds(5))
                 .timeout(Duration.ofMinutes(4))
                 .dataDirectory(hosts.resolveSibling(namespace + id));

@@ -200,7 +200,7 @@ final class SimulatedPods {
                     && (pod.isServing || restriction.delay() == null);
             pod.view.update(local(pod, pod.isServing ? State.AVAILABLE : State.NO_MAJORITY, hasMajority));
             pod.view.confirmedList().ifPresent(list -> volume.members = list.isChanged() ? list : null);
-            pod.view.proposal(pod.ring).ifPresent(list -> commit(Objects.requireNonNull(leading), list));
+            pod.view.proposal().ifPresent(list -> commit(Objects.requireNonNull(leading), list));
         }
     }
 
