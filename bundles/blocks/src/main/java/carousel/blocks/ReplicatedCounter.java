@@ -30,7 +30,7 @@ public final class ReplicatedCounter implements AutoCloseable {
      * @param size the number of nodes that run a member when the group is complete; must be the same on all members
      */
     public static ReplicatedCounter join(Cpg cpg, String name, int size) {
-        return new ReplicatedCounter(sum -> ReplicatedState.join(cpg, name, size, sum));
+        return new ReplicatedCounter(sum -> ReplicatedState.joinWithMajority(cpg, name, size, sum));
     }
 
     /** Returns a future that completes when the counter accepts changes. See {@link ReplicatedState#ready}. */

@@ -79,7 +79,7 @@ public final class ReplicatedMap implements AutoCloseable {
     private static ReplicatedMap open(Cpg cpg, String name, int size, MapWatch.@Nullable Receiver<String> listener) {
         Callbacks callbacks = Callbacks.create(null);
         MapTable table = new MapTable(name, listener, MAX_BYTES, callbacks);
-        return new ReplicatedMap(table, ReplicatedState.join(cpg, name, size, table), callbacks);
+        return new ReplicatedMap(table, ReplicatedState.joinWithMajority(cpg, name, size, table), callbacks);
     }
 
     /**

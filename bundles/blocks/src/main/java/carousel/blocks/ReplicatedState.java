@@ -59,6 +59,13 @@ public final class ReplicatedState implements AutoCloseable {
         return new ReplicatedState(cpg, group, size, machine, CallbackExecutor.SHARED, SystemEnvironment.INSTANCE);
     }
 
+    /** Joins like {@link #join}, but a majority of the nodes can begin a new state. */
+    static ReplicatedState joinWithMajority(Cpg cpg, String group, int size, StateMachine machine) {
+        ReplicatedState state = join(cpg, group, size, machine);
+        state.replica.allowFoundingByMajority();
+        return state;
+    }
+
     ReplicatedState(
             Cpg cpg, String group, int size, StateMachine machine, Executor completions, Environment environment) {
         if (size < 1) {
