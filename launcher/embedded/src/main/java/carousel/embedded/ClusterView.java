@@ -177,11 +177,16 @@ final class ClusterView {
         }
         if (hasState()) {
             learnWithState(theirs);
-        } else if (hasStoredList && !settings.hasKey()) {
+        } else if ((hasStoredList && !settings.hasKey()) || isDoubtful(contact)) {
             takeHints(theirs.list());
         } else if (concernsThisNode(theirs)) {
             learnWithoutState(contact);
         }
+    }
+
+    /** The pods of another namespace can have the same names. Their list would spread among pods without state. */
+    private boolean isDoubtful(Contact contact) {
+        return scaling != null && !contact.isMutual() && !contact.theirs().isOfOlderRelease();
     }
 
     private void learnWithState(Announcement theirs) {
@@ -265,6 +270,13 @@ final class ClusterView {
      * voters may be gone. All members of the list are then founders, except pods that are known to have no vote.
      */
     synchronized SortedSet<Integer> founders() {
+        // A doubtful list may yet turn out to be this cluster's, when the DNS caches have expired.
+        if (!hasState()
+                && recent().stream()
+                        .anyMatch(contact ->
+                                isDoubtful(contact) && contact.theirs().list().supersedes(list))) {
+            return Collections.emptySortedSet();
+        }
         if (!list.isChanged()) {
             return settings.voters().orElseGet(list::ids);
         }

@@ -189,7 +189,10 @@ final class MemberFollower {
                 members.warn("the disk", "Cannot store the members " + next + ": " + e + ". Trying again.");
             }
         } catch (ExecutionException | TimeoutException e) {
-            members.warn("the reload", "Cannot apply the members " + next + ": " + e.getMessage() + ". Trying again.");
+            if (replica.status().state() != State.CLOSED) {
+                members.warn(
+                        "the reload", "Cannot apply the members " + next + ": " + e.getMessage() + ". Trying again.");
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

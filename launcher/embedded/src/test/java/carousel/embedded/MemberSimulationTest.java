@@ -256,11 +256,17 @@ class MemberSimulationTest {
                 }
             }
             for (Pod pod : pods) {
-                assertTrue(pod.isServing, "every pod becomes available");
+                assertTrue(pod.isServing, () -> "every pod becomes available" + describe(pods));
                 assertEquals(set.pods.keySet(), pod.view.list().ids(), "exactly the running pods are listed");
                 assertEquals(Set.of(), pod.view.sources(pod.ring), "no pod is called any more");
                 assertNull(pod.view.restriction().conflict());
             }
+        }
+
+        private static String describe(Collection<Pod> pods) {
+            StringBuilder text = new StringBuilder();
+            pods.forEach(pod -> text.append("\n" + pod.ring + " " + pod.view.announcement()));
+            return text.toString();
         }
 
         private static boolean hasMajority(SimulatedPods set, History history) {

@@ -1,0 +1,94 @@
+package carousel.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.blocks.internal.replication.ReplicaStatus.State;
+import carousel.blocks.internal.replication.Restriction;
+import carousel.blocks.internal.replication.log.Lineage;
+import carousel.embedded.Announcement.Contact;
+import carousel.embedded.Announcement.Flag;
+import carousel.embedded.NodeIds.Assignment;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+/** Covers what {@link MemberSimulationTest} lacks: older releases, and members with fixed addresses. */
+class ClusterViewTest {
+    private static final Lineage OWN = new Lineage(1, 200);
+    private static final Lineage OLDER = new Lineage(2, 100);
+    private static final MemberList STORED = list("a", "b", "c");
+
+    private final AtomicLong clockMillis = new AtomicLong();
+
+    private static MemberList list(String... names) {
+        MemberList list = MemberList.empty("orders");
+        for (String name : names) {
+            list = list.add(list.ids().size() + 1, List.of(name));
+        }
+        return list;
+    }
+
+    private ClusterView view(Lineage lineage) {
+        return new ClusterView(
+                new ClusterView.Settings(false, null, Optional.empty()),
+                new Assignment(STORED, STORED.members().get(0)),
+                Optional.of(STORED),
+                lineage,
+                clockMillis::get);
+    }
+
+    private static void makeAvailable(ClusterView view) {
+        view.update(new ClusterView.Local(
+                OWN, State.AVAILABLE, List.of(1, 2, 3), true, STORED.toAddresses(), List.of(1, 2)));
+    }
+
+    private static Contact fromOlderState(MemberList list, Flag... flags) {
+        return new Contact(
+                new Announcement(3, "c", list, OLDER.origin(), List.of(), list.names(), OLDER, Set.of(flags)),
+                true,
+                true);
+    }
+
+    @Test
+    void listOfAnOlderReleaseOnlyAddsLinksUntilRaftHasAnswered() {
+        for (Lineage lineage : List.of(OWN, Lineage.NONE)) {
+            ClusterView view = view(lineage);
+            view.learn(new Contact(Announcement.ofOlderRelease(list("a", "x", "c", "d")), false, false));
+            assertEquals(STORED, view.list());
+            assertEquals(List.of("a", "b", "c", "d"), view.nodelist().names());
+            makeAvailable(view);
+            assertEquals(STORED, view.nodelist());
+            assertEquals(Optional.empty(), view.proposal());
+        }
+    }
+
+    @Test
+    void clusterThatHasTakenOverOneAddressIsIgnored() {
+        ClusterView view = view(OWN);
+        makeAvailable(view);
+        view.learn(fromOlderState(list("x", "y", "c", "z"), Flag.MAJORITY, Flag.SERVING));
+        assertEquals(STORED, view.nodelist());
+        assertEquals(Restriction.NONE, view.restriction());
+    }
+
+    @Test
+    void olderStateStopsThisOneOnlyWithAMajorityAndThenLastingly() {
+        ClusterView view = view(OWN);
+        makeAvailable(view);
+        view.learn(fromOlderState(STORED));
+        assertFalse(view.restriction().mustYield());
+        clockMillis.addAndGet(60_000);
+        assertNull(view.restriction().conflict());
+
+        view.learn(fromOlderState(STORED, Flag.MAJORITY));
+        assertTrue(view.restriction().mustYield());
+        view.learn(fromOlderState(STORED));
+        clockMillis.addAndGet(60_000);
+        assertTrue(view.restriction().mustYield());
+    }
+}
