@@ -121,12 +121,34 @@ ignore_heap_options() {
     done
 }
 
+# drop_agents_from NAME...: removes the options from these variables with which a second JVM would compete with a running
+# node for its ports, log files or memory. An agent whose file is missing stays, so that the JVM reports it.
+drop_agents_from() {
+    for variable in "$@"; do
+        eval "all_options=\${$variable:-}"
+        kept_options=
+        has_dropped=
+        set -f
+        for option in $all_options; do
+            agent=${option#*:}
+            case $option in
+                -javaagent:* | -agentpath:*) [ ! -e "${agent%%=*}" ] || option= ;;
+                -agentlib:* | -Xrun* | -Dcom.sun.management.* | -Xlog* | -XX:StartFlightRecording* | -XX:+AlwaysPreTouch) option= ;;
+            esac
+            [ -n "$option" ] || has_dropped=yes
+            kept_options="$kept_options $option"
+        done
+        set +f
+        [ -z "$has_dropped" ] || eval "$variable=\$kept_options"
+    done
+}
+
 # Ends the script named in $1 when there is no Java. Otherwise prepares the locale, and sets JAVA_GC to the option that
 # gives a short-lived tool the small collector, unless the environment has selected one. A tool also ignores the heap
 # sizes in the environment.
 require_java() {
     if ! find_java java; then
-        echo "$1: no Java $MINIMUM_JAVA or newer was found; install one (Debian: apt-get install openjdk-17-jre-headless) or set JAVA_HOME." >&2
+        echo "$1: no Java $MINIMUM_JAVA or newer was found; install one (Debian: apt-get install default-jre-headless) or set JAVA_HOME." >&2
         exit 127
     fi
     use_utf8_locale

@@ -84,6 +84,43 @@ class DistributionProgramsIT {
     }
 
     @Test
+    void checkStartsJavaWithTheOptionsOfANode() throws Exception {
+        Path etc = Files.createDirectories(directory.resolve("own-etc"));
+        String[] check = {
+            "-t",
+            "--etc",
+            etc.toString(),
+            "-c",
+            node.state().resolve("corosync.conf").toString()
+        };
+        Files.writeString(etc.resolve("jvm.options"), "-XX:+NoSuchOption\n");
+        ProgramRun rejected = program(check);
+        assertEquals(20, rejected.status(), rejected::toString);
+        assertTrue(rejected.errors().contains("NoSuchOption"), rejected::toString);
+
+        // The running node may be writing such a file, and a second JVM would rotate it.
+        Path log = directory.resolve("gc.log");
+        Files.writeString(etc.resolve("jvm.options"), "-Xlog:gc*:file=" + log + "\n");
+        assertEquals(0, program(check).status());
+        assertTrue(Files.notExists(log));
+    }
+
+    @Test
+    void checkLoadsNativeCodeUnlessThereAreNoCClients() throws Exception {
+        Path etc = Files.createDirectories(directory.resolve("arm-etc"));
+        Files.writeString(etc.resolve("jvm.options"), "-Dos.arch=arm\n");
+        List<String> check = List.of(
+                Path.of(System.getProperty("full.dir"), "bin/carousel-check").toString(),
+                "--etc=" + etc,
+                node.state().resolve("corosync.conf").toString());
+        ProgramRun rejected = ProgramRun.of(directory, check);
+        assertEquals(20, rejected.status(), rejected::toString);
+        assertTrue(rejected.errors().contains("does not load in Java"), rejected::toString);
+        Files.writeString(etc.resolve("framework.properties"), "carousel.ipc.server=false\n");
+        assertEquals(0, ProgramRun.of(directory, check).status());
+    }
+
+    @Test
     void acceptsCorosyncOptions() throws Exception {
         Path good = Files.writeString(
                 directory.resolve("good.conf"),

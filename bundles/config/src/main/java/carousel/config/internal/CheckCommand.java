@@ -36,7 +36,8 @@ public final class CheckCommand {
     private static final String USAGE = """
             carousel check [--node NAME] [--transport NAME]... [FILE]
             Checks corosync.conf and the settings files of this distribution, and reports all problems.
-            It does not start a node or write any file.
+            It first starts Java with the node's options, and loads the native libraries that a node needs.
+            It does not start a node or change any file.
 
               FILE                the corosync.conf to check (default: /etc/corosync/corosync.conf)
               -c FILE             the same, in Corosync's syntax
@@ -45,6 +46,7 @@ public final class CheckCommand {
               --etc DIRECTORY, --deploy DIRECTORY, --state DIRECTORY
                                   the directories of the node, as for carousel-node
               --strict            exit with status 8 if there is a warning
+              --startable         exit with status 8 if a warning says that a node would fail to start
 
             Mistakes that "corosync -t" accepts are reported as warnings. These are mistakes in the sections quorum, sam,
             satellites, maglev, nozzle and resources, in system.priority, and in the settings files.
@@ -52,7 +54,8 @@ public final class CheckCommand {
             A transport, crypto model or compression model that no bundle offers is an error.
             With encryption, the key file must exist. With logfile, its directory must exist.
             The check does not verify that the node's addresses belong to this machine.
-            Exit status: 0 valid, 1 usage error, 7 invalid section logging, 8 any other error.
+            Exit status: 0 valid, 1 usage error, 7 invalid section logging, 8 any other error in the files,
+            20 this host or Java cannot run a node.
             """;
 
     private final CorosyncConfigurationReader reader;
@@ -60,6 +63,7 @@ public final class CheckCommand {
     private final PrintStream output;
     private final PrintStream errors;
     private final List<String> warnings = new ArrayList<>();
+    private boolean isStartable = true;
 
     /** @param home the directory of the distribution */
     CheckCommand(CorosyncConfigurationReader reader, Path home, PrintStream output, PrintStream errors) {
@@ -97,7 +101,7 @@ public final class CheckCommand {
             return exitWith(e.exitStatus(), first.line() > 0 ? first.file() + ":" + first.line() : first.file());
         }
         printWarnings();
-        if (options.isStrict() && !warnings.isEmpty()) {
+        if ((options.isStrict() && !warnings.isEmpty()) || (options.mustBeStartable() && !isStartable)) {
             return exitWith(ExitStatus.CONFIGURATION, options.file().toString());
         }
         errors.println("Corosync Cluster Engine exiting normally");
@@ -144,6 +148,7 @@ public final class CheckCommand {
         try {
             reader.read(options.file(), options.node());
         } catch (ConfigurationException e) {
+            isStartable = false;
             e.problems().stream()
                     .filter(problem -> !accepted.warnings().contains(problem.text()))
                     .forEach(problem -> warnings.add("a node would fail to start with this file: " + problem));

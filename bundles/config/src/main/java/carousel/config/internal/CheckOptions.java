@@ -10,13 +10,19 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The command line of {@code carousel check}. With {@code isStrict}, a warning makes the check fail. */
+/**
+ * The command line of {@code carousel check}.
+ *
+ * @param isStrict whether a warning makes the check fail
+ * @param mustBeStartable whether a mistake that prevents a node's start makes the check fail
+ */
 record CheckOptions(
         Path file,
         @Nullable String node,
         List<String> transports,
         Directories directories,
         boolean isStrict,
+        boolean mustBeStartable,
         boolean isHelp) {
     private static final Path DEFAULT_FILE = Path.of("/etc/corosync/corosync.conf");
 
@@ -34,6 +40,7 @@ record CheckOptions(
         Path deploy = home.resolve("deploy");
         Path state = home.resolve("state");
         boolean isStrict = false;
+        boolean mustBeStartable = false;
         boolean isHelp = false;
         Deque<String> rest = new ArrayDeque<>(List.of(arguments));
         while (!rest.isEmpty() && !isHelp) {
@@ -45,6 +52,7 @@ record CheckOptions(
             switch (argument) {
                 case "--help", "-h" -> isHelp = true;
                 case "--strict" -> isStrict = true;
+                case "--startable" -> mustBeStartable = true;
                 case "-c" -> files.add(path(value(argument, rest)));
                 case "--node" -> node = value(argument, rest);
                 case "--transport" -> transports.add(value(argument, rest));
@@ -70,6 +78,7 @@ record CheckOptions(
                 transports,
                 new Directories(home, etc, deploy, state),
                 isStrict,
+                mustBeStartable,
                 isHelp);
     }
 

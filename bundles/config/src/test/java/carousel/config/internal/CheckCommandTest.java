@@ -69,6 +69,14 @@ class CheckCommandTest {
                 errors().startsWith("warning: a node would fail to start with this file: Quorum provider: votequorum"),
                 errors());
         assertEquals(8, check("--transport=udp", "--strict", file));
+        assertEquals(8, check("--transport=udp", "--startable", file));
+    }
+
+    @Test
+    void otherWarningsLeaveTheNodeStartable() throws Exception {
+        String file = write(totem("tokn: 1000") + NODES);
+        assertEquals(8, check("--transport=udp", "--strict", file));
+        assertEquals(0, check("--transport=udp", "--startable", file), errors());
     }
 
     @Test
