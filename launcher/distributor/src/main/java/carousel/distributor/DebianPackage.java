@@ -31,7 +31,7 @@ final class DebianPackage {
     /** Writes the package, with {@code time} as the modification time of all files. */
     void write(String name, String version, Instant time, Path target) throws IOException {
         String packageVersion = PackageLayout.version(name, version);
-        FileTree files = PackageLayout.of(distribution, name, packaging.resolve("carousel.8"), "/etc/default/corosync");
+        FileTree files = PackageLayout.of(distribution, name, packaging.resolveSibling(""), "/etc/default/corosync");
         files.file("etc/logrotate.d/carousel", read("logrotate"));
         files.file("usr/share/lintian/overrides/carousel", read("lintian-overrides"));
         files.file(PackageLayout.DOCUMENTS + "/copyright", read("copyright"));
@@ -44,7 +44,7 @@ final class DebianPackage {
                         .replace("@DATE@", CHANGELOG_DATE.format(time.atOffset(ZoneOffset.UTC))));
         DebianArchive archive = new DebianArchive(files);
         for (Path script : list(packaging.resolve("control"))) {
-            String text = Files.readString(script)
+            String text = PackageLayout.script(script, packaging.resolveSibling(""))
                     .replace("@NAME@", name)
                     .replace("@VERSION@", packageVersion)
                     .replace("@SIZE@", Long.toString(archive.installedKibibytes()));

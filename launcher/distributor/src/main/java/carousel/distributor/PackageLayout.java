@@ -19,6 +19,8 @@ final class PackageLayout {
     static final String MANUAL = "usr/share/man/man8";
     private static final String UNITS = "usr/lib/systemd/system";
     private static final String SANDBOX = "corosync.service.d/carousel-sandbox.conf";
+    private static final String PACKAGE_SCRIPTS = "package-scripts";
+    private static final String INCLUDE = "#include ";
     private static final String SETTINGS = "/etc/carousel";
     private static final String DEPLOYED = "/var/lib/carousel/deploy";
     private static final String STATE = "/var/lib/corosync";
@@ -38,10 +40,11 @@ final class PackageLayout {
     /**
      * Returns the files of a distribution in their installed places.
      *
+     * @param packaging the parent of the directories {@code debian} and {@code package-scripts}
      * @param environmentFile the file in which the target system keeps the options of Corosync's service
      * @throws IllegalArgumentException if the distribution lacks a bundle that is needed to replace the daemon
      */
-    static FileTree of(Path distribution, String name, Path manualPage, String environmentFile) throws IOException {
+    static FileTree of(Path distribution, String name, Path packaging, String environmentFile) throws IOException {
         List<Path> bundles = list(distribution.resolve("bundles"));
         for (String needed : NEEDED) {
             if (bundles.stream().noneMatch(jar -> fileName(jar).startsWith(needed + "-"))) {
@@ -54,7 +57,8 @@ final class PackageLayout {
             layout.files.copy(distribution.resolve(directory), HOME + "/" + directory);
         }
         layout.files.copy(distribution.resolve("doc"), DOCUMENTS);
-        layout.addScripts(manualPage);
+        layout.addScripts(packaging.resolve("debian/carousel.8"));
+        layout.addPackageScripts(packaging.resolve(PACKAGE_SCRIPTS));
         layout.addSettings();
         layout.addService(environmentFile);
         return layout.files;
@@ -66,6 +70,31 @@ final class PackageLayout {
      */
     static String version(String name, String version) {
         return version.replace('-', '~') + (name.equals("standard") ? "" : "+" + name.replace('-', '.'));
+    }
+
+    /**
+     * Reads a script of dpkg or rpm, and replaces each line {@code #include NAME} with that file of {@code
+     * package-scripts}. Some scripts run while the package's files do not exist, so they cannot source them.
+     */
+    static String script(Path file, Path packaging) throws IOException {
+        StringBuilder text = new StringBuilder();
+        for (String line : Files.readAllLines(file)) {
+            text.append(
+                    line.startsWith(INCLUDE)
+                            ? Files.readString(
+                                    packaging.resolve(PACKAGE_SCRIPTS).resolve(line.substring(INCLUDE.length())))
+                            : line + "\n");
+        }
+        return text.toString();
+    }
+
+    private void addPackageScripts(Path directory) throws IOException {
+        for (Path script : list(directory)) {
+            files.file(
+                    HOME + "/" + PACKAGE_SCRIPTS + "/" + fileName(script),
+                    Files.readAllBytes(script),
+                    fileName(script).endsWith(".sh") ? FileTree.FILE_MODE : FileTree.EXECUTABLE_MODE);
+        }
     }
 
     private void addScripts(Path manualPage) throws IOException {

@@ -4,6 +4,7 @@ import static org.eclipse.packager.rpm.deps.RpmDependencyFlags.EQUAL;
 import static org.eclipse.packager.rpm.deps.RpmDependencyFlags.GREATER;
 import static org.eclipse.packager.rpm.deps.RpmDependencyFlags.LESS;
 import static org.eclipse.packager.rpm.deps.RpmDependencyFlags.RPMLIB;
+import static org.eclipse.packager.rpm.deps.RpmDependencyFlags.SCRIPT_PRE;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,7 +53,7 @@ final class RpmPackage {
     /** Writes the package, with {@code time} as the build time and as the modification time of all files. */
     void write(String name, String version, Instant time, Path target) throws IOException {
         Path debian = packaging.resolveSibling("debian");
-        FileTree files = PackageLayout.of(distribution, name, debian.resolve("carousel.8"), "/etc/sysconfig/corosync");
+        FileTree files = PackageLayout.of(distribution, name, packaging.resolveSibling(""), "/etc/sysconfig/corosync");
         files.file(LICENCES + "/LICENSE", Files.readString(distribution.resolve("LICENSE")));
         files.file(LICENCES + "/copyright", Files.readString(debian.resolve("copyright")));
 
@@ -64,9 +65,10 @@ final class RpmPackage {
             describe(builder.getInformation(), name, rpmVersion);
             addDependencies(builder);
             addFiles(builder.newContext(), files, time);
-            builder.setPostTransactionScript(read("posttrans"));
-            builder.setPreRemoveScript(read("preun"));
-            builder.setPostRemoveScript(read("postun"));
+            builder.setPreInstallationScript(script("pre"));
+            builder.setPostTransactionScript(script("posttrans"));
+            builder.setPreRemoveScript(script("preun"));
+            builder.setPostRemoveScript(script("postun"));
             builder.setHeaderCustomizer(header -> {
                 addChangelog(header, rpmVersion, time);
                 makeReproducible(header, time);
@@ -95,6 +97,9 @@ final class RpmPackage {
         // The scripts and the supervisor use these tools, which a minimal installation may lack.
         for (String tools : List.of("diffutils", "findutils", "grep", "sed", "util-linux")) {
             builder.addRequirement(tools, "");
+        }
+        for (String tools : List.of("coreutils", "glibc-common", "sed")) {
+            builder.addRequirement(tools, "", SCRIPT_PRE);
         }
         builder.addRecommends("iproute", "");
         for (String optional : List.of("libbpf", "lksctp-tools", "nftables", "pacemaker", "pcs")) {
@@ -164,6 +169,10 @@ final class RpmPackage {
                         .sorted(Comparator.comparingInt(
                                 requirement -> RpmDependencyFlags.encode(requirement.getFlags())))
                         .toList());
+    }
+
+    private String script(String name) throws IOException {
+        return PackageLayout.script(packaging.resolve(name), packaging.resolveSibling(""));
     }
 
     private String read(String name) throws IOException {

@@ -118,6 +118,17 @@ class DebianPackageTest {
     }
 
     @Test
+    void scriptsThatRunWithoutThePackageContainTheirFunctions() throws Exception {
+        Map<String, String> content = read(pack("standard"));
+        for (String name : new String[] {"control/preinst", "control/postrm"}) {
+            String script = content.getOrDefault(name, "");
+            assertTrue(script.contains("\nkeep_previous_engine() {\n") && !script.contains("#include"), script);
+        }
+        assertTrue(content.getOrDefault("data/usr/share/carousel/package-scripts/service", "")
+                .startsWith("755 #!/bin/sh\n"));
+    }
+
+    @Test
     void writesChangelogInDebianFormat() throws Exception {
         String changelog = read(pack("standard")).getOrDefault("data/usr/share/doc/carousel/changelog.gz", "");
         assertTrue(changelog.startsWith("644 carousel (1.2.0~SNAPSHOT) stable; "), changelog);
