@@ -12,7 +12,7 @@ at_least() {
 }
 
 find_tools() {
-    find_java javac || fail 127 "no JDK $MINIMUM_JAVA or newer was found; install one (Debian: apt-get install openjdk-17-jdk-headless) or set JAVA_HOME."
+    find_java javac || fail 127 "no JDK $MINIMUM_JAVA or newer was found; install one (Debian: apt-get install default-jdk-headless) or set JAVA_HOME."
     JAVA_HOME=$(dirname -- "$(dirname -- "$JAVA")")
     export JAVA_HOME
     for maven in "${MAVEN_HOME:-/nonexistent}/bin/mvn" "$(command -v mvn || true)" /usr/share/maven/bin/mvn \
