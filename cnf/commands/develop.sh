@@ -7,7 +7,7 @@ help_test() {
 Builds everything and runs the unit tests and the essential integration tests.
 
   --all      also the other integration tests, such as mixed rings and packages on hosts with systemd
-  --slice N  as --all, and also slice N (1 to 11) of the long tests; CI runs this
+  --slice N  as --all, and also slice N (1 to 12) of the long tests; CI runs this
   --soak     as --all, and also all long tests: 1,000 satellites, 100 bundle swaps, and further variants of the
              tests of rings, reloads, links and load balancers
 
@@ -23,8 +23,8 @@ test_all() {
         1,--soak) set -- -Pall,soak ;;
         *,--slice)
             case $#,${2:-} in
-                2,[1-9] | 2,1[01]) set -- -Pall "-Dcarousel.slice=$2" ;;
-                *) misuse "--slice needs one number from 1 to 11" ;;
+                2,[1-9] | 2,1[0-2]) set -- -Pall "-Dcarousel.slice=$2" ;;
+                *) misuse "--slice needs one number from 1 to 12" ;;
             esac
             ;;
         *) misuse "unknown option \"$*\" for test" ;;
@@ -34,7 +34,7 @@ test_all() {
     echo "$root" > "$tests_begin"
     run_maven verify -T 1.5C -Dmaven.javadoc.skip=true "$@"
     # What the other commands need has just been built.
-    for module in itests/simulator itests/verify itests/fuzz itests/reference launcher/distributor launcher/distributions/standard launcher/distributions/full; do
+    for module in itests/simulator itests/verify itests/fuzz itests/reference launcher/distributor launcher/distributions/standard launcher/distributions/full launcher/distributions/satellite; do
         cp -p "$tests_begin" "$root/$module/target/built"
     done
     unlock_build

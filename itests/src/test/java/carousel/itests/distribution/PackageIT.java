@@ -9,6 +9,7 @@ import carousel.itests.fixture.Await;
 import carousel.itests.fixture.BootedHosts;
 import carousel.itests.fixture.ProbeBundle;
 import carousel.itests.fixture.ProgramRun;
+import carousel.itests.fixture.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,6 +105,18 @@ class PackageIT {
                 "/usr/bin/corosync-qnetd",
                 "/usr/sbin/qb-blackbox");
         hosts = new BootedHosts(directory);
+        installUpgradeKillAndRemove();
+    }
+
+    @Test
+    @Soak.Slice12
+    void clusterSurvivesTheSameOnDebian13() throws Exception {
+        Packages.assumeInstalled("/usr/bin/systemd-nspawn");
+        hosts = Packages.debian13(directory);
+        installUpgradeKillAndRemove();
+    }
+
+    private void installUpgradeKillAndRemove() throws Exception {
         Optional<String> reason = hosts.boot();
         assumeTrue(reason.isEmpty(), () -> "skipped: " + reason.orElse(""));
         for (String host : List.of(ALPHA, BETA)) {
