@@ -2,6 +2,7 @@ package carousel.distributor;
 
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.cyclonedx.model.License;
 import org.cyclonedx.model.LicenseChoice;
 import org.cyclonedx.model.license.Expression;
@@ -26,7 +27,29 @@ final class Licences {
             "carousel:carousel.launcher", "Apache-2.0",
             "carousel:carousel.logging", "Apache-2.0");
 
+    /** The licences of embedded libraries, which have no headers, by the beginning of their Maven group. */
+    private static final Map<String, String> GROUPS = Map.ofEntries(
+            Map.entry("carousel", "Apache-2.0"),
+            Map.entry("com.github.hypfvieh", "MIT"),
+            Map.entry("commons-io", "Apache-2.0"),
+            Map.entry("jakarta.servlet", "EPL-2.0 OR GPL-2.0-only WITH Classpath-exception-2.0"),
+            Map.entry("org.apache", "Apache-2.0"),
+            Map.entry("org.bouncycastle", "MIT"),
+            Map.entry("org.eclipse.jetty", "EPL-2.0 OR Apache-2.0"),
+            Map.entry("org.jctools", "Apache-2.0"),
+            Map.entry("org.jline", "BSD-3-Clause"),
+            Map.entry("org.osgi", "Apache-2.0"),
+            Map.entry("org.snmp4j", "Apache-2.0"));
+
     private Licences() {}
+
+    /** Returns the licence of a library inside a jar. It is unknown for most libraries in a user's bundle. */
+    static Optional<LicenseChoice> ofEmbedded(Artifact library) {
+        return GROUPS.entrySet().stream()
+                .filter(group -> (library.group() + ".").startsWith(group.getKey() + "."))
+                .map(group -> choice(group.getValue()))
+                .findAny();
+    }
 
     /**
      * Returns the licence of a jar.
@@ -35,8 +58,11 @@ final class Licences {
      * @throws IllegalArgumentException if the licence is unknown
      */
     static LicenseChoice of(Artifact artifact, @Nullable String header) {
+        return choice(expression(artifact, header));
+    }
+
+    private static LicenseChoice choice(String expression) {
         LicenseChoice choice = new LicenseChoice();
-        String expression = expression(artifact, header);
         if (expression.contains(" ")) {
             choice.setExpression(new Expression(expression));
         } else {

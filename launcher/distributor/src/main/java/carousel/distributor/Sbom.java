@@ -29,7 +29,7 @@ import org.cyclonedx.model.Property;
 
 /**
  * The software bill of materials (SBOM) of a distribution, in CycloneDX JSON. It lists exactly the jars in {@code
- * bundles} and {@code lib}. The output is reproducible: the caller supplies the timestamp, and the serial number is
+ * bundles} and {@code lib}, and the libraries inside each as its nested components. The output is reproducible: the caller supplies the timestamp, and the serial number is
  * derived from the contents.
  */
 final class Sbom {
@@ -53,10 +53,11 @@ final class Sbom {
      */
     String json(String name, String version, Instant time) throws IOException {
         Bom bom = new Bom();
+        EmbeddedLibraries embedded = new EmbeddedLibraries();
         StringBuilder content = new StringBuilder(name).append(' ').append(version);
         for (String directory : DIRECTORIES) {
             for (Path jar : jars(distribution.resolve(directory))) {
-                Component component = component(directory, jar);
+                Component component = component(directory, jar, embedded);
                 bom.addComponent(component);
                 content.append('\n').append(component.getPurl());
                 component.getHashes().forEach(hash -> content.append(' ').append(hash.getValue()));
@@ -94,21 +95,21 @@ final class Sbom {
         return metadata;
     }
 
-    private Component component(String directory, Path jar) throws IOException {
+    private Component component(String directory, Path jar, EmbeddedLibraries embedded) throws IOException {
         String file = jar.getFileName().toString();
         Artifact artifact = artifacts.get(file);
         if (artifact == null) {
             throw new IllegalArgumentException(
                     directory + "/" + file + " does not match any Maven dependency of the distribution");
         }
-        Component component = new Component();
-        component.setType(Component.Type.LIBRARY);
-        component.setGroup(artifact.group());
-        component.setName(artifact.name());
-        component.setVersion(artifact.version());
-        component.setPurl(artifact.packageUrl());
-        component.setBomRef(artifact.packageUrl());
-        component.setScope(Component.Scope.REQUIRED);
+        Component component = library(artifact);
+        for (Artifact inner : embedded.in(jar, artifact)) {
+            Component nested = library(inner);
+            // A reference must be unique, and several jars can contain one library.
+            nested.setBomRef(artifact.packageUrl() + "|" + inner.packageUrl());
+            Licences.ofEmbedded(inner).ifPresent(nested::setLicenses);
+            component.addComponent(nested);
+        }
         component.setHashes(hashes(jar));
         List<Property> properties = new ArrayList<>();
         properties.add(new Property("carousel:file", directory + "/" + file));
@@ -124,6 +125,18 @@ final class Sbom {
             component.setLicenses(Licences.of(artifact, headers.getValue("Bundle-License")));
         }
         component.setProperties(properties);
+        return component;
+    }
+
+    private static Component library(Artifact artifact) {
+        Component component = new Component();
+        component.setType(Component.Type.LIBRARY);
+        component.setGroup(artifact.group());
+        component.setName(artifact.name());
+        component.setVersion(artifact.version());
+        component.setPurl(artifact.packageUrl());
+        component.setBomRef(artifact.packageUrl());
+        component.setScope(Component.Scope.REQUIRED);
         return component;
     }
 

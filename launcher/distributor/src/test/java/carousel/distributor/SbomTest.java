@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -13,9 +14,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.cyclonedx.Version;
 import org.cyclonedx.model.Bom;
 import org.cyclonedx.model.Component;
@@ -66,6 +70,54 @@ class SbomTest {
                 bom.getComponents().get(2).getLicenses().getExpression().getValue());
         assertEquals(64, first.getHashes().get(0).getValue().length());
         assertFalse(json.contains("http"), "no addresses of anything");
+    }
+
+    @Test
+    void listsLibrariesInsideAJarAndInsideItsJars() throws Exception {
+        byte[] inner = zip(Map.of("META-INF/maven/org.example/inner/pom.properties", pom("org.example", "inner", "2")));
+        Files.write(
+                directory.resolve("lib/jna-5.19.1.jar"),
+                zip(Map.of(
+                        "META-INF/maven/net.java.dev.jna/jna/pom.properties", pom("net.java.dev.jna", "jna", "5.19.1"),
+                        "META-INF/maven/org.snmp4j/snmp4j/pom.properties", pom("org.snmp4j", "snmp4j", "3"),
+                        "lib/inner.jar", inner)));
+        String json = new Sbom(directory, ARTIFACTS).json("lean", "0.1.0", TIME);
+
+        assertEquals(List.of(), new JsonParser().validate(json, Version.VERSION_16));
+        List<Component> nested = new JsonParser()
+                .parse(json.getBytes(StandardCharsets.UTF_8))
+                .getComponents()
+                .get(2)
+                .getComponents();
+        assertEquals(
+                List.of("pkg:maven/org.example/inner@2?type=jar", "pkg:maven/org.snmp4j/snmp4j@3?type=jar"),
+                nested.stream().map(Component::getPurl).toList());
+        assertEquals(
+                "Apache-2.0", nested.get(1).getLicenses().getLicenses().get(0).getId());
+    }
+
+    @Test
+    void rejectsAnotherVersionOfAJarWhoseContentsAreListed() throws Exception {
+        Artifact newer = new Artifact("org.apache.felix", "org.apache.felix.http.jetty12", "99.0.0", "");
+        Exception rejection = assertThrows(
+                IllegalArgumentException.class,
+                () -> new EmbeddedLibraries().in(directory.resolve("lib/jna-5.19.1.jar"), newer));
+        assertTrue(String.valueOf(rejection.getMessage()).contains(newer.fileName()), rejection.getMessage());
+    }
+
+    private static byte[] pom(String group, String name, String version) {
+        return ("groupId=" + group + "\nartifactId=" + name + "\nversion=" + version).getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static byte[] zip(Map<String, byte[]> files) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (ZipOutputStream zip = new ZipOutputStream(bytes)) {
+            for (Map.Entry<String, byte[]> file : files.entrySet()) {
+                zip.putNextEntry(new ZipEntry(file.getKey()));
+                zip.write(file.getValue());
+            }
+        }
+        return bytes.toByteArray();
     }
 
     @Test
