@@ -47,12 +47,12 @@ public record HealthReport(
 
     /** Returns the complete list of problems, the most urgent first. It includes the findings of the diagnosis. */
     public List<Problem> problems() {
-        return Stream.concat(diagnosis.findings().stream().map(HealthReport::problemOf), serviceProblems.stream())
+        return Stream.concat(diagnosis.findings().stream().map(this::problemOf), serviceProblems.stream())
                 .sorted(Comparator.comparing(Problem::severity))
                 .toList();
     }
 
-    private static Problem problemOf(Finding finding) {
+    private Problem problemOf(Finding finding) {
         Finding.Kind kind = finding.kind();
         return new Problem(
                 kind.isFault() ? Severity.WARNING : Severity.NOTE,
@@ -60,6 +60,18 @@ public record HealthReport(
                 finding.linkNumber() == Finding.NO_LINK ? "" : "link " + finding.linkNumber(),
                 List.of(finding.nodeId()),
                 finding.message(),
-                kind.advice());
+                adviceFor(finding));
+    }
+
+    /** A link without its transport or encryption looks like a broken network, but has a known cause. */
+    private String adviceFor(Finding finding) {
+        Finding.Kind kind = finding.kind();
+        boolean isLinkSilent = kind == Finding.Kind.UNREACHABLE || kind == Finding.Kind.LINK_DOWN;
+        boolean lacksProvider = serviceProblems.stream()
+                .anyMatch(problem -> problem.kind().equals("provider_missing")
+                        && !problem.subject().startsWith("compression"));
+        return isLinkSilent && lacksProvider
+                ? "Restore the missing provider first, because its links carry no packets."
+                : kind.advice();
     }
 }

@@ -2,23 +2,34 @@ package carousel.knet.internal;
 
 import carousel.api.compression.CompressionProvider;
 import carousel.api.crypto.CryptoProvider;
+import carousel.api.diagnosis.Problem;
+import carousel.api.diagnosis.ProblemSource;
 import carousel.api.knet.Knet;
 import carousel.api.knet.KnetFactory;
 import carousel.api.knet.KnetListener;
 import carousel.api.knet.KnetSettings;
 import carousel.api.loop.EventLoop;
 import carousel.api.node.Node;
+import carousel.api.providers.ProviderStatus;
+import carousel.api.providers.ProviderUse;
 import carousel.api.transport.TransportProvider;
 import carousel.knet.internal.endpoint.InterfaceNumbers;
 import carousel.knet.internal.endpoint.SystemInterfaceNumbers;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
@@ -34,8 +45,11 @@ import org.slf4j.LoggerFactory;
  * on any thread, and each link manager is notified on its own event loop. It always reads the newest set, so the order
  * of the notifications does not matter.
  */
-@Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = KnetFactory.class, immediate = true)
-public final class KnetComponent implements KnetFactory {
+@Component(
+        configurationPolicy = ConfigurationPolicy.IGNORE,
+        service = {KnetFactory.class, ProviderUse.class, ProblemSource.class},
+        immediate = true)
+public final class KnetComponent implements KnetFactory, ProviderUse, ProblemSource {
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
 
     private final RankedProviders<TransportProvider> transports = new RankedProviders<>();
@@ -50,6 +64,37 @@ public final class KnetComponent implements KnetFactory {
     /** Starts the on-demand bundles that a text names, without blocking. Only the launcher provides it. */
     @Reference(target = "(carousel.demand=background)", cardinality = ReferenceCardinality.OPTIONAL)
     private volatile @Nullable Consumer<String> demand;
+
+    private final LongFunction<ProviderOrigin> origins;
+
+    /** Creates the component for a tool or test that has no framework. */
+    public KnetComponent() {
+        this(id -> ProviderOrigin.UNKNOWN);
+    }
+
+    @Activate
+    public KnetComponent(BundleContext context) {
+        this(id -> describe(id, context.getBundle(id)));
+    }
+
+    /** @param origins describes the bundle with an id */
+    KnetComponent(LongFunction<ProviderOrigin> origins) {
+        this.origins = origins;
+    }
+
+    @Override
+    public List<ProviderStatus> providerStatuses() {
+        return handles.stream()
+                .flatMap(handle -> handle.providerReport().statuses().stream())
+                .toList();
+    }
+
+    @Override
+    public CompletionStage<List<Problem>> problems() {
+        return CompletableFuture.completedFuture(handles.stream()
+                .flatMap(handle -> handle.providerReport().problems().stream())
+                .toList());
+    }
 
     @Override
     public Knet open(KnetSettings settings, EventLoop loop, KnetListener listener) {
@@ -100,7 +145,7 @@ public final class KnetComponent implements KnetFactory {
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
     public void bindTransport(TransportProvider provider, Map<String, Object> properties) {
-        transports.add(provider, properties);
+        transports.add(provider, properties, origin(properties));
         providerAdded();
     }
 
@@ -116,7 +161,7 @@ public final class KnetComponent implements KnetFactory {
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
     public void bindCompression(CompressionProvider provider, Map<String, Object> properties) {
-        compressions.add(provider, properties);
+        compressions.add(provider, properties, origin(properties));
         providerAdded();
     }
 
@@ -131,7 +176,7 @@ public final class KnetComponent implements KnetFactory {
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
     public void bindCrypto(CryptoProvider provider, Map<String, Object> properties) {
-        cryptos.add(provider, properties);
+        cryptos.add(provider, properties, origin(properties));
         providerAdded();
     }
 
@@ -141,7 +186,23 @@ public final class KnetComponent implements KnetFactory {
     }
 
     private ProviderSet providers() {
-        return new ProviderSet(transports.bestFirst(), compressions.bestFirst(), cryptos.bestFirst());
+        IdentityHashMap<Object, ProviderOrigin> known = new IdentityHashMap<>();
+        return new ProviderSet(
+                transports.bestFirst(known),
+                compressions.bestFirst(known),
+                cryptos.bestFirst(known),
+                provider -> known.getOrDefault(provider, ProviderOrigin.UNKNOWN));
+    }
+
+    /** Runs on the thread that binds a provider, because the event loop must not wait for the framework's locks. */
+    private ProviderOrigin origin(Map<String, Object> properties) {
+        return properties.get("service.bundleid") instanceof Long id ? origins.apply(id) : ProviderOrigin.UNKNOWN;
+    }
+
+    private static ProviderOrigin describe(long id, @Nullable Bundle bundle) {
+        return new ProviderOrigin(
+                id,
+                (bundle == null ? "" : bundle.getSymbolicName() + " " + bundle.getVersion() + " ") + "(id " + id + ")");
     }
 
     private void providerAdded() {

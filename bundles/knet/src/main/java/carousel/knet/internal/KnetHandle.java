@@ -71,6 +71,8 @@ public final class KnetHandle implements Knet {
     private final HeartbeatTimer heartbeat;
     private final ConnectivityMonitor monitor;
     private final MissingProviders missingProviders;
+    private final ProviderReport providerReport;
+    private ProviderSet currentProviders = ProviderSet.NONE;
 
     /** Supplies the providers if one has been added since they were last read. Any thread may set it. */
     private final AtomicReference<@Nullable Supplier<ProviderSet>> addedProviders = new AtomicReference<>();
@@ -131,6 +133,7 @@ public final class KnetHandle implements Knet {
         endpoints = new SharedEndpoints(
                 loop, receiver, linkStates, crypto, interfaces, settings.ipDscp(), monitor::announceClosing);
         heartbeat = new HeartbeatTimer(loop, hosts, linkStates, control, compression, monitor);
+        providerReport = new ProviderReport(endpoints, compression, crypto, logger);
     }
 
     void start(ProviderSet providers) {
@@ -166,6 +169,7 @@ public final class KnetHandle implements Knet {
         if (closed) {
             return;
         }
+        currentProviders = providers;
         compression.useProviders(providers.compressions());
         CryptoOverhead before = crypto.overhead();
         crypto.useProviders(providers.cryptos());
@@ -174,21 +178,26 @@ public final class KnetHandle implements Knet {
         }
         endpoints.useProviders(providers.transports());
         monitor.linksReopened();
-        reportMissingProviders();
+        reportProviders();
     }
 
     /** Records that all bundles have started. From now on, a missing provider is reported as a fault. */
     void startupFinished() {
         missingProviders.startupFinished();
         if (!closed) {
-            reportMissingProviders();
+            reportProviders();
         }
     }
 
-    private void reportMissingProviders() {
+    private void reportProviders() {
         List<String> warnings = new ArrayList<>(endpoints.missingProviders());
         compression.missingProvider().ifPresent(warnings::add);
         missingProviders.report(crypto.missingProviders(), warnings);
+        providerReport.update(currentProviders, missingProviders.isStartupFinished());
+    }
+
+    ProviderReport providerReport() {
+        return providerReport;
     }
 
     EventLoop loop() {
@@ -242,7 +251,7 @@ public final class KnetHandle implements Knet {
         linkStates.usableLinksChanged(host);
         endpoints.add(added);
         heartbeat.sendFirstPing(added);
-        reportMissingProviders();
+        reportProviders();
     }
 
     @Override
@@ -281,6 +290,7 @@ public final class KnetHandle implements Knet {
             monitor.announceClosing(link);
             link.host.setLink(linkNumber, null);
             endpoints.remove(link);
+            reportProviders();
         }
     }
 
@@ -325,14 +335,14 @@ public final class KnetHandle implements Knet {
         useAddedProviders();
         compression.configure(wanted);
         settings.set(checked.get());
-        reportMissingProviders();
+        reportProviders();
     }
 
     @Override
     public void setCrypto(int slot, @Nullable CryptoSettings wanted) {
         useAddedProviders();
         crypto.configure(slot, wanted);
-        reportMissingProviders();
+        reportProviders();
     }
 
     @Override

@@ -2,6 +2,7 @@ package carousel.knet.internal;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -10,14 +11,14 @@ final class RankedProviders<T> {
     private static final String RANKING = "service.ranking";
     private static final String ID = "service.id";
 
-    private record Entry<T>(T provider, int ranking, long id) {}
+    private record Entry<T>(T provider, int ranking, long id, ProviderOrigin origin) {}
 
     private final List<Entry<T>> entries = new ArrayList<>();
 
-    synchronized void add(T provider, Map<String, Object> properties) {
+    synchronized void add(T provider, Map<String, Object> properties, ProviderOrigin origin) {
         int ranking = properties.get(RANKING) instanceof Integer number ? number : 0;
         long id = properties.get(ID) instanceof Long number ? number : Long.MAX_VALUE;
-        entries.add(new Entry<>(provider, ranking, id));
+        entries.add(new Entry<>(provider, ranking, id, origin));
         entries.sort(
                 Comparator.comparingInt((Entry<T> entry) -> -entry.ranking()).thenComparingLong(Entry::id));
     }
@@ -27,7 +28,9 @@ final class RankedProviders<T> {
         entries.removeIf(entry -> entry.provider() == provider);
     }
 
-    synchronized List<T> bestFirst() {
+    /** Returns the providers, and adds their origins to the map. */
+    synchronized List<T> bestFirst(IdentityHashMap<Object, ProviderOrigin> origins) {
+        entries.forEach(entry -> origins.put(entry.provider(), entry.origin()));
         return entries.stream().map(Entry::provider).toList();
     }
 }

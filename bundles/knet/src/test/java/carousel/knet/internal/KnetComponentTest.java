@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.diagnosis.Problem;
+import carousel.api.knet.CompressionSettings;
 import carousel.api.knet.Knet;
 import carousel.api.knet.KnetListener;
 import carousel.api.knet.KnetSettings;
@@ -17,6 +19,7 @@ import carousel.api.transport.TransportSettings;
 import carousel.loop.internal.NodeEventLoop;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -29,7 +32,7 @@ import org.junit.jupiter.api.Test;
 /** Providers are added and removed on threads other than the event loop. */
 class KnetComponentTest {
     private final NodeEventLoop loop = NodeEventLoop.onNio();
-    private final KnetComponent component = new KnetComponent();
+    private final KnetComponent component = new KnetComponent(id -> new ProviderOrigin(id, "bundle" + id));
 
     /** Counts its open endpoints and discards all packets. */
     private static final class CountingTransport implements TransportProvider {
@@ -180,6 +183,74 @@ class KnetComponentTest {
         assertEquals(1, high.open.get());
         component.unbindTransport(high);
         assertEquals(1, low.open.get());
+    }
+
+    private List<String> uses() throws Exception {
+        return call(() -> component.providerStatuses().stream()
+                .map(status -> status.bundleId() + (status.isInUse() ? " in use" : ": " + status.reasonUnused()))
+                .toList());
+    }
+
+    private static Map<String, Object> ofBundle(long id, int ranking) {
+        return Map.of("service.bundleid", id, "service.id", id, "service.ranking", ranking);
+    }
+
+    @Test
+    void reportsTheTransportThatLinksKeepAndOneThatIsMissing() throws Exception {
+        CountingTransport first = new CountingTransport();
+        CountingTransport better = new CountingTransport();
+        component.bindTransport(first, ofBundle(1, 0));
+        KnetHandle knet = (KnetHandle) openWithLink();
+        loop.execute(knet::startupFinished);
+        component.bindTransport(better, ofBundle(2, 100));
+        assertEquals(
+                List.of("2: open links keep another provider of this transport until its bundle stops", "1 in use"),
+                uses());
+        component.unbindTransport(first);
+        assertEquals(List.of("2 in use"), uses());
+        assertEquals(List.of(), component.problems().toCompletableFuture().get());
+
+        component.unbindTransport(better);
+        assertEquals(
+                List.of("transport udp"),
+                component.problems().toCompletableFuture().get().stream()
+                        .map(Problem::subject)
+                        .toList());
+        loop.execute(() -> knet.removeHost(2));
+        assertEquals(List.of(), uses());
+        assertEquals(List.of(), component.problems().toCompletableFuture().get());
+    }
+
+    @Test
+    void reportsWhyEachOtherCryptoProviderIsUnused() throws Exception {
+        TestCrypto best = new TestCrypto("nss");
+        component.bindCrypto(new TestCrypto("nss"), ofBundle(1, -1));
+        component.bindCrypto(best, ofBundle(2, 0));
+        component.bindCrypto(new TestCrypto("openssl"), ofBundle(3, 50));
+        component.bindCrypto(new TestCrypto("nss", true), ofBundle(4, 100));
+        Knet knet = openWithLink();
+        assertEquals("4: encryption is off", uses().get(0));
+        loop.execute(() -> knet.setCrypto(1, TestCrypto.settings("nss", 1)));
+        assertEquals(
+                List.of(
+                        "4: it rejected nss aes256/sha256: Cipher aes256 is not offered.",
+                        "3: crypto_model is nss",
+                        "2 in use",
+                        "1: another provider of this model has a higher service.ranking, or the same and is older"),
+                uses());
+        component.unbindCrypto(best);
+        assertEquals("1 in use", uses().get(2));
+    }
+
+    @Test
+    void reportsTheCompressionProviderOfTheConfiguredModel() throws Exception {
+        component.bindCompression(new TestZlib(), ofBundle(1, 0));
+        component.bindCompression(new TestZlib(), ofBundle(2, 100));
+        Knet knet = openWithLink();
+        assertEquals("2: knet_compression_model is none", uses().get(0));
+        loop.execute(() -> knet.setCompression(new CompressionSettings("zlib", 100, 1)));
+        assertEquals("2 in use", uses().get(0));
+        assertTrue(uses().get(1).contains("higher service.ranking"));
     }
 
     @Test

@@ -259,6 +259,17 @@ public final class Compression {
                         "compress: No provider for model " + settings.model() + ": messages are sent uncompressed");
     }
 
+    /** Returns why outgoing messages are not compressed with a provider, or an empty string if they are. */
+    public String reasonUnused(CompressionProvider provider) {
+        if (settings == null || !settings.model().equals(provider.model())) {
+            return "knet_compression_model is " + (settings == null ? "none" : settings.model());
+        }
+        if (provider != transmitProvider) {
+            return "another provider of this model has a higher service.ranking, or the same and is older";
+        }
+        return compressor == null ? "it rejected knet_compression_level " + settings.level() : "";
+    }
+
     private void logPostponement(CompressionSettings wanted) {
         if (!isPostponementLogged) {
             LOG.info(

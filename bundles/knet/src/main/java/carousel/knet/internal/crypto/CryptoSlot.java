@@ -5,6 +5,7 @@ import carousel.api.crypto.CryptoSettings;
 import carousel.api.crypto.PacketCrypto;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,6 +21,9 @@ final class CryptoSlot {
     private CryptoOverhead overhead = CryptoOverhead.NONE;
     private boolean isFailureLogged;
     private String lastError = "No crypto provider is installed.";
+
+    /** The errors of the available providers that have rejected the settings. */
+    private final IdentityHashMap<CryptoProvider, String> rejections = new IdentityHashMap<>();
 
     CryptoSlot(CryptoSettings settings) {
         this.settings = settings;
@@ -70,6 +74,7 @@ final class CryptoSlot {
      * unless a better one is available.
      */
     void useProviders(List<CryptoProvider> providers) {
+        rejections.clear();
         List<CryptoProvider> candidates = new ArrayList<>(providers);
         candidates.sort((left, right) -> Boolean.compare(isConfiguredModel(right), isConfiguredModel(left)));
         for (CryptoProvider candidate : candidates) {
@@ -78,6 +83,19 @@ final class CryptoSlot {
             }
         }
         close();
+    }
+
+    /** Returns why this slot does not use a provider, or an empty string if it does. */
+    String reasonUnused(CryptoProvider candidate) {
+        if (candidate == provider) {
+            return "";
+        }
+        if (rejections.containsKey(candidate)) {
+            return "it rejected " + settings + ": " + rejections.get(candidate);
+        }
+        return isConfiguredModel(candidate)
+                ? "another provider of this model has a higher service.ranking, or the same and is older"
+                : "crypto_model is " + settings.model();
     }
 
     void close() {
@@ -105,6 +123,7 @@ final class CryptoSlot {
             return true;
         } catch (RuntimeException e) {
             lastError = "Crypto model " + candidate.model() + " rejected " + settings + ": " + e.getMessage();
+            rejections.put(candidate, String.valueOf(e.getMessage()));
             LOG.error("crypto: {}", lastError);
             return false;
         }

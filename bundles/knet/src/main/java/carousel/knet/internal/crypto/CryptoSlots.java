@@ -103,6 +103,17 @@ public final class CryptoSlots {
         return messages;
     }
 
+    /** Returns why no slot uses a provider, or an empty string if one does. */
+    public String reasonUnused(CryptoProvider provider) {
+        String reason = "encryption is off";
+        for (CryptoSlot slot : slots) {
+            if (slot != null && !reason.isEmpty()) {
+                reason = slot.reasonUnused(provider);
+            }
+        }
+        return reason;
+    }
+
     /** Returns whether outgoing packets must be encrypted, even if no provider is available. */
     public boolean encryptsOutgoing() {
         return slots[transmitSlot] != null;

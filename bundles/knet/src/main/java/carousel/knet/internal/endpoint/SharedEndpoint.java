@@ -154,6 +154,15 @@ final class SharedEndpoint implements LinkEndpoint, TransportListener {
         }
     }
 
+    String transport() {
+        return transport;
+    }
+
+    @Nullable
+    TransportProvider provider() {
+        return provider;
+    }
+
     /** Returns a log message if the transport has no provider. */
     Optional<String> missingProvider() {
         return provider != null

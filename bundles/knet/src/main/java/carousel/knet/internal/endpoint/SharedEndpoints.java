@@ -113,6 +113,25 @@ public final class SharedEndpoints {
                 .toList();
     }
 
+    /** Returns the names of the transports that a link needs and no provider offers. */
+    public List<String> missingTransports() {
+        return endpoints.stream()
+                .filter(endpoint -> endpoint.provider() == null)
+                .map(SharedEndpoint::transport)
+                .distinct()
+                .toList();
+    }
+
+    /** Returns why no link uses a provider, or an empty string if one does. */
+    public String reasonUnused(TransportProvider provider) {
+        if (endpoints.stream().anyMatch(endpoint -> endpoint.provider() == provider)) {
+            return "";
+        }
+        return endpoints.stream().anyMatch(endpoint -> endpoint.transport().equals(provider.name()))
+                ? "open links keep another provider of this transport until its bundle stops"
+                : "no link to another node has knet_transport: " + provider.name();
+    }
+
     public void useProviders(List<TransportProvider> available) {
         providers = available;
         for (SharedEndpoint endpoint : List.copyOf(endpoints)) {

@@ -170,6 +170,7 @@ public final class Usage {
               providers
 
             It shows their bundles and which are in use, followed by the deployed bundles.
+            If the provider of a deployed bundle is unused, it says why.
 
             Options:
               --json  Print JSON.

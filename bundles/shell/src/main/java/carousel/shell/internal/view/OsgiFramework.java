@@ -2,6 +2,8 @@ package carousel.shell.internal.view;
 
 import carousel.api.compression.CompressionProvider;
 import carousel.api.crypto.CryptoProvider;
+import carousel.api.providers.ProviderStatus;
+import carousel.api.providers.ProviderUse;
 import carousel.api.service.ClusterService;
 import carousel.api.transport.TransportProvider;
 import carousel.shell.internal.view.Provider.Kind;
@@ -36,10 +38,10 @@ public final class OsgiFramework {
         services(Kind.CRYPTO, CryptoProvider.class, CryptoProvider::model, found);
         services(Kind.SERVICE, ClusterService.class, ClusterService::name, found);
         for (Bundle bundle : context.getBundles()) {
-            unregistered(Kind.TRANSPORT, TransportProvider.NAMESPACE, "name", bundle, found);
-            unregistered(Kind.COMPRESSION, CompressionProvider.NAMESPACE, "model", bundle, found);
-            unregistered(Kind.CRYPTO, CryptoProvider.NAMESPACE, "model", bundle, found);
-            unregistered(Kind.SERVICE, ClusterService.NAMESPACE, "name", bundle, found);
+            unregistered(Kind.TRANSPORT, "name", bundle, found);
+            unregistered(Kind.COMPRESSION, "model", bundle, found);
+            unregistered(Kind.CRYPTO, "model", bundle, found);
+            unregistered(Kind.SERVICE, "name", bundle, found);
         }
         found.sort(Comparator.comparing(Provider::kind)
                 .thenComparing(Provider::name)
@@ -67,7 +69,7 @@ public final class OsgiFramework {
         List<Provider> inactive = new ArrayList<>();
         for (Bundle bundle : context.getBundles()) {
             if (found.stream().noneMatch(service -> service.bundleId() == bundle.getBundleId())) {
-                unregistered(Kind.SERVICE, ClusterService.NAMESPACE, "name", bundle, inactive);
+                unregistered(Kind.SERVICE, "name", bundle, inactive);
             }
         }
         inactive.stream()
@@ -82,6 +84,13 @@ public final class OsgiFramework {
                         false))
                 .forEach(found::add);
         return found;
+    }
+
+    /** Returns the link manager's report of the providers that it uses. It is empty if there is no link manager. */
+    List<ProviderStatus> chosenProviders() {
+        List<ProviderStatus> chosen = new ArrayList<>();
+        each(ProviderUse.class, (use, bundle) -> chosen.addAll(use.providerStatuses()));
+        return chosen;
     }
 
     private <T> void services(Kind kind, Class<T> type, Function<T, String> name, List<Provider> found) {
@@ -110,13 +119,12 @@ public final class OsgiFramework {
      * Adds the providers that a bundle declares but has not registered, because it is stopped or its component is
      * unsatisfied.
      */
-    private static void unregistered(
-            Kind kind, String namespace, String attribute, Bundle bundle, List<Provider> found) {
+    private static void unregistered(Kind kind, String attribute, Bundle bundle, List<Provider> found) {
         BundleRevision revision = bundle.adapt(BundleRevision.class);
         if (revision == null) {
             return;
         }
-        revision.getDeclaredCapabilities(namespace).stream()
+        revision.getDeclaredCapabilities(kind.namespace()).stream()
                 .map(capability -> capability.getAttributes().get(attribute))
                 .filter(Objects::nonNull)
                 .map(Object::toString)

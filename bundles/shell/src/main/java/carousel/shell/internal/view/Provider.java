@@ -1,5 +1,9 @@
 package carousel.shell.internal.view;
 
+import carousel.api.compression.CompressionProvider;
+import carousel.api.crypto.CryptoProvider;
+import carousel.api.service.ClusterService;
+import carousel.api.transport.TransportProvider;
 import java.util.Locale;
 
 /**
@@ -10,10 +14,21 @@ record Provider(
         Kind kind, String name, String bundle, String version, long bundleId, String state, boolean registered) {
     /** The extension points of a node. */
     enum Kind {
-        TRANSPORT,
-        COMPRESSION,
-        CRYPTO,
-        SERVICE;
+        TRANSPORT(TransportProvider.NAMESPACE),
+        COMPRESSION(CompressionProvider.NAMESPACE),
+        CRYPTO(CryptoProvider.NAMESPACE),
+        SERVICE(ClusterService.NAMESPACE);
+
+        private final String namespace;
+
+        Kind(String namespace) {
+            this.namespace = namespace;
+        }
+
+        /** Returns the namespace of the bundle capability. */
+        String namespace() {
+            return namespace;
+        }
 
         /** Returns the name shown in tables. */
         String title() {

@@ -9,7 +9,9 @@ import carousel.text.command.CommandLine;
 import carousel.text.command.ToolOutput;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Descriptor;
 import org.jspecify.annotations.Nullable;
@@ -45,14 +47,18 @@ public final class ProvidersCommand {
             return Usage.PROVIDERS;
         }
         List<Provider> providers = framework.providers();
+        Set<Long> deployedIds =
+                framework.deployed().stream().map(DeployedBundle::id).collect(Collectors.toSet());
+        // The status comes from the event loop, so by then the link manager has seen all of these providers.
         return format(
                 options.isJson()
-                        ? status -> ProvidersText.json(providers, status)
+                        ? status -> ProvidersText.json(providers, framework.chosenProviders(), status)
                                 .with("deployed", DeployedBundle.json(framework.deployed()))
                                 .text()
-                        : status -> ProvidersText.of(providers, status)
+                        : status -> ProvidersText.of(providers, framework.chosenProviders(), status)
                                         .text(Screen.of(session).colours())
-                                + DeployedBundle.text(framework.deployed(), ZoneId.systemDefault()));
+                                + DeployedBundle.text(framework.deployed(), ZoneId.systemDefault())
+                                + ProvidersText.reasons(providers, framework.chosenProviders(), status, deployedIds));
     }
 
     @Descriptor(Usage.SERVICES)

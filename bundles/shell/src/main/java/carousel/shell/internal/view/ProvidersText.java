@@ -2,11 +2,14 @@ package carousel.shell.internal.view;
 
 import carousel.api.knet.LinkStatus;
 import carousel.api.node.NodeStatus;
+import carousel.api.providers.ProviderStatus;
 import carousel.shell.internal.view.Provider.Kind;
 import carousel.text.Colour;
 import carousel.text.Json.JsonObject;
+import carousel.text.Printable;
 import carousel.text.TextTable;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -39,14 +42,19 @@ final class ProvidersText {
         }
     }
 
-    private record Row(Kind kind, String name, @Nullable Provider provider, Use use) {}
+    private record Row(Kind kind, String name, @Nullable Provider provider, Use use, String reasonUnused) {}
 
     private ProvidersText() {}
 
-    /** Formats the providers as a table. {@code status} is null if no node is running. */
-    static TextTable of(List<Provider> providers, @Nullable NodeStatus status) {
+    /**
+     * Formats the providers as a table.
+     *
+     * @param chosen the link manager's report
+     * @param status null if no node is running
+     */
+    static TextTable of(List<Provider> providers, List<ProviderStatus> chosen, @Nullable NodeStatus status) {
         TextTable table = new TextTable("KIND", "NAME", "BUNDLE", "VERSION", "ID", "STATE", "USE");
-        for (Row row : rows(providers, status)) {
+        for (Row row : rows(providers, chosen, status)) {
             Provider provider = row.provider;
             Object use = switch (row.use) {
                 case IN_USE -> Colour.goodOrBad(true, row.use.label);
@@ -70,11 +78,11 @@ final class ProvidersText {
     }
 
     /** Formats the providers as JSON. The entry of a missing provider has no bundle fields. */
-    static JsonObject json(List<Provider> providers, @Nullable NodeStatus status) {
+    static JsonObject json(List<Provider> providers, List<ProviderStatus> chosen, @Nullable NodeStatus status) {
         return new JsonObject()
                 .with(
                         "providers",
-                        rows(providers, status).stream()
+                        rows(providers, chosen, status).stream()
                                 .map(ProvidersText::json)
                                 .toList());
     }
@@ -90,32 +98,63 @@ final class ProvidersText {
                 : json.with("bundle", provider.bundle())
                         .with("version", provider.version())
                         .with("bundle_id", provider.bundleId())
-                        .with("bundle_state", provider.state());
+                        .with("bundle_state", provider.state())
+                        .with("reason_unused", row.reasonUnused);
     }
 
-    private static List<Row> rows(List<Provider> providers, @Nullable NodeStatus status) {
+    /** Says why deployed bundles' providers are unused. Returns an empty string if there are none. */
+    static String reasons(
+            List<Provider> providers, List<ProviderStatus> chosen, @Nullable NodeStatus status, Set<Long> deployedIds) {
+        StringBuilder text = new StringBuilder();
+        for (Row row : rows(providers, chosen, status)) {
+            Provider provider = row.provider;
+            if (provider != null && row.use != Use.IN_USE && deployedIds.contains(provider.bundleId())) {
+                text.append("\n  ")
+                        .append(Printable.of(row.kind.title() + " " + row.name + " of " + provider.bundle() + ": "
+                                + row.reasonUnused));
+            }
+        }
+        return text.isEmpty() ? "" : "\n\nDeployed but unused:" + text;
+    }
+
+    private static List<Row> rows(List<Provider> providers, List<ProviderStatus> chosen, @Nullable NodeStatus status) {
         List<Row> rows = new ArrayList<>();
         for (Kind kind : Kind.values()) {
             Set<String> wanted = status == null ? Set.of() : wanted(kind, status);
-            List<String> missing = new ArrayList<>(wanted);
+            Set<String> missing = new TreeSet<>(wanted);
             for (Provider provider : providers) {
                 if (provider.kind() != kind) {
                     continue;
                 }
-                Use use;
                 if (!provider.registered()) {
-                    use = Use.NO_SERVICE;
-                } else if (missing.remove(provider.name())) {
-                    use = Use.IN_USE;
-                } else {
-                    // The node uses the first provider of a name. Any others are on standby.
-                    use = wanted.contains(provider.name()) ? Use.STANDING_BY : Use.UNUSED;
+                    String reason =
+                            "it is not registered; \"carousel bundle:diag " + provider.bundleId() + "\" shows why";
+                    rows.add(new Row(kind, provider.name(), provider, Use.NO_SERVICE, reason));
+                    continue;
                 }
-                rows.add(new Row(kind, provider.name(), provider, use));
+                boolean isFirstWanted = missing.remove(provider.name());
+                String reason =
+                        kind == Kind.SERVICE ? reasonOfService(isFirstWanted) : reasonOfLinkManager(provider, chosen);
+                Use unused = wanted.contains(provider.name()) ? Use.STANDING_BY : Use.UNUSED;
+                rows.add(new Row(kind, provider.name(), provider, reason.isEmpty() ? Use.IN_USE : unused, reason));
             }
-            missing.forEach(name -> rows.add(new Row(kind, name, null, Use.MISSING)));
+            missing.forEach(name -> rows.add(new Row(kind, name, null, Use.MISSING, "")));
         }
         return rows;
+    }
+
+    private static String reasonOfService(boolean isAttached) {
+        return isAttached ? "" : "it is not attached; \"carousel services\" shows its state";
+    }
+
+    private static String reasonOfLinkManager(Provider provider, List<ProviderStatus> chosen) {
+        return chosen.stream()
+                .filter(status -> status.namespace().equals(provider.kind().namespace())
+                        && status.name().equals(provider.name())
+                        && status.bundleId() == provider.bundleId())
+                .map(ProviderStatus::reasonUnused)
+                .min(Comparator.comparingInt(String::length)) // One provider in use counts for its whole bundle.
+                .orElse(chosen.isEmpty() ? "this node does not run the transport knet" : "it has only just started");
     }
 
     private static Set<String> wanted(Kind kind, NodeStatus status) {

@@ -146,6 +146,16 @@ class DoctorCommandTest implements Node {
     }
 
     @Test
+    void doesNotBlameTheNetworkForAMissingTransport() throws Exception {
+        relaysToNode3 = true;
+        String network = "Check the cables";
+        assertContains(network, doctor().output());
+        problems.add(new Problem(Problem.Severity.WARNING, "provider_missing", "transport udp", "It is missing.", ""));
+        assertEquals(-1, doctor().output().indexOf(network));
+        assertContains("Restore the missing provider", doctor().output());
+    }
+
+    @Test
     void printsFindingsAndReportsAsJson() throws Exception {
         relaysToNode3 = true;
         String json = doctor("--json").output().replaceAll("\\s", "");

@@ -12,6 +12,7 @@ import carousel.api.knet.LinkStatus;
 import carousel.api.knet.TrafficStatistics;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
+import carousel.api.providers.ProviderStatus;
 import carousel.api.totem.RingId;
 import carousel.api.totem.RingState;
 import carousel.api.totem.RingStatus;
@@ -24,6 +25,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.felix.gogo.runtime.CommandProcessorImpl;
@@ -227,15 +229,28 @@ public class StatusTextTest {
 
     @Test
     void showsWhichProvidersAreInUse() {
-        TextTable table = ProvidersText.of(
-                List.of(
-                        provider(Kind.TRANSPORT, "udp", true),
-                        provider(Kind.COMPRESSION, "zlib", true),
-                        provider(Kind.COMPRESSION, "zstd", false),
-                        provider(Kind.CRYPTO, "openssl", true),
-                        provider(Kind.CRYPTO, "openssl", true),
-                        provider(Kind.SERVICE, "cpg", true)),
-                status("lz4", "openssl aes256/sha256"));
+        List<Provider> providers = List.of(
+                provider(Kind.TRANSPORT, "udp", true),
+                provider(Kind.COMPRESSION, "zlib", true),
+                provider(Kind.COMPRESSION, "zstd", false),
+                provider(Kind.CRYPTO, "openssl", true),
+                new Provider(Kind.CRYPTO, "openssl", "carousel.y", "1.0.0", 13, "active", true),
+                provider(Kind.SERVICE, "cpg", true));
+        List<ProviderStatus> chosen = List.of(
+                new ProviderStatus(Kind.TRANSPORT.namespace(), "udp", 12, ""),
+                new ProviderStatus(Kind.COMPRESSION.namespace(), "zlib", 12, "the model is lz4"),
+                new ProviderStatus(Kind.CRYPTO.namespace(), "openssl", 12, "its ranking is lower"),
+                new ProviderStatus(Kind.CRYPTO.namespace(), "openssl", 13, ""));
+        NodeStatus status = status("lz4", "openssl aes256/sha256");
+        TextTable table = ProvidersText.of(providers, chosen, status);
+        assertEquals("", ProvidersText.reasons(providers, chosen, status, Set.of(13L)));
+        assertEquals("""
+
+
+                Deployed but unused:
+                  compression zlib of carousel.x: the model is lz4
+                  compression zstd of carousel.x: it is not registered; "carousel bundle:diag 12" shows why
+                  crypto openssl of carousel.x: its ranking is lower""", ProvidersText.reasons(providers, chosen, status, Set.of(12L)));
         assertEquals("""
                 KIND         NAME     BUNDLE      VERSION  ID  STATE     USE
                 transport    udp      carousel.x  1.0.0    12  active    in use
@@ -243,14 +258,16 @@ public class StatusTextTest {
                 compression  zlib     carousel.x  1.0.0    12  active    -
                 compression  zstd     carousel.x  1.0.0    12  resolved  no service
                 compression  lz4      -           -         -  -         configured, no provider
-                crypto       openssl  carousel.x  1.0.0    12  active    in use
                 crypto       openssl  carousel.x  1.0.0    12  active    standing by
+                crypto       openssl  carousel.y  1.0.0    13  active    in use
                 service      cpg      carousel.x  1.0.0    12  active    in use""", table.toString());
     }
 
     @Test
     void nothingIsMissingWhenNothingIsConfigured() {
-        assertEquals(1, ProvidersText.of(List.of(), null).toString().lines().count());
+        assertEquals(
+                1,
+                ProvidersText.of(List.of(), List.of(), null).toString().lines().count());
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.node.NodeStatus;
+import carousel.api.providers.ProviderStatus;
 import carousel.shell.internal.command.Usage;
 import carousel.shell.internal.support.FakeNode;
 import carousel.shell.internal.view.Provider.Kind;
@@ -132,13 +133,15 @@ class ViewJsonTest {
     @Test
     void providers() {
         String json = ProvidersText.json(
-                        List.of(new Provider(Kind.TRANSPORT, "udp", "carousel.x", "1.0.0", 12, "active", true)), STATUS)
+                        List.of(new Provider(Kind.TRANSPORT, "udp", "carousel.x", "1.0.0", 12, "active", true)),
+                        List.of(new ProviderStatus(Kind.TRANSPORT.namespace(), "udp", 12, "")),
+                        STATUS)
                 .text();
         assertEquals("""
                 {
                   "providers": [
                     {"kind": "transport", "name": "udp", "use": "in_use", "bundle": "carousel.x", "version": "1.0.0", \
-                "bundle_id": 12, "bundle_state": "active"},
+                "bundle_id": 12, "bundle_state": "active", "reason_unused": ""},
                     {"kind": "transport", "name": "sctp", "use": "missing"},
                     {"kind": "compression", "name": "lz4", "use": "missing"},
                     {"kind": "service", "name": "cpg", "use": "missing"}

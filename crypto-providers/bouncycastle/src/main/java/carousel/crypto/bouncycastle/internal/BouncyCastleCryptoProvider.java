@@ -29,17 +29,13 @@ public final class BouncyCastleCryptoProvider implements CryptoProvider {
 
     private final SecureRandom random = new SecureRandom();
 
-    /** Logs whether native code is available, because the Java implementation is several times slower. */
+    private final boolean hasNativeCode = CryptoServicesRegistrar.hasEnabledService(NativeServices.AES_CBC);
+    private volatile boolean isSlowCodeLogged;
+
     @Activate
     void activate() {
         random.nextLong(); // opens the random device now, so that the event loop need not
-        if (CryptoServicesRegistrar.hasEnabledService(NativeServices.AES_CBC)) {
-            LOG.debug("crypto model nss uses Bouncy Castle's native code: {}", CryptoServicesRegistrar.nativeStatus());
-        } else {
-            LOG.info(
-                    "crypto model nss uses slower Java code instead of Bouncy Castle's native code: {}",
-                    CryptoServicesRegistrar.nativeStatus());
-        }
+        LOG.debug("crypto: Bouncy Castle's native code is {}", CryptoServicesRegistrar.nativeStatus());
     }
 
     @Override
@@ -50,6 +46,13 @@ public final class BouncyCastleCryptoProvider implements CryptoProvider {
     @Override
     public PacketCrypto newPacketCrypto(CryptoSettings settings) {
         CryptoSuite suite = CryptoSuite.of(settings);
+        // The message is misleading while another provider encrypts, so it waits for the first use.
+        if (!isSlowCodeLogged && !hasNativeCode) {
+            isSlowCodeLogged = true;
+            LOG.info(
+                    "crypto model nss uses slower Java code instead of Bouncy Castle's native code: {}",
+                    CryptoServicesRegistrar.nativeStatus());
+        }
         byte[] key = settings.key();
         try {
             BouncyCastleHmac hmac = new BouncyCastleHmac(suite.hash(), key);

@@ -1,0 +1,121 @@
+package carousel.knet.internal;
+
+import carousel.api.compression.CompressionProvider;
+import carousel.api.crypto.CryptoProvider;
+import carousel.api.diagnosis.Problem;
+import carousel.api.diagnosis.Problem.Severity;
+import carousel.api.providers.ProviderStatus;
+import carousel.api.transport.TransportProvider;
+import carousel.knet.internal.compression.Compression;
+import carousel.knet.internal.crypto.CryptoSlots;
+import carousel.knet.internal.endpoint.SharedEndpoints;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+
+/**
+ * Publishes which providers a link manager uses and which it lacks, and logs each change of a provider. The event loop
+ * updates it, and any thread may read it.
+ */
+final class ProviderReport {
+    private final SharedEndpoints endpoints;
+    private final Compression compression;
+    private final CryptoSlots crypto;
+    private final Logger logger;
+    private Set<Object> used = Set.of();
+    private volatile List<ProviderStatus> statuses = List.of();
+    private volatile List<Problem> problems = List.of();
+
+    private record Entry(Object provider, String logPrefix, ProviderStatus status) {}
+
+    ProviderReport(SharedEndpoints endpoints, Compression compression, CryptoSlots crypto, Logger logger) {
+        this.endpoints = endpoints;
+        this.compression = compression;
+        this.crypto = crypto;
+        this.logger = logger;
+    }
+
+    List<ProviderStatus> statuses() {
+        return statuses;
+    }
+
+    List<Problem> problems() {
+        return problems;
+    }
+
+    /** @param isStartupFinished false while the bundles of providers may still be starting */
+    void update(ProviderSet providers, boolean isStartupFinished) {
+        List<Entry> entries = entries(providers);
+        Set<Object> nowUsed = Collections.newSetFromMap(new IdentityHashMap<>());
+        for (Entry entry : entries) {
+            if (!entry.status.isInUse()) {
+                continue;
+            }
+            nowUsed.add(entry.provider);
+            ProviderOrigin origin = providers.origin(entry.provider);
+            // The log of a start has only the crypto provider, because only that kind has several built-in providers.
+            boolean isOfInterest = isStartupFinished || entry.provider instanceof CryptoProvider;
+            if (isOfInterest && !used.contains(entry.provider) && !origin.equals(ProviderOrigin.UNKNOWN)) {
+                logger.info("{}: Using {} from the bundle {}", entry.logPrefix, entry.status.name(), origin.bundle());
+            }
+        }
+        used = nowUsed;
+        statuses = entries.stream().map(Entry::status).toList();
+        problems = isStartupFinished ? findProblems() : List.of();
+    }
+
+    private List<Entry> entries(ProviderSet providers) {
+        List<Entry> entries = new ArrayList<>();
+        for (TransportProvider provider : providers.transports()) {
+            long id = providers.origin(provider).bundleId();
+            entries.add(new Entry(
+                    provider,
+                    "transport",
+                    new ProviderStatus(
+                            TransportProvider.NAMESPACE, provider.name(), id, endpoints.reasonUnused(provider))));
+        }
+        for (CompressionProvider provider : providers.compressions()) {
+            long id = providers.origin(provider).bundleId();
+            entries.add(new Entry(
+                    provider,
+                    "compress",
+                    new ProviderStatus(
+                            CompressionProvider.NAMESPACE, provider.model(), id, compression.reasonUnused(provider))));
+        }
+        for (CryptoProvider provider : providers.cryptos()) {
+            long id = providers.origin(provider).bundleId();
+            entries.add(new Entry(
+                    provider,
+                    "crypto",
+                    new ProviderStatus(CryptoProvider.NAMESPACE, provider.model(), id, crypto.reasonUnused(provider))));
+        }
+        return entries;
+    }
+
+    private List<Problem> findProblems() {
+        List<Problem> found = new ArrayList<>();
+        for (String name : endpoints.missingTransports()) {
+            found.add(missing(
+                    "transport " + name, "No bundle provides the transport " + name + ", so its links are down."));
+        }
+        if (!crypto.canReceive()) {
+            found.add(missing("crypto", "No bundle provides the configured encryption."));
+        }
+        if (compression.missingProvider().isPresent()) {
+            found.add(missing("compression", "No bundle provides the configured compression model."));
+        }
+        return List.copyOf(found);
+    }
+
+    private static Problem missing(String subject, String message) {
+        return new Problem(
+                Severity.WARNING,
+                "provider_missing",
+                subject,
+                message,
+                "Deploy or start a bundle that provides it. \"carousel providers\" lists the installed ones.");
+    }
+}
