@@ -61,7 +61,9 @@ final class ChangeCommands {
         int localId = node.participant().nodeId();
         ChangeResult result = switch (line.subcommand()) {
             case "remove" -> make(change(base -> Edits.remove(base, operands, localId)));
-            case "add-link" -> make(change(base -> Edits.addLink(base, operands)));
+            case "add-link" ->
+                make(change(base ->
+                        Edits.addLink(base, operands, line.value("--transport").orElse(null))));
             case "remove-link" -> {
                 int link = (int) line.parseNumber("NUMBER", operands.get(0), 0, ListedNode.MAX_LINKS - 1);
                 yield make(change(base -> Edits.removeLink(base, link)));

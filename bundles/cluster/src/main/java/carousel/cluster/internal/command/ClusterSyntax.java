@@ -25,7 +25,7 @@ final class ClusterSyntax {
                   Show quorum, nodes, links and services, and the problems with their remedies.
               cluster remove NODE... [--dry-run] [--overwrite] [--yes] [--json]
                   Stop other nodes and remove them.
-              cluster add-link NODE=ADDRESS... [--dry-run] [--overwrite] [--yes] [--json]
+              cluster add-link NODE=ADDRESS... [--transport NAME] [--dry-run] [--overwrite] [--yes] [--json]
                   Add a link, with an address for every node.
               cluster remove-link NUMBER [--dry-run] [--overwrite] [--yes] [--json]
                   Remove a link.
@@ -71,6 +71,7 @@ final class ClusterSyntax {
               --no-start                Setup: do not enable and start corosync.service.
               --port PORT               Setup, adopt: use this TCP port and the next (default: 5420).
               --ttl SECONDS             init, restore, token: let tokens expire after this time (default: 900).
+              --transport NAME          Use this knet_transport for the new link (default: udp).
               --witness                 Join as a node that only votes and relays, and cannot make changes.
               --replace                 Take the place of the stopped node of this name, with its id and address.
               --keep-key                Restore the backup's key instead of a new one that shuts out old machines.

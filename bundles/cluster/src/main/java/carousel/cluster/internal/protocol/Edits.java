@@ -8,6 +8,7 @@ import carousel.cluster.internal.store.ListedNode;
 import carousel.cluster.internal.store.NodeStore;
 import carousel.cluster.internal.store.Origin;
 import carousel.cluster.internal.store.Revision;
+import carousel.text.Printable;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Computes the result of each command from the current revision. The coordinator numbers and validates it. */
 public final class Edits {
@@ -206,6 +208,12 @@ public final class Edits {
 
     /** Adds a link with the lowest free number. Each assignment has the form {@code NODE=ADDRESS}. */
     public static Revision addLink(Revision base, List<String> assignments) throws ClusterException {
+        return addLink(base, assignments, null);
+    }
+
+    /** Adds a link with this transport. With null, the link has the transport that the file gives it. */
+    public static Revision addLink(Revision base, List<String> assignments, @Nullable String transport)
+            throws ClusterException {
         Set<Integer> used = links(base);
         int link = IntStream.range(0, ListedNode.MAX_LINKS)
                 .filter(number -> !used.contains(number))
@@ -229,7 +237,27 @@ public final class Edits {
             throw new ClusterException(
                     "Every node needs an address on the new link. Add NODE=ADDRESS for " + base.names(missing) + ".");
         }
-        return base.with(text);
+        return base.with(transport == null ? text : withTransport(text, link, transport.strip()));
+    }
+
+    private static ConfigText withTransport(ConfigText text, int link, String transport) throws ClusterException {
+        // Other characters could add lines to the file. Every node checks whether it has the transport.
+        if (!transport.matches("[A-Za-z0-9._-]+")) {
+            throw new ClusterException("\"" + Printable.of(transport) + "\" is not the name of a transport.");
+        }
+        for (ConfigText.Section section : text.sections("totem.interface")) {
+            if (linkNumber(section) == link) {
+                return text.with(section, "knet_transport", transport);
+            }
+        }
+        return text.withChild(
+                text.sections("totem").get(0),
+                "interface",
+                List.of("linknumber: " + link, "knet_transport: " + transport));
+    }
+
+    private static long linkNumber(ConfigText.Section section) {
+        return ConfigText.number(section.value("linknumber").or(() -> section.value("ringnumber")), 0);
     }
 
     public static Revision removeLink(Revision base, int link) throws ClusterException {
@@ -248,7 +276,7 @@ public final class Edits {
         List<ConfigText.Section> interfaces = new ArrayList<>(text.sections("totem.interface"));
         Collections.reverse(interfaces); // Removing a section moves the lines after it.
         for (ConfigText.Section section : interfaces) {
-            if (ConfigText.number(section.value("linknumber").or(() -> section.value("ringnumber")), 0) == link) {
+            if (linkNumber(section) == link) {
                 text = text.without(section);
             }
         }

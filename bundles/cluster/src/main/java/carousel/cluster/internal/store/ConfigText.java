@@ -297,6 +297,17 @@ public final class ConfigText {
         return new ConfigText(edited);
     }
 
+    /** Appends a new section to the content of another one. */
+    public ConfigText withChild(Section parent, String name, List<String> content) {
+        String indent = innerIndent(parent);
+        List<String> added = new ArrayList<>(List.of(line(parent, indent, name + " {")));
+        content.forEach(text -> added.add(line(parent, indent + indent, text)));
+        added.add(line(parent, indent, "}"));
+        List<String> edited = new ArrayList<>(lines);
+        edited.addAll(parent.last(), added);
+        return new ConfigText(edited);
+    }
+
     private String innerIndent(Section section) {
         return section.items().isEmpty()
                 ? indent(lines.get(section.first())) + "    "

@@ -98,6 +98,19 @@ class EditsTest {
     }
 
     @Test
+    void addedLinkGetsItsTransportInAnExistingOrNewSection() throws Exception {
+        Revision second = Edits.addLink(revision(FILE), List.of("2=y", "a=x"), " tcp ");
+        Revision third = Edits.addLink(second, List.of("2=w", "a=v"), "quick");
+        assertEquals(
+                List.of("totem.interface[1].knet_transport: tcp", "totem.interface[2].knet_transport: quick"),
+                third.text().settings().stream()
+                        .filter(setting -> setting.contains("knet_transport"))
+                        .toList());
+        assertEquals(second, Edits.removeLink(third, 2));
+        Failures.expect("not the name of a transport", () -> Edits.addLink(second, List.of("2=w", "a=v"), "tcp\n}"));
+    }
+
+    @Test
     void respectsSatellites() throws Exception {
         Revision base = revision(FILE + "\nsatellites {\nrack {\nnodeid: 3\ncount: 10\n}\n}\n");
         assertEquals(List.of(1, 2, 13), join(base, "c", "z").nodeIds());
