@@ -211,7 +211,10 @@ public final class ClusterPlan {
         return this;
     }
 
-    /** Sets the timeout of the cluster's await methods and of {@link TestNode#service}. The default is 15 seconds. */
+    /**
+     * Sets the timeout of the cluster's await methods and of {@link TestNode#service}. The default is 15 seconds. A
+     * longer one also applies to the start and the stop of a node's bundles.
+     */
     public ClusterPlan timeout(Duration duration) {
         timeout = duration;
         return this;

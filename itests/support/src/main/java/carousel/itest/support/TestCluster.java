@@ -214,7 +214,8 @@ public final class TestCluster implements AutoCloseable {
                     bundles.parts(),
                     null,
                     context -> HiddenServices.hide(
-                            context, real -> new FaultInjectingTransport(real, network, faults, killed::get)));
+                            context, real -> new FaultInjectingTransport(real, network, faults, killed::get)),
+                    plan.timeout());
             node.framework(started, killed);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
