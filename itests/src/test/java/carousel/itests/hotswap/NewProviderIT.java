@@ -76,7 +76,7 @@ class NewProviderIT {
     @CsvSource({
         "transport,   quick-net, quick-net, QuickNetTransport",
         "service,     counter,   counter,   CounterService",
-        "crypto,      own,       openssl,   OwnCrypto",
+        "crypto,      own,       nss,       OwnCrypto",
         "compression, own,       zlib,      OwnCompression"
     })
     void workspaceBuildsAndItsBundleRuns(String kind, String name, String offered, String type) throws Exception {
@@ -105,6 +105,16 @@ class NewProviderIT {
             Await.until("the service counts", NamespaceRing.TIMEOUT, () -> {
                 node.shell("counter:add 5");
                 return Long.parseLong(node.shell("counter:total")) >= 5;
+            });
+        } else {
+            // The node has one member, and neither encrypts nor compresses.
+            String reason = kind.equals("crypto")
+                    ? "encryption is off"
+                    : kind.equals("transport") ? "no link" : "knet_compression_model";
+            // The bundle is listed before its component has registered the provider.
+            Await.untilAsserted("the node says why the provider is unused", NamespaceRing.TIMEOUT, () -> {
+                String text = node.shell("carousel:providers");
+                assertTrue(text.contains(kind + " " + offered + " of " + bundle + ": " + reason), text);
             });
         }
     }
