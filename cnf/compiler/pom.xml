@@ -5,6 +5,7 @@
   <parent><groupId>carousel</groupId><artifactId>carousel</artifactId><version>0.5.0</version><relativePath>../..</relativePath></parent>
   <artifactId>carousel.compiler</artifactId>
   <name>Carousel Compiler</name>
+  <properties><maven.deploy.skip>true</maven.deploy.skip></properties>
   <dependencies>
     <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></dependency>
     <dependency><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></dependency>

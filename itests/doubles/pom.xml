@@ -5,6 +5,7 @@
   <parent><groupId>carousel</groupId><artifactId>carousel</artifactId><version>0.5.0</version><relativePath>../..</relativePath></parent>
   <!-- Loops, nodes and maps for the tests of every bundle, and for tools that have no node; no bundle itself. -->
   <artifactId>carousel.itest.doubles</artifactId>
+  <properties><maven.deploy.skip>true</maven.deploy.skip></properties>
   <dependencies>
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>provided</scope></dependency>

@@ -5,6 +5,7 @@
   <parent><groupId>carousel</groupId><artifactId>carousel</artifactId><version>0.5.0</version><relativePath>../..</relativePath></parent>
   <!-- Captured traffic of libknet, for the tests of every bundle that reads or writes packets, and tests that providers share; no bundle itself. -->
   <artifactId>carousel.itest.recordings</artifactId>
+  <properties><maven.deploy.skip>true</maven.deploy.skip></properties>
   <dependencies>
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId></dependency>
