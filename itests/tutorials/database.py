@@ -30,8 +30,8 @@ class DatabaseMachines(Machines):
     def __init__(self, native: Path, work: Path) -> None:
         super().__init__(native, work, HARDWARE)
 
-    def boot(self, package: Path) -> None:
-        super().boot(package)
+    def boot(self, release: Path) -> None:
+        super().boot(release)
         self.perform(Commands("each machine", SKIP_CACHES))
         self.shells[WITNESS].run(PREPARE_WITNESS)
         self.perform(Commands("each server", PREPARE_SERVER))

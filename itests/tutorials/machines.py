@@ -2,16 +2,17 @@
 
 import os
 import re
-import shutil
 import subprocess
 import time
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
 from dataclasses import replace
 from itertools import repeat
 from pathlib import Path
 
 from page import Action, Commands, Step
+from release import SERVER_ADDRESS, SERVER_PORT, URL, serve, with_url
 from shell import Shell, StepFailed, expect
 from traffic import Traffic
 
@@ -19,10 +20,11 @@ ADDRESSES = {"node1": "192.0.2.1", "node2": "192.0.2.2", "node3": "192.0.2.3"}
 SERVICE_ADDRESS = "192.0.2.100"
 JOIN_TOKEN = re.compile(r"carousel cluster join \S+ (CRSL\S+)")
 
-# The machines have the packages of this host and no network, so apt must not know of newer versions, and host names are
+# The machines have the packages of this host and no network, so apt must not know Debian's archive, and host names are
 # not looked up in DNS. The firewall is on, which shows that the page names all ports.
 PREPARE_MACHINE = """
-rm -rf /var/lib/apt/lists/* /etc/corosync/authkey /var/lib/man-db/auto-update
+rm -rf /etc/apt/sources.list /etc/apt/sources.list.d/* /var/lib/apt/lists/*
+rm -f /etc/corosync/authkey /var/lib/man-db/auto-update
 echo 'APT::Get::Assume-Yes "true";' > /etc/apt/apt.conf.d/99tutorial
 sed -i 's/^hosts:.*/hosts: files/' /etc/nsswitch.conf
 ufw --force enable
@@ -50,6 +52,7 @@ class Machines:
         self.roots = {name: work / "hosts" / name for name in names}
         self.shells = {name: Shell(name, [*self.script, "exec", name], "/root") for name in names}
         self.traffic = Traffic(native / "cpgpeer.c")
+        self.servers = ExitStack()
         self.join_tokens: list[str] = []
         self.powered_off = ""
         self.power_off_time = 0.0
@@ -60,10 +63,11 @@ class Machines:
     def control(self, *arguments: str) -> None:
         subprocess.run([*self.script, *arguments], check=True)
 
-    def boot(self, package: Path) -> None:
+    def boot(self, release: Path) -> None:
         self.control("up", str(os.getpid()))
-        for root in self.roots.values():
-            shutil.copy(package, root / "root")
+        switch = subprocess.check_output([*self.script, "network", "switch"], text=True).strip()
+        subprocess.run(["ip", "-n", switch, "address", "add", f"{SERVER_ADDRESS}/24", "dev", "switch"], check=True)
+        self.servers.enter_context(serve(release, SERVER_ADDRESS, SERVER_PORT, ["ip", "netns", "exec", switch]))
         self.perform(Commands("each machine", PREPARE_MACHINE))
         # Debian starts Corosync with an example file when it installs it. The other machines cover a stopped service.
         self.shells["node2"].run("systemctl start corosync")
@@ -78,6 +82,7 @@ class Machines:
 
     def close(self) -> None:
         self.traffic.stop_sending()
+        self.servers.close()
         self.control("down")
 
     def running(self) -> list[Shell]:
@@ -87,6 +92,7 @@ class Machines:
         return "\n".join(shell.attempt("journalctl --priority notice --lines 40").stdout for shell in self.running())
 
     def perform(self, step: Step) -> None:
+        step = with_url(step, URL)
         if isinstance(step, Action):
             {
                 "power off the owner": self.power_off_owner,

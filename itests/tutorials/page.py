@@ -1,7 +1,7 @@
 """Reads the steps of a tutorial from its Markdown page.
 
-The last bold phrase such as **On node1** or **In a clone** says where the following code blocks apply. The language of
-a block says what it is:
+The last bold phrase such as **On node1** or **In a new directory** says where the following code blocks apply. The
+language of a block says what it is:
 
     sh        commands that must succeed
     console   commands after a prompt, each followed by its output

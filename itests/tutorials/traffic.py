@@ -24,12 +24,12 @@ def await_condition(description: str, condition: Callable[[], bool]) -> None:
 class Member:
     """A cpgpeer process. It logs the length of each message, so the length serves as the sequence number."""
 
-    def __init__(self, node_id: int, shell: Shell, home: Path, stop: Event) -> None:
+    def __init__(self, node_id: int, shell: Shell, home: Path, stop: Event, group: str) -> None:
         self.node_id = node_id
         self.sent = 0
-        self.log = home / "traffic.log"
+        self.log = home / f"{group}.log"
         self.log.touch()
-        command = [*shell.prefix, f"{shell.directory}/cpgpeer", "traffic", f"{shell.directory}/{self.log.name}"]
+        command = [*shell.prefix, f"{shell.directory}/cpgpeer", group, f"{shell.directory}/{self.log.name}"]
         self.process = subprocess.Popen(
             command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, bufsize=0
         )
@@ -66,7 +66,8 @@ def await_delivery(members: list[Member], further_messages: int) -> None:
 
 
 class Traffic:
-    def __init__(self, source: Path) -> None:
+    def __init__(self, source: Path, group: str = "traffic") -> None:
+        self.group = group
         self.source = source
         self.members: list[Member] = []
         self.stop = Event()
@@ -75,7 +76,7 @@ class Traffic:
         """Takes each machine's shell and the path of its working directory on this host, ordered by node id."""
         for node_id, (shell, home) in enumerate(machines, start=1):
             subprocess.run(["cc", "-o", home / "cpgpeer", self.source, "-lcpg", "-lcorosync_common"], check=True)
-            self.members.append(Member(node_id, shell, home, self.stop))
+            self.members.append(Member(node_id, shell, home, self.stop, self.group))
         await_condition(
             "all members have joined", lambda: all(len(machines) in member.group_sizes() for member in self.members)
         )
@@ -93,7 +94,18 @@ class Traffic:
             expect(sizes == sorted(sizes), f"node {member.node_id} saw a member leave; group sizes: {sizes}")
 
     def check_after_removal_of_last_node(self) -> None:
-        *remaining, removed = self.members
+        self.check_after_stop_of(len(self.members))
+
+    def close(self) -> None:
+        """Ends the clients, which exit at the end of their input."""
+        self.stop_sending()
+        for member in self.members:
+            member.sender.join()
+            member.process.communicate()
+
+    def check_after_stop_of(self, node_id: int) -> None:
+        removed = self.members[node_id - 1]
+        remaining = [member for member in self.members if member is not removed]
         await_condition("the removed node has disconnected its client", lambda: removed.process.poll() is not None)
         await_delivery(remaining, 10)
         self.stop_sending()

@@ -1,0 +1,58 @@
+"""Installs the previous release from the apt repository, and upgrades its cluster under traffic, one node at a time."""
+
+from dataclasses import replace
+
+from database import SKIP_CACHES
+from machines import JOIN_TOKEN, Machines
+from page import Commands, Step
+from previous import PREVIOUS_VERSION
+from shell import Shell, expect
+from traffic import Traffic, await_condition, await_delivery
+
+INSTALL = "apt install carousel"
+
+# The command of docs/operating/install.md.
+UPGRADE = "apt update && apt install carousel"
+
+RUNNING_VERSION = r"grep -aoP 'carousel/lib/carousel\.launcher-\K[0-9.]*[0-9]' /proc/$(pidof corosync)/cmdline"
+
+
+def await_all_votes(shell: Shell) -> None:
+    votes = "corosync-quorumtool -s | grep -E 'Total votes: +3'"
+    await_condition(f"{shell.name} counts three votes", lambda: shell.attempt(votes).returncode == 0)
+
+
+def form_cluster(machines: Machines, steps: list[Step]) -> None:
+    """Follows the first tutorial up to its firewall rules, but with the previous release."""
+    install, firewall = (step for step in steps[:2] if isinstance(step, Commands))
+    expect(INSTALL in install.script, "the tutorial does not begin with the installation")
+    machines.perform(Commands("each machine", SKIP_CACHES))
+    machines.perform(replace(install, script=install.script.replace(INSTALL, f"{INSTALL}='{PREVIOUS_VERSION}*'")))
+    machines.perform(firewall)
+    first, *others = machines.running()
+    tokens = JOIN_TOKEN.findall(first.run("carousel cluster init"))
+    for shell, token in zip(others, tokens, strict=True):
+        shell.run(f"carousel cluster join 192.0.2.1 {token}")
+    for shell in machines.running():
+        await_all_votes(shell)
+        expect(shell.run(RUNNING_VERSION).strip() == PREVIOUS_VERSION, f"{shell.name} runs another release")
+        expect(shell.attempt("command -v javac || command -v mvn").returncode != 0, f"{shell.name} has build tools")
+
+
+def upgrade_cluster(machines: Machines, steps: list[Step]) -> None:
+    form_cluster(machines, steps)
+    for upgraded in machines.running():
+        # The restart disconnects the upgraded node's client, so each round has new clients.
+        traffic = machines.traffic = Traffic(machines.traffic.source, f"traffic-{upgraded.name}")
+        traffic.start([(shell, machines.roots[shell.name] / "root") for shell in machines.running()])
+        upgraded.run(UPGRADE)
+        expect(upgraded.run(RUNNING_VERSION).strip() != PREVIOUS_VERSION, f"{upgraded.name} was not restarted")
+        for shell in machines.running():
+            await_all_votes(shell)
+        traffic.check_after_stop_of(machines.running().index(upgraded) + 1)
+        traffic.close()
+    traffic = machines.traffic = Traffic(machines.traffic.source)
+    traffic.start([(shell, machines.roots[shell.name] / "root") for shell in machines.running()])
+    await_delivery(traffic.members, 10)
+    for shell in machines.running():
+        shell.await_output("carousel cluster status --check", lambda output: "CAROUSEL OK" in output, "CAROUSEL OK")
