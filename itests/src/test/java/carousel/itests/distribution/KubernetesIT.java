@@ -30,7 +30,8 @@ class KubernetesIT {
     @Soak.Slice11
     @Timeout(TIMEOUT_SECONDS + 60)
     void keepsOneStateAndOneHolderWhilePodsChange() throws Exception {
-        Packages.assumeInstalled("/usr/bin/python3", "/usr/bin/containerd", "/var/cache/carousel-kubernetes/bin/kubelet");
+        Packages.assumeInstalled(
+                "/usr/bin/python3", "/usr/bin/containerd", "/var/cache/carousel-kubernetes/bin/kubelet");
         assumeTrue("root".equals(System.getProperty("user.name")), "skipped: Kubernetes needs root");
         ProgramRun run = ProgramRun.of(SCRIPTS, List.of("./run", "--seconds", "270"), TIMEOUT_SECONDS);
         System.out.print(run.output());
