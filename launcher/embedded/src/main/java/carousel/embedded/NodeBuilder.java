@@ -459,6 +459,9 @@ public final class NodeBuilder {
         } else if (configured.addresses().isEmpty()) {
             String hostName = address == null ? LocalMember.hostName() : address;
             configured = discovery.initialMembers(members.cluster(), hostName);
+            if (dataDirectory != null) {
+                NodeFiles.awaitUnused(dataDirectory, deadline);
+            }
             self = LocalMember.find(List.of(discovery.self(hostName)), null, port, listPort, deadline.remaining());
         } else {
             throw new IllegalStateException("Both members and discovery are configured, expected only one of them.");

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import carousel.blocks.internal.replication.log.Lineage;
 import carousel.blocks.internal.replication.raft.GroupReplica;
+import carousel.embedded.internal.Deadline;
 import carousel.framework.ConfigurationText;
 import carousel.text.file.AtomicFiles;
 import java.io.IOException;
@@ -13,10 +14,15 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Writes the files of a node that a builder has configured. All methods block on the disk. */
 final class NodeFiles {
     static final String CONFIGURATION = "corosync.conf";
+
+    private static final Logger LOG = LoggerFactory.getLogger(Carousel.class);
+    private static final long POLL_MILLIS = 100;
 
     private final Path directory;
     private final ConfigurationText settings;
@@ -26,6 +32,38 @@ final class NodeFiles {
         this.directory = directory;
         this.settings = settings;
         this.linkKeys = linkKeys;
+    }
+
+    /**
+     * Waits until no other node uses a data directory. After a forced deletion, Kubernetes starts a pod's replacement
+     * on the same volume while the pod is still stopping.
+     *
+     * @throws IllegalStateException if the deadline passes or the thread is interrupted
+     */
+    static void awaitUnused(Path directory, Deadline deadline) {
+        if (!isInUse(directory)) {
+            return;
+        }
+        LOG.info("Waiting until the previous pod has closed the data directory {}", directory);
+        do {
+            if (deadline.hasPassed()) {
+                throw new IllegalStateException("The data directory " + directory + " is still in use after "
+                        + deadline.timeout().toMillis() + " ms. Give each pod its own volume.");
+            }
+            try {
+                Thread.sleep(POLL_MILLIS);
+            } catch (InterruptedException e) {
+                throw ClusterNode.interrupted(e);
+            }
+        } while (isInUse(directory));
+    }
+
+    private static boolean isInUse(Path directory) {
+        try {
+            return GroupReplica.isInUse(directory.resolve(NodeCoordination.DIRECTORY));
+        } catch (IOException e) {
+            return false; // The replica reports the failure when it opens the directory.
+        }
     }
 
     /** Writes the cluster key, readable only by its owner, and refers to it in the configuration. */

@@ -29,6 +29,7 @@ final class PodScenarios {
         SECOND_STATE,
         OTHER_NAMESPACE,
         CACHED_ADDRESS,
+        FORCED_DELETION,
         SERVICE_NAME
     }
 
@@ -78,6 +79,7 @@ final class PodScenarios {
             case SECOND_STATE -> youngerStateStops();
             case OTHER_NAMESPACE -> anotherClustersListIsIgnored();
             case CACHED_ADDRESS -> replacedPodWaitsForDirectLinks();
+            case FORCED_DELETION -> replacementWaitsForTheVolume();
             case SERVICE_NAME -> serviceNameIsRejected();
         }
     }
@@ -198,6 +200,23 @@ final class PodScenarios {
         cluster.stop(1);
         assertEquals(1, increment(2));
         assertTrue(held.isHeld());
+    }
+
+    private void replacementWaitsForTheVolume() throws IOException {
+        publishPods(1);
+        cluster.start(id -> pod("shop", 1, 1), 1);
+        assertEquals(1, increment(1));
+        publish(name("shop", 1), cluster.address(2));
+        NodeBuilder impatient = pod("shop", 1, 1).timeout(Duration.ofMillis(300));
+        assertTrue(assertThrows(IllegalStateException.class, impatient::start)
+                .toString()
+                .contains("still in use after 300 ms"));
+
+        CompletableFuture<?> replacement = LoopbackNodes.inBackground(() -> cluster.start(id -> pod("shop", 1, 1), 2));
+        assertEquals(2, increment(1));
+        cluster.stop(1);
+        replacement.join();
+        assertEquals(3, increment(2));
     }
 
     private void serviceNameIsRejected() throws IOException {

@@ -74,6 +74,16 @@ public final class DiskStore implements ReplicaStore {
                 : null;
     }
 
+    /** Returns whether a store has opened a directory, in this process or another. */
+    public static boolean isInUse(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return false;
+        }
+        try (LocalDirectory probe = new LocalDirectory(directory)) {
+            return !probe.tryLock();
+        }
+    }
+
     @Override
     public void setSpaceListener(Consumer<@Nullable String> listener) {
         directory.setSpaceListener(listener);

@@ -108,6 +108,11 @@ public final class GroupReplica implements Replica {
                 : StoreWriter.Metadata.decode(metadata).lineage();
     }
 
+    /** Returns whether a member has opened a data directory. Blocks. */
+    public static boolean isInUse(Path directory) throws IOException {
+        return DiskStore.isInUse(directory);
+    }
+
     private GroupReplica(Cpg cpg, ReplicaSettings settings, Machine machine, Environment environment) {
         this.cpg = cpg;
         this.settings = settings;
