@@ -173,8 +173,8 @@ public final class LinkStates {
         host.wasReachable = reachable;
         if (!reachable) {
             host.reset();
-            // A host that was just added has no active links either, which is not a fault.
-            if (reachableBefore) {
+            // A host that was just added has no active links either, and neither has one that this node removes.
+            if (reachableBefore && host.hasEnabledLink()) {
                 LOG.warn("host: host: {} has no active links", host.id);
             } else {
                 LOG.info("host: host: {} has no active links", host.id);

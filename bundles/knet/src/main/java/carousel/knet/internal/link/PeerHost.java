@@ -92,6 +92,11 @@ public final class PeerHost {
         return links;
     }
 
+    /** Returns whether the configuration wants a link to this host. */
+    boolean hasEnabledLink() {
+        return Arrays.stream(links).anyMatch(Link::isSwitchedOn);
+    }
+
     /**
      * Returns the first link with this peer address, or null. Data packets are matched to links this way (knet-wire
      * 3.1). Links can share an address, so a disabled link is returned only if no other matches.
