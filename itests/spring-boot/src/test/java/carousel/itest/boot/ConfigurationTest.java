@@ -3,6 +3,9 @@ package carousel.itest.boot;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import carousel.embedded.Carousel;
+import java.util.function.IntFunction;
+import java.time.Duration;
 import carousel.embedded.ClusterNode;
 import carousel.spring.CarouselAutoConfiguration;
 import carousel.spring.CarouselProperties;
@@ -64,6 +67,33 @@ class ConfigurationTest {
                         "carousel.discovery.initial-size=3",
                         "carousel.local-address=laptop")
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("\"laptop\" has no ordinal"));
+    }
+
+    @Test
+    void continuesAfterAMajorityHasRestartedWithoutData() {
+        String[] members = {ADDRESS, ADDRESS + "1", ADDRESS + "2"};
+        IntFunction<ClusterNode> others = index -> Carousel.cluster("orders")
+                .members(members)
+                .localAddress(members[index])
+                .awaitMajority(false)
+                .start();
+        runner.withPropertyValues(
+                        "carousel.members=" + String.join(",", members),
+                        "carousel.local-address=" + ADDRESS,
+                        "carousel.await-majority=false",
+                        "carousel.auto-continue-after-loss=true")
+                .run(context -> {
+                    ClusterNode node = context.getBean(ClusterNode.class);
+                    for (long run = 1; run <= 2; run++) {
+                        try (ClusterNode second = others.apply(1);
+                                ClusterNode third = others.apply(2)) {
+                            for (ClusterNode member : List.of(second, third, node)) {
+                                member.awaitAvailable(Duration.ofMinutes(2));
+                            }
+                            assertThat(node.counter("runs").incrementAndGet()).isEqualTo(run);
+                        }
+                    }
+                });
     }
 
     @Test
