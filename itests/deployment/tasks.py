@@ -49,9 +49,15 @@ class Tasks:
             self.sleep(poll_seconds)
         return True
 
-    def until(self, description: str, condition: Callable[[], object], poll_seconds: float = 0.1) -> None:
-        if not self.within(TIMEOUT_SECONDS, condition, poll_seconds):
-            raise Failed(f"timed out after {TIMEOUT_SECONDS:.0f} s waiting until {description}")
+    def until(
+        self,
+        description: str,
+        condition: Callable[[], object],
+        poll_seconds: float = 0.1,
+        timeout_seconds: float = TIMEOUT_SECONDS,
+    ) -> None:
+        if not self.within(timeout_seconds, condition, poll_seconds):
+            raise Failed(f"timed out after {timeout_seconds:.0f} s waiting until {description}")
 
     def start(self, task: Callable[[], object]) -> threading.Thread:
         def run() -> None:

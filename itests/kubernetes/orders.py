@@ -18,6 +18,8 @@ NAMESPACES = ("shop", "staging")
 VOTERS = 3
 SIZES = (5, 4, 3)
 AUDIT_PORT = 9000
+# A rollout replaces one pod at a time, and each can wait for the caches of both CoreDNS and the JVM.
+RECOVERY_SECONDS_PER_POD = 100
 
 
 class OrdersScenario:
@@ -182,7 +184,7 @@ class OrdersScenario:
                     and all(progress.views.get(node) == healthy for node in nodes))
 
         try:
-            self._tasks.until(f"all pods of {namespace} work", is_serving, 0.5)
+            self._tasks.until(f"all pods of {namespace} work", is_serving, 1, RECOVERY_SECONDS_PER_POD * len(nodes))
         except Failed:
             history.check()
             for pod in self._pods(namespace):

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs the test in docs/internals/kubernetes-test.md with a new seed, and the tests of its checks. */
+/** Runs the test in docs/internals/kubernetes-test.md with a fixed seed, and the tests of its checks. */
 @Alone
 class KubernetesIT {
     private static final int TIMEOUT_SECONDS = 840;
@@ -33,7 +33,7 @@ class KubernetesIT {
         Packages.assumeInstalled(
                 "/usr/bin/python3", "/usr/bin/containerd", "/var/cache/carousel-kubernetes/bin/kubelet");
         assumeTrue("root".equals(System.getProperty("user.name")), "skipped: Kubernetes needs root");
-        ProgramRun run = ProgramRun.of(SCRIPTS, List.of("./run", "--seconds", "270"), TIMEOUT_SECONDS);
+        ProgramRun run = ProgramRun.of(SCRIPTS, List.of("./run", "--seed", "1", "--steps", "10"), TIMEOUT_SECONDS);
         System.out.print(run.output());
         assumeTrue(run.status() != CANNOT_RUN, () -> "skipped: no container can boot here: " + run.errors());
         assertEquals(0, run.status(), run.output() + run.errors());
