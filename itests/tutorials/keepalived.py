@@ -12,7 +12,6 @@ from traffic import await_condition
 HARDWARE = ("SYSTEMD_NSPAWN_API_VFS_WRITABLE=network",)  # lets a node change the sysctls of its own network namespace
 OWNER = "node1"
 PRIORITIES = {OWNER: 150, "node2": 100}
-CLIENT_ADDRESS = "192.0.2.50"
 ROUNDS_PER_CHECK = 20
 UNITS_BY_ACTION = {"check that the node serves": "corosync", "check that keepalived serves": "keepalived"}
 
@@ -65,8 +64,8 @@ class KeepalivedMachines(Machines):
         self.responses = work / "responses"
         self.client: subprocess.Popen[str] | None = None
 
-    def boot(self, package: Path) -> None:
-        super().boot(package)
+    def boot(self, release: Path) -> None:
+        super().boot(release)
         self.perform(Commands("each machine", f"{SKIP_CACHES}; systemctl stop corosync"))
         for name, priority in PRIORITIES.items():
             text = KEEPALIVED_CONF.format(priority=priority, address=SERVICE_ADDRESS)
@@ -76,13 +75,11 @@ class KeepalivedMachines(Machines):
         self.start_client()
 
     def start_client(self) -> None:
-        """Runs the client in the network namespace of the switch."""
-        switch = subprocess.check_output([*self.script, "network", "switch"], text=True).strip()
-        subprocess.run(["ip", "-n", switch, "address", "add", f"{CLIENT_ADDRESS}/24", "dev", "switch"], check=True)
+        """Runs the client on the switch, with the address of the release's web server."""
         program = [sys.executable, str(Path(__file__).with_name("web_client.py")), SERVICE_ADDRESS]
         with self.responses.open("w") as output:
             self.client = subprocess.Popen(
-                ["ip", "netns", "exec", switch, *program],
+                ["ip", "netns", "exec", self.switch(), *program],
                 stdin=subprocess.PIPE,
                 stdout=output,
                 stderr=subprocess.PIPE,

@@ -63,9 +63,13 @@ class Machines:
     def control(self, *arguments: str) -> None:
         subprocess.run([*self.script, *arguments], check=True)
 
+    def switch(self) -> str:
+        """Returns the name of the switch's network namespace."""
+        return subprocess.check_output([*self.script, "network", "switch"], text=True).strip()
+
     def boot(self, release: Path) -> None:
         self.control("up", str(os.getpid()))
-        switch = subprocess.check_output([*self.script, "network", "switch"], text=True).strip()
+        switch = self.switch()
         subprocess.run(["ip", "-n", switch, "address", "add", f"{SERVER_ADDRESS}/24", "dev", "switch"], check=True)
         self.servers.enter_context(serve(release, SERVER_ADDRESS, SERVER_PORT, ["ip", "netns", "exec", switch]))
         self.perform(Commands("each machine", PREPARE_MACHINE))

@@ -2,8 +2,7 @@
 
 from dataclasses import replace
 
-from database import SKIP_CACHES
-from machines import JOIN_TOKEN, Machines
+from machines import JOIN_TOKEN, SKIP_CACHES, Machines
 from page import Commands, Step
 from previous import PREVIOUS_VERSION
 from shell import Shell, expect
