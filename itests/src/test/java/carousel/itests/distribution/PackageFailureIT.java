@@ -207,8 +207,7 @@ class PackageFailureIT {
     private void assertFails(String command, String message) throws Exception {
         ProgramRun run = run(command);
         assertTrue(run.errors().contains(message), run::toString);
-        // rpm reports a script that fails after the files are in place, but its exit status may still be 0.
-        assertTrue(format == Format.RPM ? run.errors().contains("scriptlet failed") : run.status() != 0, run::toString);
+        assertNotEquals(0, run.status(), run::toString);
     }
 
     private void assertEngine(String path) throws Exception {

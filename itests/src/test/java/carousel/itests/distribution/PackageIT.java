@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -124,7 +123,7 @@ class PackageIT {
         }
         hosts.write(BETA, "etc/default/corosync-qnetd", "COROSYNC_QNETD_OPTIONS=\"-s off\"\n");
         hosts.done(BETA, "systemctl", "start", "corosync-qnetd", "corosync-qdevice", "pacemaker");
-        Path older = pack(renamed(OLDER), OLDER);
+        Path older = pack(Packages.withJarVersion(STANDARD, OLDER, directory.resolve("older")), OLDER);
         Path current = pack(STANDARD, versionOf(STANDARD));
 
         install(older);
@@ -259,39 +258,6 @@ class PackageIT {
                     .findAny()
                     .orElseThrow();
         }
-    }
-
-    /** The distribution with its own jars named after a version. */
-    private Path renamed(String version) throws IOException {
-        Path distribution = directory.resolve("distribution-" + version);
-        for (String part : List.of("bin", "bundles", "lib", "defaults", "samples", "etc", "deploy", "doc", "systemd")) {
-            copy(STANDARD.resolve(part), distribution.resolve(part), version);
-        }
-        return distribution;
-    }
-
-    private static void copy(Path from, Path to, String version) throws IOException {
-        Files.createDirectories(to);
-        try (Stream<Path> files = Files.list(from)) {
-            for (Path file : files.toList()) {
-                String name = file.getFileName().toString();
-                if (Files.isDirectory(file)) {
-                    copy(file, to.resolve(name), version);
-                } else if (name.equals("LIST")) {
-                    Files.writeString(
-                            to.resolve(name),
-                            Files.readAllLines(file).stream()
-                                    .map(jar -> renamed(jar, version) + "\n")
-                                    .collect(Collectors.joining()));
-                } else {
-                    Files.copy(file, to.resolve(renamed(name, version)));
-                }
-            }
-        }
-    }
-
-    private static String renamed(String name, String version) {
-        return name.replaceFirst("^(carousel\\..*)-[0-9].*\\.jar$", "$1-" + version + ".jar");
     }
 
     /** Returns the service's process, found in the same way as a Corosync daemon. */

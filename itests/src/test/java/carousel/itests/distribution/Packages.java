@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Builds packages with the program that {@code ./carousel dist} uses. */
@@ -62,6 +63,39 @@ final class Packages {
 
     static Path buildFull(String version, Path target) throws IOException, InterruptedException {
         return build(Path.of(System.getProperty("full.dir")), "full", version, target);
+    }
+
+    /** Copies a distribution to {@code target}, and renames Carousel's jars as if they had another version. */
+    static Path withJarVersion(Path distribution, String version, Path target) throws IOException {
+        for (String part : List.of("bin", "bundles", "lib", "defaults", "samples", "etc", "deploy", "doc", "systemd")) {
+            copy(distribution.resolve(part), target.resolve(part), version);
+        }
+        Files.copy(distribution.resolve("LICENSE"), target.resolve("LICENSE"));
+        return target;
+    }
+
+    private static void copy(Path from, Path to, String version) throws IOException {
+        Files.createDirectories(to);
+        try (Stream<Path> files = Files.list(from)) {
+            for (Path file : files.toList()) {
+                String name = file.getFileName().toString();
+                if (Files.isDirectory(file)) {
+                    copy(file, to.resolve(name), version);
+                } else if (name.equals("LIST")) {
+                    Files.writeString(
+                            to.resolve(name),
+                            Files.readAllLines(file).stream()
+                                    .map(jar -> renamed(jar, version) + "\n")
+                                    .collect(Collectors.joining()));
+                } else {
+                    Files.copy(file, to.resolve(renamed(name, version)));
+                }
+            }
+        }
+    }
+
+    private static String renamed(String name, String version) {
+        return name.replaceFirst("^(carousel\\..*)-[0-9].*\\.jar$", "$1-" + version + ".jar");
     }
 
     /** Skips the test unless these files exist. */

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 class RpmSandboxIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final Path FULL = Path.of(System.getProperty("full.dir"));
     private static final String HOST = "alpha";
     private static final String CONFIGURATION = """
             totem {
@@ -148,7 +149,7 @@ class RpmSandboxIT {
         shell(PREPARATION);
         hosts.write(HOST, "srv/application", APPLICATION);
         hosts.write(HOST, "etc/corosync/corosync.conf", CONFIGURATION + FEATURES);
-        install("1.0");
+        install(FULL, "1.0");
         shell("rpm --verify --nodeps carousel; systemctl start corosync");
         awaitOutput("ps -ww -o args -C corosync", "-Dfrom=sysconfig");
         shell("systemd-analyze security --threshold=55 corosync");
@@ -181,16 +182,20 @@ class RpmSandboxIT {
     @Soak.Slice5
     void replacesRunningDaemonAndKeepsSettingsInUpgrade() throws Exception {
         shell("systemctl start corosync");
-        install("1.0");
+        install(Packages.withJarVersion(FULL, "0.0.1", directory.resolve("older")), "1.0");
         awaitOutput("carousel status", "OPERATIONAL");
         shell("echo -Dmine=kept >> /etc/carousel/jvm.options");
-        install("1.1");
+        install(FULL, "1.1");
         awaitOutput("ps -ww -o args -C corosync", "-Dmine=kept.*classes.jsa");
         assertEquals("carousel-1.1+full-1.noarch\n", shell("rpm --query carousel"));
+
+        // rpm has deleted the older jars after the caches were made.
+        shell("systemctl restart corosync");
+        awaitOutput("ps -ww -o args -C corosync", "classes.jsa.*shared-jar.*bundle-cache");
     }
 
-    private void install(String version) throws Exception {
-        Packages.buildFull(version, hosts.file(HOST, "root/carousel.rpm"));
+    private void install(Path distribution, String version) throws Exception {
+        Packages.build(distribution, "full", version, hosts.file(HOST, "root/carousel.rpm"));
         String output = shell("rpm --upgrade --nodeps /root/carousel.rpm 2>&1");
         assertFalse(output.contains("failed"), output);
     }

@@ -36,6 +36,10 @@ final class RpmPackage {
     private static final int CHANGELOG_TIME = 1080;
     private static final int CHANGELOG_NAME = 1081;
     private static final int CHANGELOG_TEXT = 1082;
+    private static final int POST_INSTALLATION_FLAGS = 5021;
+
+    /** Without this flag of rpmscript.h, rpm only warns about a failed %post script, and exits with 0. */
+    private static final int SCRIPT_IS_CRITICAL = 1 << 2;
 
     private final Path distribution;
     private final Path packaging;
@@ -66,10 +70,12 @@ final class RpmPackage {
             addDependencies(builder);
             addFiles(builder.newContext(), files, time);
             builder.setPreInstallationScript(script("pre"));
+            builder.setPostInstallationScript(script("post"));
             builder.setPostTransactionScript(script("posttrans"));
             builder.setPreRemoveScript(script("preun"));
             builder.setPostRemoveScript(script("postun"));
             builder.setHeaderCustomizer(header -> {
+                header.putInt(POST_INSTALLATION_FLAGS, SCRIPT_IS_CRITICAL);
                 addChangelog(header, rpmVersion, time);
                 makeReproducible(header, time);
             });
