@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.BackgroundRun;
+import carousel.itests.fixture.Deployment;
 import carousel.itests.fixture.ProgramRun;
 import carousel.itests.fixture.Soak;
 import java.io.IOException;
@@ -56,6 +57,7 @@ class ClusterLifeCycleIT {
             rejectsBadFiles();
             rejectsAnOlderCopyAndRollsBack();
             changesLinksAndKeyWithoutANewRing();
+            addsALinkWithADeployedTransport();
             finishesRotationOfKilledInitiator();
             worksWithPcsAndCorosync();
             shrinks();
@@ -145,6 +147,29 @@ class ClusterLifeCycleIT {
         cluster.run(1, "add-link '1=127.0.0.1' '2=127.0.0.2' '3=127.0.0.3'");
         cluster.awaitAgreement(1, 2, 3);
         assertEquals(rings, formedRings());
+    }
+
+    private void addsALinkWithADeployedTransport() throws Exception {
+        String command = "add-link '1=127.0.2.1' '2=127.0.2.2' '3=127.0.2.3' --transport tcp";
+        cluster.assertFails(1, command, "no bundle of this node offers");
+        for (int id = 1; id <= 3; id++) {
+            Deployment.drop(cluster.node(id), Path.of(System.getProperty("tcp.jar")));
+        }
+        for (int id = 1; id <= 3; id++) {
+            Deployment.awaitProvider(cluster.node(id), "transport", "tcp");
+        }
+        cluster.run(1, command);
+        Await.untilAsserted("link 2 connects over tcp", ManagedCluster.TIMEOUT, () -> {
+            String links = cluster.node(3).shell("links");
+            assertEquals(
+                    2,
+                    links.lines()
+                            .filter(line -> line.matches(".* 2 +tcp +connected .*"))
+                            .count(),
+                    links);
+        });
+        cluster.run(2, "remove-link 2");
+        cluster.awaitAgreement(1, 2, 3);
     }
 
     private void finishesRotationOfKilledInitiator() throws Exception {

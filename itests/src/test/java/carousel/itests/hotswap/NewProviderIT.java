@@ -4,16 +4,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import carousel.itests.configuration.ReloadRing;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.Deployment;
 import carousel.itests.fixture.Essential;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
+import carousel.itests.fixture.Soak;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -117,6 +121,64 @@ class NewProviderIT {
                 assertTrue(text.contains(kind + " " + offered + " of " + bundle + ": " + reason), text);
             });
         }
+    }
+
+    @Test
+    @Soak.Slice12
+    void generatedTransportCarriesARing() throws Exception {
+        Optional<String> missing = NamespaceRing.missing(0);
+        assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
+        Path workspace = directory.resolve("own");
+        assertEquals(0, newProvider("transport", "own", workspace.toString()).status());
+        Run built = run(workspace, "mvn", "-o", "-q", "-B", "package", "-Dmaven.test.skip=true");
+        assertEquals(0, built.status(), built.output());
+        Path jar = workspace.resolve("target/example.transport.own-0.1.0-SNAPSHOT.jar");
+
+        ReloadRing reload = new ReloadRing(Files.createDirectory(directory.resolve("ring")), 0, 2, "--links", "2");
+        try {
+            NodeProcess first = reload.ring().node(1);
+            moveToOwnTransport(reload, jar);
+            // The interfaces have an MTU of 1,500 bytes. With IP fragmentation, the node would find a much larger one.
+            awaitOutput(first, "links", "own +connected +\\d+ +1446 ");
+            awaitOutput(first, "providers", "transport +own .* in use");
+
+            reload.underLoad(2, 2, () -> first.shell("bundle:update example.transport.own"));
+            String swap = "transport: Using own from the bundle example.transport.own 0.1.0.SNAPSHOT";
+            Await.untilAsserted("the log names the bundle again", NamespaceRing.TIMEOUT, () -> {
+                String log = reload.ring().logFile(1);
+                assertEquals(2, log.lines().filter(line -> line.contains(swap)).count(), log);
+            });
+
+            first.shell("bundle:stop example.transport.own");
+            awaitOutput(first, "status", "No bundle provides the transport own");
+        } finally {
+            reload.close();
+        }
+    }
+
+    /** Replaces both UDP links by one link with the generated transport. */
+    private static void moveToOwnTransport(ReloadRing reload, Path jar) throws Exception {
+        NodeProcess first = reload.ring().node(1);
+        for (int id = 1; id <= 2; id++) {
+            Deployment.drop(reload.ring().node(id), jar);
+            Deployment.awaitProvider(reload.ring().node(id), "transport", "own");
+        }
+        // A link cannot change its transport, so link 2 gets the addresses of link 1, with the next port.
+        reload.edit(text -> text.replace("ring1_addr", "ring2_addr")
+                .replaceFirst("totem \\{\n", "$0interface {\nlinknumber: 2\nknet_transport: own\n}\n"));
+        first.shell("reload");
+        for (int id = 1; id <= 2; id++) {
+            awaitOutput(reload.ring().node(id), "links", "own +connected");
+        }
+        reload.edit(text -> text.replaceAll("ring0_addr:.*", ""));
+        reload.underLoad(1, 1, () -> first.shell("reload"));
+    }
+
+    private static void awaitOutput(NodeProcess member, String command, String pattern) throws InterruptedException {
+        Await.untilAsserted(command + " prints " + pattern, NamespaceRing.TIMEOUT, () -> {
+            String text = member.shell(command);
+            assertTrue(Pattern.compile(pattern).matcher(text).find(), text);
+        });
     }
 
     @Essential
