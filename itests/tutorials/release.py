@@ -57,6 +57,11 @@ def check_files(release: Path) -> None:
     bom = next(artifacts.glob("carousel.bom/*/*.pom")).read_text()
     for name in re.findall(r"<dependency>.*<artifactId>(.*)</artifactId>", bom):
         expect(any(artifacts.glob(f"{name}/*/{name}-*.pom")), f"the BOM names the missing artifact {name}")
+    features = next(artifacts.glob("carousel.karaf/*/*-features.xml")).read_text()
+    for url in re.findall(r"mvn:carousel/([^<]*)<", features):
+        name, version, *kind = url.split("/")
+        suffix = f"-{kind[1]}.{kind[0]}" if kind else ".jar"
+        expect((artifacts / name / version / f"{name}-{version}{suffix}").is_file(), f"Karaf's features lack {url}")
 
 
 @contextmanager
