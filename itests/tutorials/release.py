@@ -29,16 +29,18 @@ sha256sum --check SHA256SUMS
 """
 
 
-def make_release(root: Path, work: Path) -> Path:
-    """Returns a new release directory, whose apt repository also has the previous release."""
+def make_release(root: Path, work: Path, with_previous: bool) -> Path:
+    """Returns a new release directory, whose apt repository has the previous release too if that is requested."""
     release = work / "release"
     with tempfile.TemporaryDirectory(prefix="carousel-key-") as keys:
         clone = Shell("clone", ["env", f"GNUPGHOME={keys}"], str(root))
         try:
             clone.run("gpg --batch --passphrase '' --quick-generate-key 'Throwaway test key' ed25519 sign 2d")
-            previous = os.environ.get("TUTORIAL_PREVIOUS_PACKAGE") or build_previous_package(root, work)
             command = f"./carousel release '{release}' --key 'Throwaway test key' --url {URL}/"
-            clone.run(f"{command} --package '{previous}'")
+            if with_previous:
+                previous = os.environ.get("TUTORIAL_PREVIOUS_PACKAGE") or build_previous_package(root, work)
+                command += f" --package '{previous}'"
+            clone.run(command)
             expect("already has the release" in clone.attempt(command).stdout, "a release can be overwritten")
             replace(clone, directory=str(release)).run(CHECK_DOWNLOADS)
         finally:
