@@ -329,6 +329,7 @@ class PackageIT {
         assertTrue(log.contains("Members left: 1"), log);
         assertFalse(log.contains("Failed to receive the leave message"), log);
         String actions = hosts.done(BETA, "journalctl", "-u", "pacemaker", "-o", "cat");
-        assertTrue(actions.contains("Result of start operation for dummy on beta: ok"), actions);
+        // Pacemaker 3 writes the result in upper case.
+        assertTrue(actions.matches("(?s).*Result of start operation for dummy on beta: (ok|OK).*"), actions);
     }
 }
