@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import carousel.itests.configuration.ReloadRing;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.Deployment;
+import carousel.itests.fixture.Doctor;
 import carousel.itests.fixture.Essential;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
@@ -139,7 +140,7 @@ class NewProviderIT {
             NodeProcess first = reload.ring().node(1);
             moveToOwnTransport(reload, jar);
             // The interfaces have an MTU of 1,500 bytes. With IP fragmentation, the node would find a much larger one.
-            awaitOutput(first, "links", "own +connected +\\d+ +1446 ");
+            awaitOutput(first, "links", "own .* connected .* 1446 ");
             awaitOutput(first, "providers", "transport +own .* in use");
 
             reload.underLoad(2, 2, () -> first.shell("bundle:update example.transport.own"));
@@ -150,7 +151,11 @@ class NewProviderIT {
             });
 
             first.shell("bundle:stop example.transport.own");
-            awaitOutput(first, "status", "No bundle provides the transport own");
+            Await.untilAsserted("doctor names the cause", NamespaceRing.TIMEOUT, () -> {
+                String text = Doctor.text(first);
+                assertTrue(text.contains("No bundle provides the transport own"), text);
+                assertTrue(text.contains("Restore the missing provider") && !text.contains("firewall"), text);
+            });
         } finally {
             reload.close();
         }
@@ -168,7 +173,7 @@ class NewProviderIT {
                 .replaceFirst("totem \\{\n", "$0interface {\nlinknumber: 2\nknet_transport: own\n}\n"));
         first.shell("reload");
         for (int id = 1; id <= 2; id++) {
-            awaitOutput(reload.ring().node(id), "links", "own +connected");
+            awaitOutput(reload.ring().node(id), "links", "own .* connected ");
         }
         reload.edit(text -> text.replaceAll("ring0_addr:.*", ""));
         reload.underLoad(1, 1, () -> first.shell("reload"));
