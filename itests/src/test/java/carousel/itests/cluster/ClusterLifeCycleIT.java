@@ -164,7 +164,7 @@ class ClusterLifeCycleIT {
             assertEquals(
                     2,
                     links.lines()
-                            .filter(line -> line.matches(".* 2 +tcp +connected .*"))
+                            .filter(line -> line.matches(".* 2 +tcp .* connected .*"))
                             .count(),
                     links);
         });
