@@ -188,7 +188,7 @@ final class ListExchange implements AutoCloseable {
 
     private void callHost(String host, Consumer<String> responded) {
         try {
-            // An address that nobody has any more must not delay the other addresses of a service.
+            // The calls run concurrently, so that an outdated address does not delay the others.
             CompletableFuture.allOf(JvmResolver.addresses(host).stream()
                             .filter(address -> !address.equals(ownAddress))
                             .map(address -> inBackground(() -> callAddress(host, address, responded)))

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedPods {
     static final int MAX_PODS = 6;
 
-    /** What Raft has committed in one lineage. */
+    /** The voters and addresses that Raft has committed in one lineage. */
     static final class History {
         final Lineage lineage;
         final SortedSet<Integer> voters;
