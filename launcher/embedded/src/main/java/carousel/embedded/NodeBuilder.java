@@ -371,7 +371,8 @@ public final class NodeBuilder {
 
     /**
      * Sets the timeout for the whole of {@link #start}, for {@link ClusterNode#awaitMembers} and for a change of the
-     * members. The default is 60 seconds.
+     * members. The default is 60 seconds. A start that is still loading the node's own code fails only after 30 seconds,
+     * even if the timeout is shorter.
      */
     public NodeBuilder timeout(Duration duration) {
         timeout = duration;
