@@ -56,7 +56,7 @@ public final class GroupRequests implements AutoCloseable {
 
     /**
      * A part of a long response. In contrast to the fragments of one message, parts survive a change of the group.
-     * Releases 0.2.0 and 0.3.0 do not know them, so only a request with a negative number permits them.
+     * Release 0.4.0 sends them only for a request with a negative number.
      */
     private static final byte RESPONSE_PART = 3;
 
@@ -316,7 +316,7 @@ public final class GroupRequests implements AutoCloseable {
     private void respond(GroupMember requester, long number, ByteBuffer request) {
         boolean hasResponded = callbacks.callListener("responder of the group " + session.group(), () -> {
             byte[] response = Objects.requireNonNull(responder.answer(requester, request), "The response is null.");
-            if (number < 0 && response.length > PART_BYTES) {
+            if (response.length > PART_BYTES) {
                 sendInParts(requester, number, response);
             } else {
                 sendWhole(requester, number, response);

@@ -133,7 +133,7 @@ public final class Transaction {
      *
      * @return true if the writes were applied, and false if a condition was false
      * @throws LimitExceededException if the writes together would grow the state beyond {@code maxStateBytes}
-     * @throws NotAppliedException also while a member of release 0.3.0 is in the group
+     * @throws NotAppliedException also if a write has a time to live while a member of release 0.4.0 is in the group
      */
     public boolean commit() {
         objects.awaitJoined();
@@ -156,7 +156,6 @@ public final class Transaction {
                                 "Adding a step to this transaction has failed, so it is incomplete. Create a new one.");
                     }
                     precondition.run();
-                    NewerCommands.requireSupport(objects.replica().status(), "A transaction");
                     if (hasTimeToLive) {
                         NewerCommands.requireExpirySupport(objects.replica().status(), "A time to live");
                     }

@@ -213,31 +213,6 @@ class GroupRequestsTest {
     }
 
     @Test
-    void resendsWholeResponseToRequesterOfAnOlderRelease() {
-        TimedGroup group = new TimedGroup(1, NODES);
-        byte[] response = randomBytes(2 << 20);
-        new GroupRequests(
-                interrupting(group, 1, new AtomicInteger(3)),
-                "questions",
-                (requester, request) -> response,
-                SimulatedCallbacks.of(group));
-        List<ByteBuffer> received = new ArrayList<>();
-        CpgSession old = group.cpg(2).join("questions", (sender, message) -> received.add(message));
-        group.settle();
-        Futures.ignore(
-                old.multicast(ByteBuffer.allocate(9).put((byte) 0).putLong(1).flip()));
-        group.settle();
-        ByteBuffer expected = ByteBuffer.allocate(17 + response.length)
-                .put((byte) 1)
-                .putInt(2)
-                .putInt(old.self().processId())
-                .putLong(1)
-                .put(response)
-                .flip();
-        assertEquals(List.of(expected), received.subList(1, received.size()));
-    }
-
-    @Test
     void responderWaitsWhileTheRingAcceptsNothing() {
         TimedGroup group = new TimedGroup(1, NODES);
         GroupRequests first = join(group, 1);

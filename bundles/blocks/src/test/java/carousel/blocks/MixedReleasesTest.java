@@ -1,7 +1,7 @@
 package carousel.blocks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cpg.GroupMember;
@@ -23,14 +23,14 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs members from the released jars next to current ones. */
 @SuppressWarnings("FutureReturnValueIgnored") // The callbacks record the results.
 class MixedReleasesTest {
-    private static final int SEEDS = 30;
+    private static final int SEEDS = 15;
 
     /** Prefers the classes of a released jar. */
     private static final class ReleasedClasses extends URLClassLoader {
@@ -113,17 +113,13 @@ class MixedReleasesTest {
                     .findFirst()
                     .orElseThrow();
             constructor.setAccessible(true);
-            // The last argument is the clock in release 0.2.0, and the whole environment in 0.3.0.
-            Class<?> lastType = constructor.getParameterTypes()[5];
             Environment environment = group.environment();
-            Object last = lastType.equals(LongSupplier.class)
-                    ? (LongSupplier) group::clockMillis
-                    : Proxy.newProxyInstance(
-                            released,
-                            new Class<?>[] {lastType},
-                            (proxy, method, arguments) -> Environment.class
-                                    .getMethod(method.getName(), method.getParameterTypes())
-                                    .invoke(environment, arguments));
+            Object last = Proxy.newProxyInstance(
+                    released,
+                    new Class<?>[] {constructor.getParameterTypes()[5]},
+                    (proxy, method, arguments) -> Environment.class
+                            .getMethod(method.getName(), method.getParameterTypes())
+                            .invoke(environment, arguments));
             close(node);
             states.put(node, (AutoCloseable)
                     constructor.newInstance(group.cpg(node), "journal", 3, machine, group.executor(), last));
@@ -177,20 +173,24 @@ class MixedReleasesTest {
         }
     }
 
-    private static Run startReleased(long seed, ClassLoader released) throws Exception {
+    private static Run startReleased(long seed, ClassLoader released, boolean usesRing) throws Exception {
         Run run = new Run(seed);
         for (int node = 1; node <= 3; node++) {
+            if (usesRing) {
+                run.group.disableDatagrams(node);
+            }
             run.startReleased(released, node);
         }
         run.expectAllToWrite("seed " + seed);
         return run;
     }
 
-    @Test
-    void rollingUpgradeFrom03AndRollbackKeepCommandsAndStampOrder() throws Exception {
-        try (ReleasedClasses released = new ReleasedClasses("0.3.0")) {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rollingUpgradeFrom04AndRollbackKeepCommandsAndStampOrder(boolean usesRing) throws Exception {
+        try (ReleasedClasses released = new ReleasedClasses("0.4.0")) {
             for (long seed = 1; seed <= SEEDS; seed++) {
-                Run run = startReleased(seed, released);
+                Run run = startReleased(seed, released, usesRing);
                 for (int step = 1; step <= 4; step++) {
                     int node = (int) (seed + step) % 3 + 1;
                     run.load(false);
@@ -206,26 +206,23 @@ class MixedReleasesTest {
                     run.expectAllToWrite("seed " + seed);
                     long datagrams = run.group.datagramCount();
                     run.expectAllToWrite("seed " + seed);
-                    assertEquals(step == 3, run.group.datagramCount() > datagrams, "datagrams need all members");
+                    assertEquals(!usesRing, run.group.datagramCount() > datagrams, "both releases use datagrams");
                 }
                 check(run, "seed " + seed);
             }
         }
     }
 
-    /** Members of that release stay silent if the new one has the lowest address, so each node is tried. */
     @Test
-    void memberRefusesToJoinMembersOf02AndLeavesThemWorking() throws Exception {
-        try (ReleasedClasses released = new ReleasedClasses("0.2.0")) {
+    void memberAmongThoseOfAnUnsupportedReleaseChangesNothingAndCanBeRolledBack() throws Exception {
+        try (ReleasedClasses released = new ReleasedClasses("0.3.0")) {
             for (int node = 1; node <= 3; node++) {
-                Run run = startReleased(node, released);
+                Run run = startReleased(node, released, false);
                 run.upgrade(node);
                 CompletableFuture<Void> ready =
                         ((ReplicatedState) Objects.requireNonNull(run.states.get(node))).ready();
-                run.group.advance(2000);
-                String reason = String.valueOf(assertThrows(CompletionException.class, () -> ready.getNow(null))
-                        .getMessage());
-                assertTrue(reason.contains("runs release 0.2.0") && reason.contains("0.3.0 first"), reason);
+                run.group.advance(10_000);
+                assertFalse(ready.isDone());
                 assertEquals(List.of(), Objects.requireNonNull(run.journals.get(node)).values);
                 run.startReleased(released, node);
                 run.expectAllToWrite("node " + node);

@@ -11,7 +11,6 @@ import carousel.blocks.OutcomeUnknownException;
 import carousel.blocks.admin.Administration;
 import carousel.blocks.internal.host.NodeList;
 import carousel.blocks.internal.objects.LockQueue;
-import carousel.blocks.internal.objects.NewerCommands;
 import carousel.blocks.internal.objects.ObjectCommands;
 import carousel.blocks.internal.objects.SharedState;
 import carousel.blocks.internal.replication.Replica;
@@ -175,7 +174,6 @@ public final class GroupAdministration implements Administration {
             if (names.stream().noneMatch(lock -> state.lock(lock).isHeldWith(fencingToken))) {
                 return CompletableFuture.completedFuture(false);
             }
-            NewerCommands.requireSupport(replica.status(), "A forced release");
             return replica.submit(ObjectCommands.forceRelease(names, fencingToken))
                     .thenApply(response -> logRelease(name, fencingToken, ObjectCommands.isAccepted(response)));
         }));

@@ -119,7 +119,6 @@ final class RestoreJob {
     }
 
     private void requireSupport(Summary summary) {
-        NewerCommands.requireSupport(member.replica().status(), "A restore");
         if (summary.hasExpiries()) {
             NewerCommands.requireExpirySupport(member.replica().status(), "Restoring entries with a time to live");
         }
@@ -189,10 +188,6 @@ final class RestoreJob {
      * the failure, so the command is repeated until it is applied. It cannot overtake a swap that is still in flight.
      */
     private void abort() {
-        if (!member.replica().status().olderNodes().isEmpty()) {
-            member.callbacks().schedule(ABORT_RETRY_DELAY, this::abort);
-            return;
-        }
         Futures.whenDone(
                 member.replica().submit(RestoreCommands.abort(id)), LOG, "Aborting a restore", (r, failure) -> {
                     if (failure != null && !member.replica().status().state().isFinal()) {

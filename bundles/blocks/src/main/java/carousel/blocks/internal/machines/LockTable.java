@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The replicated state of a {@code ClusterLock}. Its encoding and its decisions must stay those of release 0.3.0, whose
+ * The replicated state of a {@code ClusterLock}. Its encoding and its decisions must stay those of release 0.4.0, whose
  * members share the group during a rolling upgrade.
  *
  * <pre>

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state of a {@code ReplicatedMap}. Its encoding and its decisions must stay those of release 0.3.0,
+ * The replicated state of a {@code ReplicatedMap}. Its encoding and its decisions must stay those of release 0.4.0,
  * whose members share the group during a rolling upgrade.
  *
  * <pre>

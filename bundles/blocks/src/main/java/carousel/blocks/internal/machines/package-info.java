@@ -1,4 +1,4 @@
-/** The state machines behind ReplicatedState, ReplicatedMap and ClusterLock, compatible with release 0.3.0. */
+/** The state machines behind ReplicatedState, ReplicatedMap and ClusterLock. */
 @NullMarked
 package carousel.blocks.internal.machines;
 

@@ -9,24 +9,11 @@ public final class NewerCommands {
     private NewerCommands() {}
 
     /**
-     * Checks that all reachable members know the commands of release 0.4.0.
+     * Checks that all reachable members know entries with a time to live.
      *
-     * @param operation starts the message, as in "A transaction"
+     * @param operation starts the message, as in "A time to live"
      * @throws NotAppliedException if one does not
      */
-    public static void requireSupport(ReplicaStatus status, String operation) {
-        if (!status.olderNodes().isEmpty()) {
-            throw new NotAppliedException(
-                    CorosyncStatus.NOT_SUPPORTED,
-                    operation + " needs release 0.4.0 on all members, but the nodes "
-                            + status.olderNodes().stream()
-                                    .map(Integer::toUnsignedString)
-                                    .toList()
-                            + " run 0.3.0. Finish the rolling upgrade first. The operation was not applied.");
-        }
-    }
-
-    /** Checks like {@link #requireSupport} that all reachable members know entries with a time to live. */
     public static void requireExpirySupport(ReplicaStatus status, String operation) {
         if (!status.nodesBefore05().isEmpty()) {
             throw new NotAppliedException(

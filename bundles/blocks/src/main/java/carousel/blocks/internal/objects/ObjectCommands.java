@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The limit of the state's size is part of the command, so that members with different limits still agree. Kinds
- * from 6 on are unknown to release 0.3.0, and those from 12 on to release 0.4.0; see {@link NewerCommands}.
+ * from 12 on are unknown to release 0.4.0; see {@link NewerCommands}.
  */
 public final class ObjectCommands {
     /** The flag of a put that takes effect only if the entry has the expected value, or is absent if that is null. */

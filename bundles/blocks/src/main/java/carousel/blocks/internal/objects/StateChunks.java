@@ -36,8 +36,7 @@ import org.jspecify.annotations.Nullable;
  * member           i32 node id, i32 process id, i64 incarnation
  * </pre>
  *
- * <p>Release 0.3.0 reads every snapshot except one with a STAGING record. It could not finish or abort that restore.
- * Releases before 0.5.0 reject a snapshot with a CLOCK record.
+ * <p>Releases before 0.5.0 reject a snapshot with a CLOCK record.
  */
 final class StateChunks {
     private static final byte TABLE = 1;

@@ -84,8 +84,7 @@ public sealed interface Payload
     }
 
     /**
-     * New addresses (Z-17). The entry is encoded as a command of process 0, which is never a member. A member of
-     * release 0.3.0 therefore stores and replicates it, but does not apply it.
+     * New addresses (Z-17). The entry is encoded as a command of process 0, which is never a member.
      */
     record AddressChange(NodeAddresses addresses) implements Payload {
         private static final CommandReference ID = new CommandReference(0, 0, 1, false);

@@ -210,7 +210,7 @@ public final class RaftLedger {
         position().write(out);
         configuration.writeFields(out);
         out.putList(sessions.values(), Session::write).putList(departed.values(), Session::write);
-        // Release 0.3.0 ends here, and ignores the rest.
+        // A stored snapshot of release 0.3.0 ends here.
         addresses.write(out);
         history.write(out);
         return out.putLong(checksum).toArray();

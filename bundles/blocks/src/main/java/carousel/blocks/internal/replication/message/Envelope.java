@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A message with its sender's lineage and term. */
 public record Envelope(Lineage lineage, long term, RaftMessage message) {
-    /** The first byte. Members of release 0.2.0 use 0 to 4, and ignore other messages. */
+    /** The first byte, which tells these messages from those of other applications in the group. */
     private static final int MAGIC = 'R';
 
     private static final int VERSION = 1;

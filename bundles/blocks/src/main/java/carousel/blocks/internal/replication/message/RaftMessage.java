@@ -10,7 +10,6 @@ import carousel.blocks.internal.replication.log.VoterConfiguration;
 import carousel.text.wire.Decoder;
 import carousel.text.wire.Encoder;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** The body of a message between members. {@link Envelope} adds the header. */
 public sealed interface RaftMessage {
@@ -56,8 +55,6 @@ public sealed interface RaftMessage {
      * @param configuration the latest one in the sender's log
      * @param isCaughtUp whether the sender has reached the end of the leader's log in this term
      * @param isOverloaded whether the sender accepts no entries, because its state machine or disk is far behind
-     * @param inherited the version of a state that a member of release 0.3.0 has from members of release 0.2.0
-     * @param extension null if the sender runs release 0.3.0
      */
     record Report(
             long process,
@@ -70,9 +67,8 @@ public sealed interface RaftMessage {
             boolean isLeader,
             boolean isCaughtUp,
             boolean isOverloaded,
-            LogPosition inherited,
             long clockMillis,
-            @Nullable ReportExtension extension)
+            ReportExtension extension)
             implements RaftMessage {
         @Override
         public Type type() {
@@ -85,11 +81,8 @@ public sealed interface RaftMessage {
             configuration.writeFields(out);
             last.write(out.putBoolean(isConfigurationCommitted));
             out.putLong(commitIndex).putBoolean(isLeader).putBoolean(isCaughtUp).putBoolean(isOverloaded);
-            inherited.write(out);
-            out.putLong(clockMillis);
-            if (extension != null) {
-                extension.write(out);
-            }
+            writeReserved(out);
+            extension.write(out.putLong(clockMillis));
         }
 
         static Report read(Decoder in) {
@@ -104,9 +97,8 @@ public sealed interface RaftMessage {
                     in.getBoolean(),
                     in.getBoolean(),
                     in.getBoolean(),
-                    LogPosition.read(in),
-                    in.getLong(),
-                    in.hasRemaining() ? ReportExtension.read(in) : null);
+                    skipReserved(in).getLong(),
+                    ReportExtension.read(in));
         }
     }
 
@@ -115,8 +107,7 @@ public sealed interface RaftMessage {
      *
      * @param isAfterLoss whether the candidate begins a new generation (Z-11)
      */
-    record VoteRequest(
-            long process, long term, LogPosition last, LogPosition inherited, boolean isAfterLoss, List<Long> voters)
+    record VoteRequest(long process, long term, LogPosition last, boolean isAfterLoss, List<Long> voters)
             implements RaftMessage {
         @Override
         public Type type() {
@@ -126,7 +117,7 @@ public sealed interface RaftMessage {
         @Override
         public void write(Encoder out) {
             last.write(out.putLong(process).putLong(term));
-            inherited.write(out);
+            writeReserved(out);
             out.putBoolean(isAfterLoss).putList(voters, (identity, to) -> to.putLong(identity));
         }
 
@@ -135,8 +126,7 @@ public sealed interface RaftMessage {
                     in.getLong(),
                     in.getLong(),
                     LogPosition.read(in),
-                    LogPosition.read(in),
-                    in.getBoolean(),
+                    skipReserved(in).getBoolean(),
                     in.getList(Decoder::getLong));
         }
     }
@@ -445,6 +435,16 @@ public sealed interface RaftMessage {
         public void write(Encoder out) {
             out.putLong(minimum);
         }
+    }
+
+    /** Writes a field that has no use, but that release 0.4.0 expects. */
+    private static void writeReserved(Encoder out) {
+        LogPosition.NONE.write(out);
+    }
+
+    private static Decoder skipReserved(Decoder in) {
+        var unused = LogPosition.read(in);
+        return in;
     }
 
     static RaftMessage read(Type type, Decoder in) {

@@ -5,7 +5,7 @@ import carousel.text.wire.Decoder;
 import carousel.text.wire.Encoder;
 
 /**
- * The fields at the end of a report, which release 0.3.0 neither sends nor reads.
+ * The fields at the end of a report. A new release adds its fields here, because the previous one ignores the rest.
  *
  * @param sequence rises with each report of a process. A report travels both on the ring and in datagrams, so an older
  *     one can arrive later

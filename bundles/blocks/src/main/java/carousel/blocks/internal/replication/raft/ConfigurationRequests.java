@@ -86,7 +86,7 @@ final class ConfigurationRequests {
         boolean isOutdated = consensus.ledger().addresses().version() >= next.version();
         add(
                 uncovered.isEmpty() || isOutdated
-                        ? olderMembers()
+                        ? null
                         : "The voters " + uncovered + " would have no address. Remove them from the voters first.",
                 ledger -> ledger.addresses().version() >= next.version() ? null : new ChangeAddresses(next),
                 operation);
@@ -98,17 +98,9 @@ final class ConfigurationRequests {
                 highest > Stamps.MAX_REQUESTED
                         ? "The fencing token " + highest + " is too high, expected at most " + Stamps.MAX_REQUESTED
                                 + "."
-                        : olderMembers(),
+                        : null,
                 ledger -> ledger.configuration().stampBase() > highest ? null : new RaiseStamps(highest),
                 operation);
-    }
-
-    private @Nullable String olderMembers() {
-        List<Integer> nodes = consensus.peers.olderNodes();
-        return nodes.isEmpty()
-                ? null
-                : "The members on the nodes " + nodes + " run release 0.3.0, which cannot take part in this change."
-                        + " Upgrade them first.";
     }
 
     private void add(

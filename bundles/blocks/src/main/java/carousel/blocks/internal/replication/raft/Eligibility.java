@@ -2,7 +2,6 @@ package carousel.blocks.internal.replication.raft;
 
 import carousel.blocks.internal.replication.Voters;
 import carousel.blocks.internal.replication.log.Lineage;
-import carousel.blocks.internal.replication.log.LogPosition;
 import carousel.blocks.internal.replication.log.Stamps;
 import carousel.blocks.internal.replication.log.VoterConfiguration;
 import carousel.blocks.internal.replication.message.RaftMessage.Report;
@@ -56,10 +55,7 @@ final class Eligibility {
         Report report = peer.report();
         hasSeenState |= peer.hasState();
         highestStamp = Math.max(
-                highestStamp,
-                Math.max(
-                        report.configuration().stampBase() + report.last().index(),
-                        report.inherited().index()));
+                highestStamp, report.configuration().stampBase() + report.last().index());
     }
 
     boolean hasSeenState() {
@@ -176,8 +172,7 @@ final class Eligibility {
         // A member that has not reported yet may have a state. One that has a lineage is joined, and never outvoted.
         if (!configured.allows(consensus.address.nodeId())
                 || !peers.haveAllReported()
-                || !peers.matching(peer -> !peer.lineage().isNone() || hasInheritedState(peer))
-                        .isEmpty()
+                || !peers.matching(peer -> !peer.lineage().isNone()).isEmpty()
                 || ((mayAbsentVoterHaveState() || canSmallerGroupBeFounded()) && !isLossAccepted)) {
             return null;
         }
@@ -204,11 +199,6 @@ final class Eligibility {
                 .map(Peer::node)
                 .distinct()
                 .count();
-    }
-
-    /** Returns whether a member of release 0.3.0 is about to found the lineage with a state of release 0.2.0. */
-    private static boolean hasInheritedState(Peer peer) {
-        return !peer.report().inherited().equals(LogPosition.NONE);
     }
 
     /**

@@ -14,7 +14,6 @@ import carousel.blocks.internal.replication.Voters;
 import carousel.blocks.internal.replication.log.Lineage;
 import carousel.blocks.internal.replication.log.RaftLedger;
 import carousel.blocks.internal.replication.log.VoterConfiguration;
-import carousel.blocks.internal.replication.message.Release02;
 import carousel.blocks.internal.replication.raft.RaftPeers.Peer;
 import carousel.blocks.internal.storage.ReplicaStore;
 import java.util.List;
@@ -301,16 +300,6 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
         }
     }
 
-    @Override
-    public void metRelease02(GroupMember member) {
-        // Z-16. The old members wait for this one, so it must not stay in the group.
-        stop(
-                State.REJECTED,
-                "The member " + member + " runs release 0.2.0, so this member has not joined the group and has"
-                        + " changed nothing. Upgrade all members to release 0.3.0 first.",
-                null);
-    }
-
     private void leaseRenewed() {
         activation.leaseRenewed();
     }
@@ -478,8 +467,8 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
         List<GroupMember> silent = ticksSinceMembershipChange < REPORT_TICKS ? List.of() : consensus.peers.silent();
         return silent.isEmpty()
                 ? null
-                : "The members " + silent + " do not respond and are not served. If they run release 0.2.0, upgrade"
-                        + " them. Otherwise check whether another application uses the same group name.";
+                : "The members " + silent + " do not respond and are not served. If they run a release before 0.4.0,"
+                        + " upgrade to 0.4.0 first. Otherwise check whether another application uses the same group name.";
     }
 
     private void setDiagnosis(ReplicaDiagnosis next, @Nullable String conflict) {
@@ -526,11 +515,6 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
         ticksSinceMembershipChange = Math.min(ticksSinceMembershipChange + 1, REPORT_TICKS + 1);
         ticksSinceReport = Math.min(ticksSinceReport + 1, REPORT_TICKS + 1);
         roles.candidacy.isGroupSettled = ticksSinceMembershipChange >= REPORT_TICKS;
-        if (ticksSinceMembershipChange == TICKS_PER_SECOND
-                && consensus.lineage().isNone()
-                && !consensus.peers.silent().isEmpty()) {
-            consensus.outbox.multicast(Release02.probe(consensus.process()));
-        }
         roles.tick();
         boolean areCommandsStalled = commands.tick();
         if (barriers.tick() || areCommandsStalled) {

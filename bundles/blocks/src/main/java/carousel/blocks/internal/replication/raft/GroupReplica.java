@@ -320,7 +320,6 @@ public final class GroupReplica implements Replica {
                         status.logBytes(),
                         List.of(),
                         List.of(),
-                        List.of(),
                         status.addresses(),
                         status.stamp())
                 : status;

@@ -82,13 +82,11 @@ final class Lineages {
     }
 
     /**
-     * Compares the terms of the entries that both members must have. Uncommitted entries may differ legitimately, and
-     * a member of release 0.3.0 reports no history.
+     * Compares the terms of the entries that both members must have. Uncommitted entries may differ legitimately.
      */
     private boolean contradicts(Peer peer) {
         ReportExtension extension = peer.report().extension();
-        if (extension == null
-                || !peer.lineage().equals(consensus.lineage())
+        if (!peer.lineage().equals(consensus.lineage())
                 || peer.address().equals(consensus.address)) {
             return false;
         }

@@ -2,7 +2,6 @@ package carousel.blocks.internal.replication.raft;
 
 import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.replication.log.Lineage;
-import carousel.blocks.internal.replication.log.LogPosition;
 import carousel.blocks.internal.replication.log.VoterConfiguration;
 import carousel.blocks.internal.replication.message.RaftMessage.Vote;
 import carousel.blocks.internal.replication.message.RaftMessage.VoteRequest;
@@ -146,7 +145,6 @@ final class RaftElection {
                         consensus.process(),
                         term + 1,
                         consensus.log.last(),
-                        LogPosition.NONE,
                         isAfterLoss,
                         plan.voters()));
     }

@@ -8,7 +8,6 @@ import carousel.blocks.internal.replication.message.RaftMessage.Append;
 import carousel.blocks.internal.replication.message.RaftMessage.Commit;
 import carousel.blocks.internal.replication.message.RaftMessage.Fetch;
 import carousel.blocks.internal.replication.message.RaftMessage.Report;
-import carousel.blocks.internal.replication.message.ReportExtension;
 
 /**
  * Copies the leader's log (Z-4), and requests the entries that this member has missed. It always requests those after
@@ -66,8 +65,7 @@ final class RaftFollower {
      */
     void leaderReported(Report report) {
         leaderLastIndex = Math.max(leaderLastIndex, report.last().index());
-        ReportExtension extension = report.extension();
-        leaderCommitted(new Commit(report.commitIndex(), extension == null ? 0 : extension.checksum()));
+        leaderCommitted(new Commit(report.commitIndex(), report.extension().checksum()));
         consensus.repeatAck();
         isFetching = false;
         unansweredTicks = 0;

@@ -9,7 +9,6 @@ import carousel.blocks.internal.replication.message.RaftMessage.Pull;
 import carousel.blocks.internal.replication.message.RaftMessage.Read;
 import carousel.blocks.internal.replication.message.RaftMessage.ReadReply;
 import carousel.blocks.internal.replication.message.RaftMessage.Report;
-import carousel.blocks.internal.replication.message.Release02;
 import carousel.blocks.internal.replication.raft.RaftPeers.Peer;
 import java.nio.ByteBuffer;
 
@@ -27,9 +26,6 @@ final class RaftInbox {
 
         /** Makes up for messages of this member that may have been lost. */
         void resendAll();
-
-        /** Reports that this member has no lineage yet, and that another one speaks the protocol of 0.2.0. */
-        void metRelease02(GroupMember member);
     }
 
     private final Consensus consensus;
@@ -52,8 +48,6 @@ final class RaftInbox {
                 consensus.outbox.delivered(envelope.message().type());
             }
             handle(from, envelope);
-        } else if (Release02.isAnswer(bytes) && consensus.lineage().isNone()) {
-            listener.metRelease02(from);
         }
     }
 

@@ -37,27 +37,19 @@ final class RaftPeers {
             return report.process();
         }
 
-        int level() {
-            ReportExtension extension = report.extension();
-            return extension == null ? 0 : extension.level();
-        }
-
         boolean hasDatagrams() {
-            ReportExtension extension = report.extension();
-            return extension != null && extension.hasDatagrams();
+            return report.extension().hasDatagrams();
         }
 
         /** Returns whether the member has reported that it needs a new leader, which is its pre-vote (Z-19). */
         boolean lacksLeader() {
-            ReportExtension extension = report.extension();
-            return extension != null && !extension.hasLeader();
+            return !report.extension().hasLeader();
         }
 
         // A report can arrive on the ring after a later one has arrived in a datagram.
         private boolean isNewerThan(Peer other) {
-            ReportExtension own = report.extension();
-            ReportExtension others = other.report.extension();
-            return process() != other.process() || own == null || others == null || own.sequence() > others.sequence();
+            return process() != other.process()
+                    || report.extension().sequence() > other.report.extension().sequence();
         }
 
         boolean isLoading() {
@@ -141,19 +133,10 @@ final class RaftPeers {
         return reports.values().stream().allMatch(Peer::hasDatagrams);
     }
 
-    /** Returns the nodes with a member of release 0.3.0. */
-    List<Integer> olderNodes() {
-        return reports.values().stream()
-                .filter(peer -> peer.report().extension() == null)
-                .map(Peer::node)
-                .distinct()
-                .toList();
-    }
-
     /** Returns the nodes with a member of a release before 0.5.0. */
     List<Integer> nodesBefore05() {
         return reports.values().stream()
-                .filter(peer -> peer.level() < ReportExtension.LEVEL_0_5)
+                .filter(peer -> peer.report().extension().level() < ReportExtension.LEVEL_0_5)
                 .map(Peer::node)
                 .distinct()
                 .toList();
@@ -188,7 +171,7 @@ final class RaftPeers {
         return matching(peer -> true);
     }
 
-    /** Returns the members that have sent no report, for example because they run release 0.2.0. */
+    /** Returns the members that have sent no report, for example because they run a release before 0.4.0. */
     List<GroupMember> silent() {
         return addresses.stream()
                 .filter(address -> !reports.containsKey(address))

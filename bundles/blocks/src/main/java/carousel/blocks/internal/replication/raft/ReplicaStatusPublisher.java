@@ -33,7 +33,6 @@ final class ReplicaStatusPublisher {
             0,
             List.of(),
             List.of(),
-            List.of(),
             NodeAddresses.NONE,
             0);
     private volatile @Nullable Lineage lineage;
@@ -71,7 +70,6 @@ final class ReplicaStatusPublisher {
                 pendingOperations,
                 logBytes,
                 status.members(),
-                status.olderNodes(),
                 status.nodesBefore05(),
                 status.addresses(),
                 stamp);
@@ -117,7 +115,6 @@ final class ReplicaStatusPublisher {
                 0,
                 0,
                 consensus.peers.reporting(),
-                consensus.peers.olderNodes(),
                 consensus.peers.nodesBefore05(),
                 consensus.ledger().addresses(),
                 0);
@@ -142,7 +139,6 @@ final class ReplicaStatusPublisher {
                 String.valueOf(status.conflict()),
                 status.voters(),
                 status.presentVoters(),
-                status.olderNodes(),
                 status.addresses());
     }
 

@@ -151,9 +151,8 @@ final class Roles {
     void reported(Peer peer) {
         candidacy.reported(peer);
         election.reported(peer);
-        ReportExtension extension = peer.report().extension();
-        if (extension != null && peer.report().configuration().isSeated(peer.node(), peer.identity())) {
-            heartbeats.leaseReported(extension.leaseMillis());
+        if (peer.report().configuration().isSeated(peer.node(), peer.identity())) {
+            heartbeats.leaseReported(peer.report().extension().leaseMillis());
         }
         consensus.requestReview();
     }
@@ -365,7 +364,6 @@ final class Roles {
                 leader != null,
                 isCaughtUp,
                 consensus.isOverloaded(),
-                LogPosition.NONE,
                 consensus.environment.wallClockMillis(),
                 new ReportExtension(
                         ++lastReportSequence,

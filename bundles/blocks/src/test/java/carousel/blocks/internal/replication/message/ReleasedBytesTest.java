@@ -12,6 +12,7 @@ import carousel.blocks.internal.replication.log.Payload.CommandReference;
 import carousel.blocks.internal.replication.log.Payload.Members;
 import carousel.blocks.internal.replication.log.RaftEntry;
 import carousel.blocks.internal.replication.log.RaftLedger;
+import carousel.blocks.internal.replication.log.TermHistory;
 import carousel.blocks.internal.replication.log.VoterConfiguration;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
@@ -23,7 +24,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Compares the protocol's encodings with bytes that the jar of release 0.3.0 produced, one value per paragraph. */
+/** Compares the protocol's encodings with those of release 0.4.0, one value per paragraph. */
 class ReleasedBytesTest {
     private static final Lineage LINEAGE = new Lineage(1, 2);
     private static final LogPosition POSITION = new LogPosition(3, 4);
@@ -35,11 +36,11 @@ class ReleasedBytesTest {
     private static final String MESSAGES = """
             52010000000000000000010000000000000002000000000000001200000000000000010000000000000002000000030000000000
             00000000000001000000000000000200000000000000080000000200000002000000010000000500000001000000050000000000
-            000009010000000a0100000000000000030000000000000004000000000000000500010000000000000000100000000000000011
-            0000000000000006
+            000009010000000a0100000000000000030000000000000004000000000000000500010000000000000000000000000000000000
+            0000000000000006000000000000001001000000000000000011000000000000001200000000
 
             52010100000000000000010000000000000002000000000000001200000000000000010000000000000002000000000000000300
-            0000000000000400000000000000100000000000000011010000000200000000000000050000000000000006
+            0000000000000400000000000000000000000000000000010000000200000000000000050000000000000006
 
             520102000000000000000100000000000000020000000000000012000000000000000100000000000000020000000000000003
 
@@ -77,21 +78,6 @@ class ReleasedBytesTest {
             52010e000000000000000100000000000000020000000000000012
             """;
 
-    private static final String RELEASE_02_MESSAGES = """
-            000000000000000001
-
-            0100000005fffffffa0000000000000001000000000000000300000000000000040000000000000002
-
-            0100000005fffffffa000000000000000100000000000000030000000000000004000000000000000201
-
-            0200000005fffffffa0000000000000001000000000000000300000000000000040000000100000005fffffffa00000000000000
-            07000000000000000809
-
-            030000000000000001000000000000000203
-
-            040000000000000001
-            """;
-
     private static final String LEDGER = """
             00000000000000030000000000000004000000000000000100000000000000020000000000000008000000020000000200000001
             0000000500000001000000050000000000000009010000000a00000001000000000000000b000000010000000200000000000000
@@ -105,7 +91,6 @@ class ReleasedBytesTest {
         List<RaftEntry> entries = Stream.<Payload>of(command, reference, MEMBERS, CONFIGURATION)
                 .map(payload -> new RaftEntry(3, payload))
                 .toList();
-        LogPosition other = new LogPosition(16, 17);
         return Stream.<RaftMessage>of(
                         new RaftMessage.Report(
                                 1,
@@ -118,10 +103,9 @@ class ReleasedBytesTest {
                                 false,
                                 true,
                                 false,
-                                other,
                                 6,
-                                null),
-                        new RaftMessage.VoteRequest(1, 2, POSITION, other, true, List.of(5L, 6L)),
+                                new ReportExtension(16, true, false, 17, 18, TermHistory.EMPTY, 0)),
+                        new RaftMessage.VoteRequest(1, 2, POSITION, true, List.of(5L, 6L)),
                         new RaftMessage.Vote(1, 2, 3),
                         new RaftMessage.Requests(List.of(command)),
                         new RaftMessage.Append(POSITION, entries, 1, 2, 0, true),
@@ -174,16 +158,7 @@ class ReleasedBytesTest {
                 bytes -> Objects.requireNonNull(Envelope.decode(bytes)).encode());
     }
 
-    @Test
-    void recognisesOnlyTheAnswerOfRelease02() {
-        List<ByteBuffer> released = parse(RELEASE_02_MESSAGES);
-        assertEquals(released.get(0), Release02.probe(1));
-        assertEquals(
-                List.of(released.get(1)),
-                released.stream().filter(Release02::isAnswer).toList());
-    }
-
-    /** Release 0.3.0 reads the ledger as far as it knows it, so a new one must begin with the same bytes. */
+    /** A snapshot of release 0.3.0 has a shorter ledger, which stays readable. */
     @Test
     void keepsTheLedger() {
         ByteBuffer released = parse(LEDGER).get(0);
