@@ -20,8 +20,6 @@ final class Activation {
      * even while the protocol thread or the state machine's thread gets no CPU (Z-18). Thread-safe.
      */
     private static final class Period implements BooleanSupplier {
-        private static final long UNLIMITED = Long.MAX_VALUE;
-
         private final Environment environment;
         private long endMillis;
         private boolean hasEnded;
@@ -45,10 +43,14 @@ final class Activation {
         }
 
         /** Gives a period that began without leases the time to get its first one. */
-        synchronized void limit(long leaseMillis) {
-            if (endMillis == UNLIMITED) {
-                endMillis = environment.monotonicMillis() + leaseMillis;
+        synchronized void limit(long newEndMillis) {
+            if (!isLimited()) {
+                endMillis = newEndMillis;
             }
+        }
+
+        synchronized boolean isLimited() {
+            return endMillis != Route.UNLIMITED_MILLIS;
         }
 
         synchronized void end() {
@@ -86,6 +88,12 @@ final class Activation {
         return current != null && current.getAsBoolean();
     }
 
+    /** Returns whether this member is available only until its lease ends. */
+    boolean dependsOnLease() {
+        Period current = period;
+        return self != null && current != null && current.isLimited();
+    }
+
     /**
      * Ends the availability if one of its conditions is gone, or takes the next step toward it. Ending is immediate.
      * Beginning needs a round trip, because this member's own log can be out of date.
@@ -94,7 +102,7 @@ final class Activation {
         renew();
         RaftLedger.Session session = consensus.session();
         // A follower that was paused can need a snapshot. Its lease shows that its session continues in the meantime.
-        boolean isSessionUnknown = roles.isReceivingSnapshot() && (self == null || !consensus.outbox.usesDatagrams());
+        boolean isSessionUnknown = roles.isReceivingSnapshot() && !dependsOnLease();
         if (session == null || mustYield || !consensus.hasMajority() || isSessionUnknown) {
             deactivate();
         } else if (self == null && barrier == null && roles.hasLeader() && mayActivate(session)) {
@@ -117,9 +125,8 @@ final class Activation {
         if (current == null || self == null) {
             return;
         }
-        if (consensus.outbox.usesDatagrams()) {
-            current.limit(roles.heartbeats.leaseMillis());
-        }
+        current.limit(consensus.route.availabilityEndMillis(
+                consensus.environment.monotonicMillis() + roles.heartbeats.leaseMillis()));
         current.extend(leaseEndMillis(self));
         if (!current.getAsBoolean()) {
             LOG.info(
@@ -129,11 +136,8 @@ final class Activation {
         }
     }
 
-    /** The ring stops for seconds whenever a node fails. A lease could not be renewed over it, so it has none. */
     private long leaseEndMillis(ReplicaMember member) {
-        return consensus.outbox.usesDatagrams()
-                ? roles.heartbeats.leaseEndMillis(member.incarnation())
-                : Period.UNLIMITED;
+        return consensus.route.availabilityEndMillis(roles.heartbeats.leaseEndMillis(member.incarnation()));
     }
 
     /** A voter is not available before it counts toward the majority, so that a rolling restart can wait for that. */

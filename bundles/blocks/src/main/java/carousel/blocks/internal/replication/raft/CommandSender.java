@@ -7,7 +7,6 @@ import carousel.blocks.internal.replication.log.Payload;
 import carousel.blocks.internal.replication.log.Payload.Command;
 import carousel.blocks.internal.replication.log.Payload.CommandReference;
 import carousel.blocks.internal.replication.log.RaftLedger;
-import carousel.blocks.internal.replication.message.RaftMessage;
 import carousel.blocks.internal.replication.message.RaftMessage.Requests;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -96,9 +95,7 @@ final class CommandSender {
         while (!batchEnds.isEmpty() && (isResendDue || batchEnds.element() < firstUncommitted)) {
             batchEnds.remove();
         }
-        int batches = consensus.outbox.usesDatagrams()
-                ? batchEnds.size()
-                : consensus.outbox.undelivered(RaftMessage.Type.REQUESTS);
+        int batches = consensus.route.batchesInFlight(batchEnds.size());
         if ((waiting.isEmpty() && !isResendDue) || (!isLeader && batches >= MAX_BATCHES_IN_FLIGHT)) {
             return;
         }
@@ -199,7 +196,7 @@ final class CommandSender {
         // Commands that still wait for a slow connection are not lost, and further copies would only delay them.
         boolean isStalled = stalledTicks > 0
                 && stalledTicks % RESEND_TICKS == 0
-                && (leader == null || consensus.outbox.backlogBytes(leader) == 0);
+                && (leader == null || consensus.route.backlogBytes(leader) == 0);
         isResendDue |= isStalled;
         return isStalled;
     }

@@ -66,7 +66,6 @@ final class CommitNotices {
      */
     long announceWithAppend() {
         if (seriesProcess() != consensus.process()
-                || !consensus.outbox.usesDatagrams()
                 || consensus.commitIndex() - announcedIndex >= MAX_UNANNOUNCED_ENTRIES
                 || seenMillis - announcedMillis >= RaftOutbox.DEFERRAL_MILLIS) {
             announce();
@@ -81,7 +80,7 @@ final class CommitNotices {
 
     void flush() {
         long commitIndex = consensus.commitIndex();
-        boolean isNeeded = announcedIndex < commitIndex && consensus.outbox.usesDatagrams();
+        boolean isNeeded = announcedIndex < commitIndex;
         boolean isDue = seriesProcess() == 0 || announcedIndex < dueIndex;
         if (commitIndex > seenIndex) {
             seenMillis = consensus.environment.monotonicMillis();
@@ -107,6 +106,6 @@ final class CommitNotices {
     private void send(Predicate<Peer> recipients) {
         List<GroupMember> addresses = new ArrayList<>();
         consensus.peers.matching(recipients).forEach(peer -> addresses.add(peer.address()));
-        consensus.outbox.sendOnce(addresses, consensus.envelope(consensus.commitPoint()));
+        consensus.route.sendCommit(addresses);
     }
 }

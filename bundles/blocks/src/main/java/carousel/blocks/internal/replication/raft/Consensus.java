@@ -64,6 +64,7 @@ final class Consensus {
     final RaftLog log = new RaftLog();
     final RaftPeers peers = new RaftPeers();
     final RaftOutbox outbox;
+    final Route route;
     final Applier applier;
     final StoreWriter disk;
     final RequestCache requests;
@@ -123,6 +124,7 @@ final class Consensus {
         this.listener = listener;
         limits = new MemoryLimits(environment.heapBytes());
         outbox = new RaftOutbox(this, listener::sendFailed);
+        route = new Route(this, outbox);
         founders = settings.voters();
         applier = new Applier(machine, environment.newSerialExecutor("machine-" + settings.group()), host);
         disk = new StoreWriter(settings, environment, host, log, limits);
@@ -262,7 +264,7 @@ final class Consensus {
     }
 
     void send(Collection<GroupMember> recipients, RaftMessage message) {
-        outbox.send(recipients, envelope(message));
+        route.send(recipients, envelope(message));
     }
 
     void send(GroupMember recipient, RaftMessage message) {
@@ -409,12 +411,10 @@ final class Consensus {
                 }
             });
         }
-        // On the ring all members count the acknowledgements, so they need the leader's too.
-        boolean hasRecipient = !outbox.usesDatagrams() || (leader != null && !leader.equals(address));
         if (durableIndex > acknowledgedIndex
-                && hasRecipient
+                && route.needsAck()
                 && isSeatedIn(configuration())
-                && outbox.undelivered(RaftMessage.Type.ACK) < 2) {
+                && route.undelivered(RaftMessage.Type.ACK) < 2) {
             acknowledgedIndex = durableIndex;
             sendToLeader(new Ack(identity, durableIndex));
         }

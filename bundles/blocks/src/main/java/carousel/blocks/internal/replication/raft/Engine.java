@@ -382,7 +382,7 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
     private void review() {
         consensus.clearReviewRequest();
         boolean isMember = !consensus.peers.addresses().isEmpty();
-        if (consensus.outbox.chooseRoute() && isMember) {
+        if (consensus.route.choose() && isMember) {
             roles.routeChanged();
             resendAll();
         }
@@ -493,7 +493,7 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
                         || recovery.isWaiting()
                         || !consensus.outbox.isEmpty()
                         || (hasJoined && !roles.hasLeader() && ticksSinceReport <= REPORT_TICKS)
-                        || (activation.self() != null && consensus.outbox.usesDatagrams())
+                        || activation.dependsOnLease()
                         || consensus.hasBacklog())) {
             isTickScheduled = true;
             consensus.schedule(TICK_MILLIS, this::tick);
@@ -507,8 +507,9 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
     private void tick() {
         isTickScheduled = false;
         expireOperations();
-        // The ring is stalled. Timeouts would only cause elections whose messages cannot be delivered either.
-        if (!consensus.outbox.tick()) {
+        consensus.outbox.tick();
+        // Timeouts would only cause elections whose messages cannot be delivered either.
+        if (consensus.route.isStalled()) {
             consensus.requestReview();
             return;
         }
@@ -528,7 +529,7 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
         boolean isSteady = activation.isAvailable()
                 && roles.isSteady()
                 && ticksSinceMembershipChange > REPORT_TICKS
-                && consensus.outbox.usesDatagrams();
+                && roles.heartbeats.isRunning();
         if (!isSteady || ticks % TICKS_PER_SECOND == 0) {
             consensus.requestReview();
         }

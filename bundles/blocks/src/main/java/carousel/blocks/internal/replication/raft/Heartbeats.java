@@ -84,6 +84,11 @@ final class Heartbeats {
         return incarnation == leasedIncarnation ? leaseEndMillis : Long.MIN_VALUE;
     }
 
+    /** Returns whether this member sends heartbeats, for which it needs ticks. */
+    boolean isRunning() {
+        return situation != null;
+    }
+
     boolean suspectsLeader() {
         return unansweredTicks >= SUSPICION_TICKS;
     }
@@ -96,7 +101,7 @@ final class Heartbeats {
     }
 
     void review(Roles roles) {
-        if (consensus.leader == null || !consensus.outbox.usesDatagrams()) {
+        if (consensus.leader == null || !consensus.route.hasHeartbeats()) {
             restart();
             return;
         }

@@ -127,9 +127,8 @@ final class RaftElection {
         }
         campaign = new Campaign(term + 1, plan, new HashSet<>());
         lastCampaignTerm = term + 1;
-        // The ring puts two simultaneous requests in one order, but datagrams do not. Random timeouts end such a tie.
-        quietTicks = timeoutTicks
-                + (consensus.outbox.usesDatagrams() ? (int) (consensus.environment.uniqueNumber() % timeoutTicks) : 0);
+        // Random timeouts end a tie between simultaneous requests.
+        quietTicks = timeoutTicks + (int) (consensus.environment.uniqueNumber() % timeoutTicks);
         VoterConfiguration first = plan.first();
         boolean isAfterLoss = first != null && first.lineage().supersedes(consensus.lineage());
         // The request also goes to this member, which enters the term and votes like any other.
@@ -154,11 +153,10 @@ final class RaftElection {
      * off or paused thus never raises its term, which would depose a working leader when it returns.
      */
     private boolean hasPreVotes(Eligibility.Plan plan) {
-        return !consensus.outbox.usesDatagrams()
-                || consensus
+        return consensus
                                 .peers
                                 .matching(peer -> plan.voters().contains(peer.identity())
-                                        && (peer.lacksLeader() || peer.address().equals(consensus.address)))
+                                        && (consensus.route.isPreVote(peer) || peer.address().equals(consensus.address)))
                                 .size()
                         >= plan.needed();
     }
@@ -194,9 +192,6 @@ final class RaftElection {
 
     private boolean isBetter(Peer peer) {
         int order = peer.report().last().compareTo(consensus.log.last());
-        if (!consensus.outbox.usesDatagrams()) {
-            return order > 0;
-        }
         // Of the voters with equal logs, the one with the lowest address campaigns, which avoids a split vote.
         boolean isLower = peer.address().compareTo(consensus.address) < 0;
         if (peer.lacksLeader()) {

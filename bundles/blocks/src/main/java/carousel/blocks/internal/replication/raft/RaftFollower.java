@@ -17,9 +17,6 @@ import carousel.blocks.internal.replication.message.RaftMessage.Report;
 final class RaftFollower {
     private static final int FETCH_RETRY_TICKS = Engine.TICKS_PER_SECOND;
 
-    /** On the ring there are no heartbeats. A leader that answers no request for this long is then replaced. */
-    private static final int SUSPICION_TICKS = 5 * Engine.TICKS_PER_SECOND;
-
     private final Consensus consensus;
 
     /** The highest index that the leader is known to have, or -1 if nothing is known. */
@@ -51,7 +48,7 @@ final class RaftFollower {
     }
 
     boolean suspectsLeader() {
-        return unansweredTicks >= SUSPICION_TICKS && !consensus.outbox.usesDatagrams();
+        return consensus.route.isLeaderSilent(unansweredTicks);
     }
 
     /** Requests the leader's position, because messages may have been lost. */

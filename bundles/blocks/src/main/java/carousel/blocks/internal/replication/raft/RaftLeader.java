@@ -39,9 +39,6 @@ import org.jspecify.annotations.Nullable;
 final class RaftLeader {
     private static final int MAX_UNDELIVERED_APPENDS = 4;
 
-    /** With datagrams, further commands wait for a commit and share the next append and the next sync. */
-    private static final int MAX_UNCOMMITTED_APPENDS = 2;
-
     /** A follower whose connection is this many windows behind gets no new entries. It requests them later. */
     private static final int MAX_BACKLOG_WINDOWS = 2;
 
@@ -175,7 +172,7 @@ final class RaftLeader {
         return isEstablished() && sessions.grant(process, incarnation, leaseMillis);
     }
 
-    /** Reports that leases begin, because the group has changed from the ring to datagrams. */
+    /** Reports that members may hold leases that this leader has not granted. */
     void leasesBegin(long leaseMillis) {
         sessions.assumeLeases(leaseMillis);
     }
@@ -223,18 +220,18 @@ final class RaftLeader {
         }
         // The leader sends entries before its own disk has them. That is safe, because it counts itself toward a
         // commit only after its sync (thesis 10.2.1).
-        if (consensus.outbox.undelivered(RaftMessage.Type.APPEND) < MAX_UNDELIVERED_APPENDS) {
-            if (mayAppend() && (!consensus.outbox.usesDatagrams() || appendEnds.size() < MAX_UNCOMMITTED_APPENDS)) {
+        if (consensus.route.undelivered(RaftMessage.Type.APPEND) < MAX_UNDELIVERED_APPENDS) {
+            if (mayAppend() && consensus.route.mayAppendCommands(appendEnds.size())) {
                 appendCommands();
             }
             sendNewEntries();
         }
         notices.flush();
         Iterator<Map.Entry<GroupMember, Fetch>> waiting = fetches.entrySet().iterator();
-        while (waiting.hasNext() && consensus.outbox.undelivered(RaftMessage.Type.CATCH_UP) < WINDOWS_PER_FETCH) {
+        while (waiting.hasNext() && consensus.route.undelivered(RaftMessage.Type.CATCH_UP) < WINDOWS_PER_FETCH) {
             Map.Entry<GroupMember, Fetch> fetch = waiting.next();
             // A follower on a slow link repeats its request, which must not multiply the answers that wait for it.
-            if (consensus.outbox.backlogBytes(fetch.getKey()) == 0) {
+            if (consensus.route.backlogBytes(fetch.getKey()) == 0) {
                 answer(fetch.getKey(), fetch.getValue());
                 waiting.remove();
             }
@@ -260,17 +257,9 @@ final class RaftLeader {
         if (sentIndex == log.lastIndex()) {
             return;
         }
-        boolean usesRing = !consensus.outbox.usesDatagrams();
         List<RaftEntry> entries = new ArrayList<>((int) (log.lastIndex() - sentIndex));
         for (long index = sentIndex + 1; index <= log.lastIndex(); index++) {
-            RaftEntry entry = log.get(index);
-            // On the ring, all members have received the commands of the followers. The leader's own travel only here.
-            entries.add(
-                    usesRing
-                                    && entry.payload() instanceof Command command
-                                    && command.id().process() != consensus.process()
-                            ? new RaftEntry(entry.term(), command.id())
-                            : entry);
+            entries.add(consensus.route.shorten(log.get(index)));
         }
         sendToFollowers(entries);
         sentIndex = log.lastIndex();
@@ -285,10 +274,10 @@ final class RaftLeader {
         List<GroupMember> current = new ArrayList<>();
         List<GroupMember> behind = new ArrayList<>();
         for (GroupMember member : consensus.peers.addresses()) {
-            if (consensus.outbox.backlogBytes(member) > MAX_BACKLOG_WINDOWS * consensus.limits.windowBytes()) {
+            if (consensus.route.backlogBytes(member) > MAX_BACKLOG_WINDOWS * consensus.limits.windowBytes()) {
                 holds.computeIfAbsent(member, skipped -> new Hold(sentIndex));
             } else if (!member.equals(consensus.address)) {
-                (holds.containsKey(member) && consensus.outbox.usesDatagrams() ? behind : current).add(member);
+                (holds.containsKey(member) ? behind : current).add(member);
             }
         }
         LogPosition previous = log.positionAt(sentIndex);
@@ -296,11 +285,12 @@ final class RaftLeader {
         List<GroupMember> spare = spareFollowers(current, entries);
         if (!spare.isEmpty()) {
             current.removeAll(Set.copyOf(spare));
-            consensus.outbox.sendLater(spare, consensus.envelope(append), (int) log.bytesAfter(sentIndex));
+            consensus.route.sendExtraLater(spare, consensus.envelope(append), (int) log.bytesAfter(sentIndex));
         }
         consensus.send(current, append);
         if (!behind.isEmpty()) {
-            consensus.send(behind, new Append(previous, List.of(), consensus.commitIndex(), log.lastIndex(), 0, false));
+            Append end = new Append(previous, List.of(), consensus.commitIndex(), log.lastIndex(), 0, false);
+            consensus.route.sendExtra(behind, consensus.envelope(end));
         }
     }
 
@@ -311,7 +301,7 @@ final class RaftLeader {
      */
     private List<GroupMember> spareFollowers(List<GroupMember> followers, List<RaftEntry> entries) {
         long writer = notices.seriesProcess();
-        if (writer == 0 || !consensus.outbox.usesDatagrams() || !areCommandsOf(writer, entries)) {
+        if (writer == 0 || !areCommandsOf(writer, entries)) {
             return List.of();
         }
         VoterConfiguration configuration = consensus.configuration();

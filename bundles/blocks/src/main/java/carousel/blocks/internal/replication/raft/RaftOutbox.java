@@ -19,12 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Sends messages in datagrams to their recipients, or over the ring to all members (replication 1.1).
- *
- * <p>The ring is used while any member has no datagrams. Every message is harmless for the members that it is not meant
- * for, and every member accepts both routes, so members need not switch at the same moment.
- */
+/** Sends messages in datagrams to their recipients, or over the ring to all members. {@link Route} chooses which. */
 final class RaftOutbox {
     /** The time for which an append or a notice of a commit waits to be combined with the next. */
     static final long DEFERRAL_MILLIS = 8;
@@ -54,7 +49,6 @@ final class RaftOutbox {
     private final Map<GroupMember, Integer> deferredBytes = new HashMap<>();
 
     private boolean isReleaseScheduled;
-    private boolean usesDatagrams;
     private boolean isPollScheduled;
     private int lastStreamId;
     private int stalledTicks;
@@ -65,30 +59,14 @@ final class RaftOutbox {
         this.onSendFailure = onSendFailure;
     }
 
-    boolean usesDatagrams() {
-        return usesDatagrams;
-    }
-
-    /** Chooses the route from the members' reports. Returns whether it has changed. */
-    boolean chooseRoute() {
-        boolean usedDatagrams = usesDatagrams;
-        usesDatagrams = consensus.host.session().supportsDatagrams() && consensus.peers.haveAllDatagrams();
-        return usesDatagrams != usedDatagrams;
-    }
-
-    /** Sends a message to some members, which may include this one. The messages for one member keep their order. */
+    /** Sends a message in datagrams to some members, which may include this one. */
     void send(Collection<GroupMember> recipients, Envelope envelope) {
-        if (!usesDatagrams) {
-            multicast(envelope);
-            return;
-        }
         recipients.forEach(deferredBytes::remove);
         queue(recipients, envelope);
     }
 
     /**
      * Sends a message to other members within {@link #DEFERRAL_MILLIS}, so that it shares its datagrams with later ones.
-     * Call this only while datagrams are in use.
      */
     void sendLater(Collection<GroupMember> recipients, Envelope envelope, int sizeBytes) {
         for (GroupMember recipient : recipients) {
@@ -161,7 +139,7 @@ final class RaftOutbox {
 
     /** Returns the bytes that wait because a member confirms its datagrams too slowly or not at all. */
     long backlogBytes(GroupMember address) {
-        PeerConnection connection = usesDatagrams ? connections.get(address) : null;
+        PeerConnection connection = connections.get(address);
         return connection == null ? 0 : connection.backlogBytes();
     }
 
@@ -218,20 +196,16 @@ final class RaftOutbox {
     /** Sends a message over the ring, whatever the route. */
     void multicast(Envelope envelope) {
         undelivered.merge(envelope.message().type(), 1, Integer::sum);
-        multicast(envelope.encode());
-    }
-
-    void multicast(ByteBuffer message) {
-        consensus.host.session().send(message, failure -> {
+        consensus.host.session().send(envelope.encode(), failure -> {
             LOG.debug("Group {}: a message was not sent: {}", consensus.settings.group(), failure.toString());
             // The delay keeps a full send queue from causing a busy loop.
             consensus.schedule(Engine.TICK_MILLIS, onSendFailure);
         });
     }
 
-    /** Returns how many messages of a type are on their way round the ring, or 0 if datagrams are in use. */
+    /** Returns how many messages of a type are on their way round the ring. */
     int undelivered(RaftMessage.Type type) {
-        return usesDatagrams ? 0 : undelivered.getOrDefault(type, 0);
+        return undelivered.getOrDefault(type, 0);
     }
 
     void delivered(RaftMessage.Type type) {
@@ -249,12 +223,14 @@ final class RaftOutbox {
         return undelivered.isEmpty();
     }
 
-    /** Counts a tick. Returns false while the route delivers nothing, in which case no member is to blame for a delay. */
-    boolean tick() {
+    void tick() {
         stalledTicks = undelivered.isEmpty() ? 0 : stalledTicks + 1;
         if (stalledTicks > MAX_STALLED_TICKS) {
             reset();
         }
-        return usesDatagrams || stalledTicks <= 1;
+    }
+
+    boolean isRingStalled() {
+        return stalledTicks > 1;
     }
 }

@@ -118,8 +118,7 @@ final class ReadBarriers {
     /** Answers the other members' queries, completes this member's barriers and starts the next query. */
     void flush(Roles roles) {
         if (!unanswered.isEmpty() && roles.mayAnswerReads()) {
-            // The ring delivers a query to all members, and replies without a vote would be wasted.
-            if (consensus.outbox.usesDatagrams() || roles.isLeader() || roles.isSeatedByLeader()) {
+            if (consensus.route.answersRead(roles.isLeader() || roles.isSeatedByLeader())) {
                 // On the ring, followers can learn of a commit before the leader does, so its commit index would be
                 // too low. Its last index also covers the first entry of its term, as the thesis requires.
                 VoterConfiguration configuration =

@@ -138,7 +138,7 @@ final class Roles {
      * them.
      */
     void routeChanged() {
-        if (leader != null && consensus.outbox.usesDatagrams()) {
+        if (leader != null) {
             leader.leasesBegin(heartbeats.longestLeaseMillis());
         }
     }
@@ -299,7 +299,7 @@ final class Roles {
                 && !peer.address().equals(consensus.address));
         // The leader sends the first entries of its term only once. If this member has missed them, waiting for the
         // leader to notice that its commits have stalled would take two ticks.
-        if (followed == null && !leaders.isEmpty() && consensus.outbox.usesDatagrams()) {
+        if (followed == null && !leaders.isEmpty()) {
             follower.probe();
         }
         followed = leaders.isEmpty() ? null : leaders.get(0);
@@ -375,9 +375,7 @@ final class Roles {
                         ReportExtension.LEVEL_0_5)));
         // The ring introduces this process to members that do not know it. Datagrams also arrive while the ring stalls.
         consensus.outbox.multicast(report);
-        if (consensus.outbox.usesDatagrams()) {
-            consensus.outbox.send(urgentRecipients(), report);
-        }
+        consensus.route.sendExtra(urgentRecipients(), report);
     }
 
     /** Only an election cannot wait for the ring. All members sending to all would not scale to many satellites. */
@@ -405,7 +403,7 @@ final class Roles {
 
     boolean isWaiting() {
         return (leader != null ? leader.isWaiting() : followed != null && follower.isWaiting())
-                || (hasLeader() && consensus.outbox.usesDatagrams()) // Heartbeats
+                || heartbeats.isRunning()
                 || election.isWaiting()
                 || sender.isSending()
                 || receiver.isReceiving();

@@ -142,7 +142,7 @@ final class SnapshotReceiver {
             return;
         }
         long creditBytes = running.consumedBytes() + 2 * consensus.limits.windowBytes();
-        if (creditBytes > running.creditBytes && consensus.outbox.undelivered(RaftMessage.Type.PULL) == 0) {
+        if (creditBytes > running.creditBytes && consensus.route.undelivered(RaftMessage.Type.PULL) == 0) {
             boolean isStart = running.creditBytes == 0;
             running.creditBytes = creditBytes;
             // The leader also receives the message, and keeps the entries after the snapshot while these arrive.
