@@ -274,8 +274,8 @@ public final class ClusterNode implements AutoCloseable {
      *
      * @param addresses one address per link
      * @throws IllegalArgumentException if the id or an address is invalid or belongs to another member
-     * @throws NotAppliedException if nothing was changed, for example without a majority of the voters, during
-     *     an upgrade from release 0.3.0, or because this node was started from a configuration file
+     * @throws NotAppliedException if nothing was changed, for example without a majority of the voters, or
+     *     because this node was started from a configuration file
      * @throws OutcomeUnknownException if the change may be incomplete; repeat the call
      */
     public void addMember(int id, String... addresses) {

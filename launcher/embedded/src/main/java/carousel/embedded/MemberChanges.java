@@ -158,13 +158,6 @@ final class MemberChanges implements NodeList {
 
         /** A ring cannot form if only some of its nodes have links to a new one. */
         void checkAllNodesFollow() {
-            List<Integer> older = replica.status().olderNodes();
-            if (!older.isEmpty()) {
-                throw failure(
-                        CorosyncStatus.NOT_SUPPORTED,
-                        "The members cannot be changed while the nodes " + older
-                                + " run release 0.3.0. Finish the upgrade first.");
-            }
             long sinceNanos = System.nanoTime();
             while (true) {
                 RingStatus current = ringStatus();

@@ -155,7 +155,7 @@ final class MemberFollower {
     }
 
     private void propose() {
-        if (proposal.isDone() && replica.status().olderNodes().isEmpty()) {
+        if (proposal.isDone()) {
             view.proposal().ifPresent(next -> {
                 proposal = replica.changeAddresses(next.toAddresses());
                 Futures.logFailureAtDebug(proposal, LOG, "Replicating the member list");

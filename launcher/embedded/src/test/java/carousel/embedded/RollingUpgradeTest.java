@@ -20,11 +20,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Upgrades running nodes from the {@link ReleasedJars} under writes, and rolls one back. */
 @Timeout(300)
@@ -40,13 +39,12 @@ class RollingUpgradeTest {
     private final AtomicLong lastCount = new AtomicLong();
     private volatile boolean isFinished;
 
-    @ParameterizedTest
-    @ValueSource(strings = {"0.3.0", "0.4.0"})
-    void keepsLocksDataAndAChangedMemberList(String version) throws Exception {
-        try (ReleasedJars release = new ReleasedJars(version);
+    @Test
+    void keepsLocksDataAndAChangedMemberList() throws Exception {
+        try (ReleasedJars release = new ReleasedJars("0.4.0");
                 addresses) {
             try {
-                upgrade(release, version);
+                upgrade(release);
             } finally {
                 isFinished = true;
                 instances.values().forEach(UpgradeInstance::close);
@@ -54,7 +52,7 @@ class RollingUpgradeTest {
         }
     }
 
-    private void upgrade(ReleasedJars release, String version) throws Exception {
+    private void upgrade(ReleasedJars release) throws Exception {
         CompletableFuture<Void> first = inBackground(() -> start(release, 1));
         start(release, 2);
         first.join();
@@ -67,9 +65,6 @@ class RollingUpgradeTest {
         CompletableFuture<Void> writer = inBackground(this::write);
 
         restart(CURRENT, 1, writer);
-        if (version.equals("0.3.0")) {
-            assertRejected("[2, 3] run release 0.3.0", () -> instance(1).removeMember(3));
-        }
         assertRejected(
                 "needs release 0.5.0 on all members, but the nodes [2, 3]",
                 () -> instance(1).putBriefly("a"));
