@@ -50,6 +50,10 @@ public final class RaftLog {
         return positionAt(lastIndex());
     }
 
+    public long lastTerm() {
+        return head == slots.size() ? base.term() : get(lastIndex()).term();
+    }
+
     /** Returns the position of an index from the base to the last one. */
     public LogPosition positionAt(long index) {
         return index == base.index() ? base : new LogPosition(get(index).term(), index);

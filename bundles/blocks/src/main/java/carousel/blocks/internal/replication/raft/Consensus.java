@@ -281,6 +281,7 @@ final class Consensus {
      * when the term is durable, because a vote that a crash could make the member forget might be cast twice (Z-3).
      */
     void enterTerm(long newTerm, Runnable then) {
+        Invariants.checkNewTerm(term, newTerm);
         hasUnusedVote |= newTerm > term;
         term = newTerm;
         forgetLeader();
@@ -346,6 +347,7 @@ final class Consensus {
 
     /** Appends an entry that the current term's leader has at the same index. */
     void append(RaftEntry entry) {
+        Invariants.checkAppend(log, entry, term);
         log.append(entry);
         matchedIndex = log.lastIndex();
         if (entry.payload() instanceof VoterConfiguration) {
@@ -355,6 +357,7 @@ final class Consensus {
 
     /** Removes the entries from an index on, because the leader has others there. */
     void truncate(long firstIndex) {
+        Invariants.checkOrder("matched", matchedIndex, "last kept", firstIndex - 1);
         log.truncate(firstIndex);
         disk.truncate(firstIndex);
         requestReview();
@@ -396,8 +399,12 @@ final class Consensus {
         acknowledgedIndex = 0;
     }
 
-    /** Makes the matched entries durable and acknowledges them (Z-5). */
+    /** Makes the matched entries durable and acknowledges them (Z-5). Each batch of events passes these checks. */
     void syncAndAcknowledge() {
+        Invariants.checkOrder("commit", commitIndex(), "matched", matchedIndex);
+        Invariants.checkOrder("acknowledged", acknowledgedIndex, "durable", durableIndex);
+        Invariants.checkOrder("durable", durableIndex, "matched", matchedIndex);
+        Invariants.checkOrder("matched", matchedIndex, "last", log.lastIndex());
         if (matchedIndex > durableIndex && !disk.isSyncing()) {
             long index = matchedIndex;
             long termAtStart = term;
@@ -481,6 +488,7 @@ final class Consensus {
 
     /** Passes the entries up to a committed index to the ledger and the state machine. */
     void commit(long index) {
+        Invariants.checkOrder("commit", index, "matched", matchedIndex);
         while (ledger.index() < index) {
             if (ledger.index() == 0) {
                 clearStaleMachine();

@@ -30,6 +30,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -391,6 +392,8 @@ public final class GroupReplica implements Replica {
             if (!engine.hasStopped()) {
                 engine.flush();
             }
+        } catch (Invariants.Violation e) {
+            engine.stop(State.FAILED, Objects.requireNonNull(e.getMessage()), e);
         } catch (RuntimeException | Error e) {
             stop("replication", e);
         } finally {

@@ -86,8 +86,7 @@ final class Lineages {
      */
     private boolean contradicts(Peer peer) {
         ReportExtension extension = peer.report().extension();
-        if (!peer.lineage().equals(consensus.lineage())
-                || peer.address().equals(consensus.address)) {
+        if (!peer.lineage().equals(consensus.lineage()) || peer.address().equals(consensus.address)) {
             return false;
         }
         // A leader has all entries that were committed in its term or before, even if it does not know that yet.

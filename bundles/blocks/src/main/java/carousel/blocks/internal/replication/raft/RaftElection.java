@@ -140,12 +140,7 @@ final class RaftElection {
                         .stream()
                         .map(Peer::address)
                         .toList(),
-                new VoteRequest(
-                        consensus.process(),
-                        term + 1,
-                        consensus.log.last(),
-                        isAfterLoss,
-                        plan.voters()));
+                new VoteRequest(consensus.process(), term + 1, consensus.log.last(), isAfterLoss, plan.voters()));
     }
 
     /**
@@ -154,11 +149,12 @@ final class RaftElection {
      */
     private boolean hasPreVotes(Eligibility.Plan plan) {
         return consensus
-                                .peers
-                                .matching(peer -> plan.voters().contains(peer.identity())
-                                        && (consensus.route.isPreVote(peer) || peer.address().equals(consensus.address)))
-                                .size()
-                        >= plan.needed();
+                        .peers
+                        .matching(peer -> plan.voters().contains(peer.identity())
+                                && (consensus.route.isPreVote(peer)
+                                        || peer.address().equals(consensus.address)))
+                        .size()
+                >= plan.needed();
     }
 
     /**

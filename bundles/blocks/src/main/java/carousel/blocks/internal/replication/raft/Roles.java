@@ -249,6 +249,9 @@ final class Roles {
                 follower.leaderCommitted(reply.commit());
             }
         } else if (leader != null) {
+            if (message instanceof Append && !from.equals(consensus.address)) {
+                throw new Invariants.Violation("node " + from.nodeId() + " also leads the term " + consensus.term());
+            }
             leader.requested(from, message);
         } else if (from.equals(consensus.address)) {
             return; // This member sent the message while it was the leader.

@@ -93,7 +93,8 @@ final class Route {
                 : entry;
     }
 
-    // ---- Flow control: datagrams wait for commits and receipts, and the ring for the return of a member's own messages
+    // ---- Flow control: datagrams wait for commits and receipts, and the ring for the return of a member's own
+    // messages
 
     boolean mayAppendCommands(int uncommittedAppends) {
         return isRing || uncommittedAppends < MAX_UNCOMMITTED_APPENDS;
