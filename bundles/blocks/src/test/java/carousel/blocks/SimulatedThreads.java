@@ -28,11 +28,11 @@ public final class SimulatedThreads {
     private long clockMillis = 1_800_000_000_000L;
     private long lastTimer;
 
-    SimulatedThreads(Random random) {
+    public SimulatedThreads(Random random) {
         this.random = random;
     }
 
-    long clockMillis() {
+    public long clockMillis() {
         return clockMillis;
     }
 
@@ -44,7 +44,7 @@ public final class SimulatedThreads {
     }
 
     /** Adds one action for each thread that has a task and is not blocked. */
-    void addRunnable(List<Runnable> actions) {
+    public void addRunnable(List<Runnable> actions) {
         for (SimulatedProcess process : processes) {
             for (SerialExecutor executor : process.executors) {
                 if (!executor.tasks().isEmpty() && !process.isBlocked(executor)) {

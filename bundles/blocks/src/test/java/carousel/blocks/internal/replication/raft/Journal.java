@@ -30,6 +30,7 @@ final class Journal implements Machine {
     Error applyFailure;
 
     boolean failsToSave;
+    boolean hasBeenAvailable;
     int restoreCount;
 
     /** Receives each member that a committed entry removes. */
@@ -110,6 +111,7 @@ final class Journal implements Machine {
     public void available(ReplicaMember member) {
         require(self == null && members.contains(member), "only an admitted member becomes available");
         self = member;
+        hasBeenAvailable = true;
         period = availability.get();
     }
 

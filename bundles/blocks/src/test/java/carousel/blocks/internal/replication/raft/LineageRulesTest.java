@@ -1,0 +1,519 @@
+package carousel.blocks.internal.replication.raft;
+
+import static carousel.blocks.internal.replication.raft.ScriptedMember.LINEAGE;
+import static carousel.blocks.internal.replication.raft.ScriptedMember.STAMP_BASE;
+import static carousel.blocks.internal.replication.raft.ScriptedMember.empty;
+import static carousel.blocks.internal.replication.raft.ScriptedMember.entry;
+import static carousel.blocks.internal.replication.raft.ScriptedMember.first;
+import static carousel.blocks.internal.replication.raft.ScriptedMember.ledgerOf;
+import static carousel.blocks.internal.replication.raft.ScriptedMember.outcome;
+import static carousel.blocks.internal.replication.raft.ScriptedMember.seats;
+import static carousel.blocks.internal.replication.raft.ScriptedMember.stored;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.api.cpg.GroupMember;
+import carousel.blocks.internal.replication.Replica;
+import carousel.blocks.internal.replication.ReplicaMember;
+import carousel.blocks.internal.replication.ReplicaStatus.State;
+import carousel.blocks.internal.replication.Voters;
+import carousel.blocks.internal.replication.log.Lineage;
+import carousel.blocks.internal.replication.log.LogPosition;
+import carousel.blocks.internal.replication.log.Payload.Command;
+import carousel.blocks.internal.replication.log.Payload.Members;
+import carousel.blocks.internal.replication.log.RaftEntry;
+import carousel.blocks.internal.replication.log.Stamps;
+import carousel.blocks.internal.replication.log.TermHistory;
+import carousel.blocks.internal.replication.message.RaftMessage.Commit;
+import carousel.blocks.internal.replication.message.RaftMessage.Continue;
+import carousel.blocks.internal.replication.message.RaftMessage.Requests;
+import carousel.blocks.internal.replication.message.RaftMessage.VoteRequest;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests each rule for founding a group, for lost data and for contradicting logs on its own. */
+class LineageRulesTest {
+    private static final Lineage NEXT_GENERATION = new Lineage(LINEAGE.origin(), 2000);
+
+    private static boolean campaigns(ScriptedMember member) {
+        member.offerElection();
+        return member.peer(2).hasReceived(VoteRequest.class);
+    }
+
+    /** Returns a voter with a committed log, of whose peers the given ones have restarted without their data. */
+    private static ScriptedMember survivor(int voters, int... replaced) {
+        ScriptedMember member = stored(1, 2, first(voters), entry(1));
+        IntStream.of(replaced).forEach(node -> member.peer(node).loseData());
+        return member;
+    }
+
+    @Test
+    void Z9_foundingNeedsAllVotersPresent() {
+        ScriptedMember member = empty(seats(3).voters()).start(2, 4);
+        member.advance(6000);
+        assertFalse(campaigns(member));
+
+        member.setPeers(2, 3, 4);
+
+        assertTrue(campaigns(member));
+    }
+
+    @Test
+    void Z9_foundingNeedsTheVoteOfEveryFounder() {
+        ScriptedMember member = empty(seats(3).voters()).start(2, 3);
+        member.offerElection();
+
+        member.peer(2).vote();
+        assertFalse(member.isLeader());
+        member.peer(3).vote();
+
+        assertEquals(
+                List.of(member.lastReport().identity(), 102L, 103L),
+                List.copyOf(member.configuration().seats().values()));
+        assertEquals(member.configuration().lineage(), member.start().lineage());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void Z9_foundingWaitsUntilEveryMemberHasReadItsDiskAndReported(boolean isLoading) {
+        ScriptedMember member = empty(seats(3).voters()).start(2, 3);
+        member.setGroup(List.of(), 2, 3, 4);
+        member.peer(4).identity = 0;
+        if (isLoading) {
+            member.peer(4).report();
+        }
+
+        for (int node : List.of(2, 3)) {
+            member.peer(node).hasLeader = false;
+            member.peer(node).report();
+        }
+
+        assertFalse(member.peer(2).hasReceived(VoteRequest.class));
+    }
+
+    @Test
+    void Z9_foundingIsAbandonedIfAMemberWithALineageAppears() {
+        ScriptedMember member = empty(seats(3).voters()).start(2, 3, 4);
+        member.offerElection();
+        member.peer(2).vote();
+
+        member.peer(4).lineage = LINEAGE;
+        member.peer(4).report();
+        member.peer(3).vote();
+
+        assertEquals(Lineage.NONE, member.lineage());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true", "2, false"})
+    void Z9_foundingNeedsAMajorityWithTheSameVoters(int dissenters, boolean isFounded) {
+        ScriptedMember member = empty(seats(3).voters());
+        IntStream.range(4 - dissenters, 4).forEach(node -> member.peer(node).founders = seats(5).voters());
+
+        member.start(2, 3).offerElection();
+
+        assertEquals(isFounded, member.term() > 0);
+    }
+
+    @Test
+    void Z9_memberThatIsNoVoterFoundsNothing() {
+        assertFalse(campaigns(empty(Voters.of(List.of(2, 3))).start(2, 3)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "2, true", "3, true", "0, true"})
+    void Z9_smallerSizeWithAMajorityGoesFirst(int otherSize, boolean isFounded) {
+        ScriptedMember member = empty(Voters.anyNodes(3));
+        member.peer(3).founders = Voters.anyNodes(otherSize);
+
+        assertEquals(isFounded, campaigns(member.start(2, 3)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 3, true", "true, 3, false", "false, 4, false"})
+    void Z9_absentVoterIsSkippedOnlyIfItsNodeRunsNoMemberAndCanHaveNoDisk(
+            boolean hasDisk, int ringNode, boolean isFounded) {
+        ScriptedMember member = empty(seats(3).voters());
+        member.hasDisk = hasDisk;
+        member.start(2).setRing(2, ringNode);
+        assertFalse(campaigns(member));
+
+        member.advance(5200);
+
+        assertEquals(isFounded, campaigns(member));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void Z9_majorityFoundsOnlyIfItHasNeverMetAState(boolean hasMetState) {
+        ScriptedMember member = empty(seats(3).voters());
+        member.peer(3).last = new LogPosition(1, hasMetState ? 2 : 1);
+        member.start(2, 3).replica().allowFoundingByMajority();
+        member.setPeers(2);
+        assertFalse(campaigns(member));
+
+        member.advance(5200);
+
+        assertEquals(!hasMetState, campaigns(member));
+    }
+
+    @Test
+    void Z9_nothingFollowsTheFoundingEntryBeforeItsCommit() {
+        ScriptedMember member = empty(seats(3).voters()).start(2, 3).elect();
+
+        member.peer(2).send(new Requests(List.of((Command) entry(1).payload())));
+        assertEquals("1", member.terms());
+        member.peer(2).acknowledge(1);
+        assertEquals(1, member.logged(Command.class).size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 3, true", "1, 4, false", "2, 3, false"})
+    void Z9_onlyAFoundingWithoutStateIsForgottenAndOnlyAmongAllVoters(int entries, int otherNode, boolean isForgotten) {
+        ScriptedMember member = entries == 1 ? stored(1, 0, first(3)) : stored(1, 0, first(3), entry(1));
+        IntStream.of(2, otherNode).forEach(node -> member.peer(node).loseData());
+
+        member.start(2, otherNode);
+
+        assertEquals(isForgotten, member.log().isEmpty());
+    }
+
+    @Test
+    void Z9_foundingIsKeptIfAPeerHasMoreOfItsLineage() {
+        ScriptedMember member = stored(1, 0, first(5));
+        IntStream.of(2, 3, 4).forEach(node -> member.peer(node).loseData());
+        member.peer(5).last = new LogPosition(1, 2);
+
+        assertEquals("1", member.start(2, 3, 4, 5).terms());
+    }
+
+    @Test
+    void Z10_takeoverNeedsAllSurvivorsAndSuccessorsAndSeatsThem() {
+        ScriptedMember member = survivor(4, 3, 4).start(2, 3, 4);
+        member.offerElection();
+
+        member.peer(3).vote();
+        member.peer(4).vote();
+        assertFalse(member.isLeader());
+        member.peer(2).vote();
+
+        assertEquals(
+                seats(4).withSeat(3, 1103).withSeat(4, 1104),
+                member.log().get(2).payload());
+    }
+
+    @Test
+    void Z10_noTakeoverIfTheReplacedSeatsAreAMajority() {
+        ScriptedMember member = survivor(3, 2, 3).start(2, 3);
+
+        assertFalse(campaigns(member));
+        assertEquals(State.STATE_LOST, member.status().state());
+    }
+
+    @Test
+    void Z10_noTakeoverWhileASeatIsAbsent() {
+        assertFalse(campaigns(survivor(3, 2).start(2)));
+    }
+
+    @Test
+    void Z10_noTakeoverWhileTheHolderOfASeatMayStillReport() {
+        ScriptedMember member = survivor(2, 2);
+        member.peer(2).identity = 0;
+
+        assertFalse(campaigns(member.start(2)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, false, true", "1, false, false", "2, true, false"})
+    void Z10_takeoverNeedsACommittedConfigurationThatIsNotChanging(
+            long commitIndex, boolean isChanging, boolean isPossible) {
+        ScriptedMember member = stored(1, commitIndex, first(2), new RaftEntry(1, seats(2).withChanging(isChanging)));
+        member.peer(2).loseData();
+
+        assertEquals(isPossible, campaigns(member.start(2)));
+    }
+
+    @Test
+    void Z10_memberWithoutASeatTakesNothingOver() {
+        ScriptedMember member = stored(1, 2, new RaftEntry(1, seats(3).withoutVoter(1)), entry(1));
+        member.peer(3).loseData();
+
+        assertFalse(campaigns(member.start(2, 3)));
+    }
+
+    @Test
+    void Z10_memberOfAnotherLineageIsNoSuccessor() {
+        ScriptedMember member = survivor(2, 2);
+        member.peer(2).lineage = new Lineage(8, 1000);
+
+        assertFalse(campaigns(member.start(2)));
+    }
+
+    @Test
+    void Z11_acceptedLossBeginsAGenerationWithHigherStampsAndWithoutSessions() {
+        Members sessions = new Members(new TreeMap<>(Map.of(new GroupMember(2, 1), 202L)));
+        ScriptedMember member = stored(1, 2, first(3), new RaftEntry(1, sessions));
+        IntStream.of(2, 3).forEach(node -> member.peer(node).loseData());
+        List<ReplicaMember> departed = new ArrayList<>();
+        member.start(2, 3).journal().onDeparture = departed::add;
+
+        var unused = member.call(Replica::continueAfterLoss);
+        member.elect().commitAll();
+
+        assertTrue(member.lineage().supersedes(LINEAGE));
+        assertTrue(member.configuration().stampBase() > STAMP_BASE + 2);
+        assertEquals(List.of(new ReplicaMember(new GroupMember(2, 1), STAMP_BASE + 2)), departed);
+    }
+
+    @Test
+    void Z11_newGenerationAndItsStampsExceedThoseOfAllMembers() {
+        ScriptedMember member = survivor(3, 2, 3);
+        ScriptedPeer ahead = member.peer(3);
+        ahead.lineage = new Lineage(LINEAGE.origin(), 2 * member.clockMillis());
+        ahead.configuration = seats(3).withStampBase(Stamps.MAX_REQUESTED);
+        member.start(2, 3).peer(2).send(new Continue());
+
+        member.elect();
+
+        assertEquals(2 * member.clockMillis() + 1, member.lineage().generation());
+        assertTrue(member.configuration().stampBase() > Stamps.MAX_REQUESTED);
+    }
+
+    @Test
+    void Z11_onlyTheNewestLogContinues() {
+        ScriptedMember member = survivor(3, 2, 3);
+        member.peer(4).last = new LogPosition(1, 3);
+        member.start(2, 3, 4).peer(2).send(new Continue());
+
+        assertFalse(campaigns(member));
+    }
+
+    @Test
+    void Z11_continuingNeedsAMajorityOfTheVotersNodes() {
+        ScriptedMember member = survivor(5, 2).start(2);
+
+        assertEquals("INVALID", outcome(member.call(Replica::continueAfterLoss)));
+        member.peer(2).send(new Continue());
+        assertFalse(campaigns(member));
+    }
+
+    @Test
+    void Z11_lossIsNotAcceptedWhileTheVotersCanElectALeader() {
+        ScriptedMember member = stored(1, 2, new RaftEntry(1, seats(4).withoutVoter(1)), entry(1))
+                .start(2, 3);
+
+        member.peer(2).send(new Continue());
+
+        assertFalse(campaigns(member));
+    }
+
+    @Test
+    void Z11_acceptanceOfALossExpires() {
+        ScriptedMember member = survivor(3, 2, 3).start(2, 3);
+        member.peer(2).send(new Continue());
+
+        member.advance(2000);
+
+        assertFalse(campaigns(member));
+    }
+
+    @Test
+    void Z11_automaticContinuationWaitsForTheLeasesOfTheLostMajority() {
+        ScriptedMember member = survivor(3, 2, 3).start(2, 3);
+        member.replica().enableAutoContinue();
+
+        member.advance(3074);
+        assertFalse(campaigns(member));
+        member.advance(1);
+        assertTrue(campaigns(member));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void Z11_lossIsAcceptedOnlyOnRequestAndOnlyIfTheStateIsLost(boolean isAutomatic) {
+        ScriptedMember member =
+                isAutomatic ? survivor(3, 2).start(2) : survivor(3, 2, 3).start(2, 3);
+        if (isAutomatic) {
+            member.replica().enableAutoContinue();
+        }
+
+        member.advance(4000);
+
+        assertFalse(campaigns(member));
+    }
+
+    @Test
+    void Z11_forcedRecoveryMakesThisMemberTheOnlyVoter() {
+        ScriptedMember member = survivor(3).start();
+
+        assertEquals("done", outcome(member.call(Replica::forceRecovery)));
+        assertEquals(Voters.of(List.of(1)), member.configuration().voters());
+        assertEquals(1, member.configuration().version());
+        assertTrue(member.lineage().supersedes(LINEAGE));
+    }
+
+    @Test
+    void Z11_recoveryCannotBeForcedWithAMajorityWithoutStateOrNextToANewerLog() {
+        ScriptedMember outdated = survivor(5);
+        outdated.peer(2).last = new LogPosition(1, 3);
+
+        for (ScriptedMember member :
+                List.of(survivor(3).start(2), empty(seats(3).voters()).start(), outdated.start(2))) {
+            assertEquals("INVALID", outcome(member.call(Replica::forceRecovery)));
+        }
+    }
+
+    @Test
+    void Z11_memberOfAnEarlierGenerationKeepsACopyAndStartsEmpty() {
+        ScriptedMember member = stored(5, 2, first(3), entry(1)).start(2, 3);
+        member.peer(2).lineage = NEXT_GENERATION;
+
+        member.peer(2).lead(3);
+
+        assertEquals(List.of(NEXT_GENERATION, 5L, 0L), List.of(member.lineage(), member.term(), member.commitIndex()));
+        assertEquals(List.of(), member.log());
+        assertEquals(2, member.disk.keptCopy().entryCount());
+    }
+
+    @Test
+    void Z11_stateMachineIsEmptiedBeforeItAppliesAnotherGeneration() {
+        ScriptedMember member = survivor(3).start(2, 3);
+        ScriptedPeer leader = member.peer(2).lead(1);
+        member.admit();
+        leader.lineage = NEXT_GENERATION;
+
+        leader.lead(2);
+        assertEquals(1, member.journal().events.size());
+        leader.append(0, 0, 1, first(3));
+        assertEquals(List.of(), member.journal().events);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"7, 999, JOINING", "8, 1001, JOINING", "8, 999, CONFLICT"})
+    void Z12_stateIsNeverOverwrittenByAnEarlierGenerationOrAnotherOrigin(long origin, long generation, State state) {
+        ScriptedMember member = survivor(3).start(2, 3, 4);
+        member.peer(4).lineage = new Lineage(origin, generation);
+
+        member.peer(4).lead(9).append(1, 2, 3, entry(9));
+
+        assertEquals(
+                List.of("1 1", 1L, state),
+                List.of(member.terms(), member.term(), member.status().state()));
+    }
+
+    @Test
+    void Z12_youngerLineageStopsServingWhileItSeesTheLeaderOfAnOlderOne() {
+        ScriptedMember member = survivor(3).start(2, 3, 4);
+        member.peer(2).lead(1);
+        member.admit().activate();
+        member.peer(4).lineage = new Lineage(8, 999);
+
+        member.peer(4).report();
+        assertTrue(member.isAvailable());
+        member.peer(4).lead(1);
+        assertFalse(member.isAvailable());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, JOINING", "2, REJECTED"})
+    void Z12_emptyMemberJoinsOnlyAGroupWhoseVotersItKnows(int configured, State state) {
+        ScriptedMember member = empty(seats(configured).voters()).start(2);
+        member.peer(2).lineage = LINEAGE;
+        member.peer(2).configuration = seats(3);
+
+        member.peer(2).lead(1);
+
+        assertEquals(state, member.status().state());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 2, 3", "1, 1, 2"})
+    void Z20_followerStopsAtAnEntryThatContradictsACommittedOne(long previousTerm, long previousIndex, long nextTerm) {
+        ScriptedMember member = survivor(3).start(2, 3);
+
+        member.peer(2).lead(3).append(previousTerm, previousIndex, 0, entry(nextTerm));
+
+        assertTrue(member.status().reason().contains("their terms differ at index 2"), member.status()::toString);
+        assertEquals("1 1", member.terms());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 0, false", "2, 1, true", "3, 0, false", "3, 1, true"})
+    void Z20_followerStopsAtAnotherChecksumNowOrWhenItReachesTheIndex(int index, long error, boolean stops) {
+        ScriptedMember member = survivor(3).start(2, 3);
+        ScriptedPeer leader = member.peer(2).lead(1);
+        RaftEntry[] log = {first(3), entry(1), entry(1)};
+
+        leader.send(new Commit(index, ledgerOf(Arrays.copyOf(log, index)).checksum() + error));
+        leader.append(1, 2, 3, log[2]);
+
+        assertEquals(stops, member.status().state() == State.FAILED);
+    }
+
+    @Test
+    void Z20_peerWithAnotherHistoryIsIgnoredAndSuchALeaderStopsTheMember() {
+        ScriptedMember member = survivor(3).start(2, 3);
+        ScriptedPeer peer = member.peer(2).inTerm(5);
+        peer.history = ledgerOf(first(5)).history();
+        peer.commitIndex = 1;
+
+        peer.report();
+        assertEquals(
+                List.of(1L, State.JOINING),
+                List.of(member.term(), member.status().state()));
+        peer.lead(5);
+        assertEquals(State.FAILED, member.status().state());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 2, 1, true", "true, 1, 1, false", "false, 2, 1, false", "false, 2, 2, true"})
+    void Z20_onlyACurrentLeaderOrAMemberThatHasCommittedAsMuchMustHaveAllTerms(
+            boolean isLeader, long term, long commitIndex, boolean isDiverged) {
+        ScriptedMember member = stored(2, 2, first(3), entry(2)).start(2, 3);
+        ScriptedPeer peer = member.peer(2).inTerm(term);
+        peer.history = ledgerOf(first(3)).history();
+        peer.isLeader = isLeader;
+        peer.commitIndex = commitIndex;
+
+        peer.report();
+
+        assertEquals(
+                isDiverged,
+                member.status().state() == State.FAILED || member.status().conflict() != null);
+    }
+
+    @Test
+    void Z20_leaderReportsTheTermsOfItsUncommittedEntriesToo() {
+        ScriptedMember member =
+                stored(2, 1, first(3), entry(1), entry(2), entry(2)).start(2, 3).elect();
+
+        assertEquals(
+                List.of(1L, 3L, 5L),
+                member.lastReport().extension().history().starts().stream()
+                        .map(TermHistory.Start::index)
+                        .toList());
+    }
+
+    @Test
+    void Z20_firstEntryOfATermNamesTheLeadersProcessEvenWithoutASession() {
+        Members earlier = new Members(new TreeMap<>(Map.of(new GroupMember(1, 1), 201L)));
+        ScriptedMember member =
+                stored(1, 2, first(3), new RaftEntry(1, earlier)).start(2, 3).elect();
+
+        assertEquals(
+                member.process(),
+                assertInstanceOf(Command.class, member.log().get(2).payload())
+                        .id()
+                        .process());
+    }
+}

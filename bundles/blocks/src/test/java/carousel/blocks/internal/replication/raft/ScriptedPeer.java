@@ -1,0 +1,190 @@
+package carousel.blocks.internal.replication.raft;
+
+import static carousel.blocks.internal.replication.raft.ScriptedMember.LEASE_MILLIS;
+import static carousel.blocks.internal.replication.raft.ScriptedMember.identityOf;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import carousel.api.cpg.GroupMember;
+import carousel.blocks.internal.replication.Voters;
+import carousel.blocks.internal.replication.log.Lineage;
+import carousel.blocks.internal.replication.log.LogPosition;
+import carousel.blocks.internal.replication.log.Payload;
+import carousel.blocks.internal.replication.log.RaftEntry;
+import carousel.blocks.internal.replication.log.TermHistory;
+import carousel.blocks.internal.replication.log.VoterConfiguration;
+import carousel.blocks.internal.replication.message.Envelope;
+import carousel.blocks.internal.replication.message.RaftMessage;
+import carousel.blocks.internal.replication.message.RaftMessage.Ack;
+import carousel.blocks.internal.replication.message.RaftMessage.Append;
+import carousel.blocks.internal.replication.message.RaftMessage.Commit;
+import carousel.blocks.internal.replication.message.RaftMessage.Heartbeat;
+import carousel.blocks.internal.replication.message.RaftMessage.HeartbeatReply;
+import carousel.blocks.internal.replication.message.RaftMessage.Read;
+import carousel.blocks.internal.replication.message.RaftMessage.ReadReply;
+import carousel.blocks.internal.replication.message.RaftMessage.Report;
+import carousel.blocks.internal.replication.message.RaftMessage.Vote;
+import carousel.blocks.internal.replication.message.RaftMessage.VoteRequest;
+import carousel.blocks.internal.replication.message.ReportExtension;
+import carousel.blocks.internal.replication.stream.PeerConnection;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** A peer of a {@link ScriptedMember}. A test sets its fields, which take effect with its next message or report. */
+final class ScriptedPeer {
+    final GroupMember address;
+    final List<RaftMessage> inbox = new ArrayList<>();
+    long identity;
+    long process;
+    Voters founders;
+    Lineage lineage = Lineage.NONE;
+    long term;
+    VoterConfiguration configuration = VoterConfiguration.NONE;
+    LogPosition last = LogPosition.NONE;
+    long commitIndex;
+    TermHistory history = TermHistory.EMPTY;
+    long checksum;
+    long clockMillis;
+    long leaseMillis = LEASE_MILLIS;
+    long reportSequence;
+    boolean isLeader;
+    boolean isCaughtUp = true;
+    boolean isOverloaded;
+    boolean hasDatagrams = true;
+
+    /** True by default, so that the member starts no election. */
+    boolean hasLeader = true;
+
+    private final ScriptedMember member;
+    private final Map<List<Long>, PeerConnection> connections = new HashMap<>();
+
+    ScriptedPeer(ScriptedMember member, int node, Voters founders) {
+        this.member = member;
+        this.founders = founders;
+        address = new GroupMember(node, 1);
+        identity = identityOf(node);
+        process = 200L + node;
+    }
+
+    void send(RaftMessage message) {
+        member.deliver(address, new Envelope(lineage, term, message));
+    }
+
+    void report() {
+        ReportExtension extension = new ReportExtension(
+                ++reportSequence, hasDatagrams, hasLeader, leaseMillis, checksum, history, ReportExtension.LEVEL_0_5);
+        send(new Report(
+                process,
+                identity,
+                founders,
+                configuration,
+                true,
+                last,
+                commitIndex,
+                isLeader,
+                isCaughtUp,
+                isOverloaded,
+                clockMillis,
+                extension));
+    }
+
+    ScriptedPeer inTerm(long next) {
+        term = next;
+        return this;
+    }
+
+    /** Announces that this peer leads a term. */
+    ScriptedPeer lead(long next) {
+        isLeader = true;
+        inTerm(next).report();
+        return this;
+    }
+
+    /** Becomes a new process without data. It has yet to report. */
+    ScriptedPeer loseData() {
+        identity += 1000;
+        process += 1000;
+        lineage = Lineage.NONE;
+        term = 0;
+        configuration = VoterConfiguration.NONE;
+        last = LogPosition.NONE;
+        isCaughtUp = false;
+        return this;
+    }
+
+    /** Grants the last request for a vote. */
+    void vote() {
+        VoteRequest request = takeLast(VoteRequest.class);
+        send(new Vote(request.process(), request.term(), identity));
+    }
+
+    void acknowledge(long index) {
+        send(new Ack(identity, index));
+    }
+
+    /** Sends entries that follow a position. */
+    void append(long previousTerm, long previousIndex, long committed, RaftEntry... entries) {
+        LogPosition previous = new LogPosition(previousTerm, previousIndex);
+        send(new Append(previous, List.of(entries), committed, previousIndex + entries.length, 0, false));
+    }
+
+    /** Extends this leader's log by a committed entry, and sends it. */
+    void appendAndCommit(Payload payload) {
+        LogPosition previous = last;
+        last = new LogPosition(term, previous.index() + 1);
+        append(previous.term(), previous.index(), last.index(), new RaftEntry(term, payload));
+    }
+
+    void answer(Heartbeat heartbeat) {
+        send(new HeartbeatReply(
+                heartbeat.number(),
+                identity,
+                isLeader ? leaseMillis : 0,
+                new Commit(commitIndex, checksum),
+                leadersConfiguration()));
+    }
+
+    void answer(Read read) {
+        send(new ReadReply(read, identity, last.index(), leadersConfiguration()));
+    }
+
+    private VoterConfiguration leadersConfiguration() {
+        return isLeader ? configuration : VoterConfiguration.NONE;
+    }
+
+    /** Removes and returns the received messages of a type. */
+    <T extends RaftMessage> List<T> take(Class<T> type) {
+        List<T> taken = inbox.stream().filter(type::isInstance).map(type::cast).toList();
+        inbox.removeIf(type::isInstance);
+        return taken;
+    }
+
+    /** Does the same as {@link #take}, but returns only the last message, which must exist. */
+    <T extends RaftMessage> T takeLast(Class<T> type) {
+        List<T> taken = take(type);
+        assertFalse(taken.isEmpty(), () -> address + " has no " + type.getSimpleName() + ": " + member.status());
+        return taken.get(taken.size() - 1);
+    }
+
+    boolean hasReceived(Class<? extends RaftMessage> type) {
+        return !take(type).isEmpty();
+    }
+
+    void receive(ByteBuffer datagram) {
+        PeerConnection connection = connections.computeIfAbsent(
+                List.of(process, member.process()),
+                ends -> new PeerConnection(
+                        new PeerConnection.Local(process, 1024, () -> 1),
+                        member.process(),
+                        receipt -> member.listener().datagramReceived(address, receipt)));
+        connection.received(
+                datagram,
+                bytes ->
+                        inbox.add(Objects.requireNonNull(Envelope.decode(bytes)).message()));
+        connection.poll();
+        connection.flush(1);
+    }
+}

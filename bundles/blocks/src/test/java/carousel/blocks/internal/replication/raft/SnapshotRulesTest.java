@@ -1,0 +1,227 @@
+package carousel.blocks.internal.replication.raft;
+
+import static carousel.blocks.internal.replication.raft.ScriptedMember.LINEAGE;
+import static carousel.blocks.internal.replication.raft.ScriptedMember.STAMP_BASE;
+import static carousel.blocks.internal.replication.raft.ScriptedMember.entry;
+import static carousel.blocks.internal.replication.raft.ScriptedMember.first;
+import static carousel.blocks.internal.replication.raft.ScriptedMember.ledgerOf;
+import static carousel.blocks.internal.replication.raft.ScriptedMember.seats;
+import static carousel.blocks.internal.replication.raft.ScriptedMember.stored;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import carousel.blocks.internal.replication.log.Lineage;
+import carousel.blocks.internal.replication.log.LogPosition;
+import carousel.blocks.internal.replication.log.Payload.Command;
+import carousel.blocks.internal.replication.log.Payload.CommandReference;
+import carousel.blocks.internal.replication.log.RaftEntry;
+import carousel.blocks.internal.replication.log.RaftLedger;
+import carousel.blocks.internal.replication.message.RaftMessage.Ack;
+import carousel.blocks.internal.replication.message.RaftMessage.Append;
+import carousel.blocks.internal.replication.message.RaftMessage.Chunk;
+import carousel.blocks.internal.replication.message.RaftMessage.Fetch;
+import carousel.blocks.internal.replication.message.RaftMessage.Pull;
+import carousel.blocks.internal.replication.message.RaftMessage.TooOld;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Tests each rule for receiving, sending and storing snapshots on its own. */
+class SnapshotRulesTest {
+    private static final RaftLedger SNAPSHOT = ledgerOf(first(3), entry(1), entry(2), entry(2));
+
+    private long transfer;
+
+    /** Returns a follower of node 2 in term 3 that has committed only its first entry, and pulls from node 3. */
+    private ScriptedMember receiver(RaftEntry... log) {
+        ScriptedMember member = stored(2, 1, log).start(2, 3);
+        member.peer(2).lead(3).send(new TooOld(member.process(), 2));
+        transfer = member.peer(3).takeLast(Pull.class).transfer();
+        return member;
+    }
+
+    /** Sends chunks of {@link #SNAPSHOT}: 0 is the ledger, 1 has the command 42, and 2 is the end. */
+    private void send(ScriptedMember member, int... numbers) {
+        Journal state = new Journal(rule -> {});
+        state.events.add(new Journal.Event(STAMP_BASE + 4, 42));
+        List<byte[]> chunks = List.of(
+                SNAPSHOT.encode(), Objects.requireNonNull(state.snapshot().nextChunk()), new byte[0]);
+        IntStream.of(numbers)
+                .forEach(number -> member.peer(3).send(new Chunk(transfer, number, number == 2, chunks.get(number))));
+    }
+
+    @Test
+    void snapshotReplacesTheStateAndAConflictingLogDurably() {
+        ScriptedMember member = receiver(first(3), entry(1), entry(1), entry(1), entry(1));
+
+        send(member, 0, 1, 2);
+        assertEquals(List.of(42L), member.journal().commands());
+        assertEquals(4, member.peer(2).takeLast(Ack.class).index());
+
+        member.start();
+        assertEquals(
+                List.of(List.of(42L), 4L, ""),
+                List.of(member.journal().commands(), member.commitIndex(), member.terms()));
+        assertEquals(seats(3), member.configuration());
+    }
+
+    @Test
+    void snapshotIsAcknowledgedOnlyWhenItIsDurable() {
+        ScriptedMember member = receiver(first(3));
+        member.peer(2).inbox.clear();
+        member.stall("disk");
+
+        send(member, 0, 1, 2);
+
+        assertFalse(member.peer(2).hasReceived(Ack.class));
+    }
+
+    @Test
+    void logThatHasReachedTheSnapshotKeepsItsLaterEntries() {
+        ScriptedMember member = receiver(first(3), entry(1), entry(2), entry(2), entry(2));
+
+        send(member, 0, 1, 2);
+
+        assertEquals(List.of("1 1 2 2 2", 4L), List.of(member.terms(), member.commitIndex()));
+        assertEquals(0, member.journal().restoreCount);
+    }
+
+    @Test
+    void snapshotNeverTakesTheStateBack() {
+        ScriptedMember member = stored(2, 1, first(3)).start(2, 3);
+        member.peer(2).lead(3).send(new TooOld(member.process(), 2));
+        transfer = member.peer(3).takeLast(Pull.class).transfer();
+        RaftLedger newer = ledgerOf(first(3), entry(1), entry(2), entry(2), entry(2));
+        member.peer(3).send(new Chunk(transfer, 0, false, newer.encode()));
+        send(member, 1, 2);
+
+        member.peer(2).send(new TooOld(member.process(), 6));
+        transfer = member.peer(3).takeLast(Pull.class).transfer();
+        send(member, 0, 1, 2);
+
+        assertEquals(List.of(5L, 1), List.of(member.commitIndex(), member.journal().restoreCount));
+    }
+
+    @Test
+    void snapshotWithALostChunkIsDiscarded() {
+        ScriptedMember member = receiver(first(3));
+
+        send(member, 0, 2, 1, 2);
+
+        assertEquals(List.of("1", 1L), List.of(member.terms(), member.commitIndex()));
+    }
+
+    @Test
+    void repeatedChunksAndThoseOfAnotherTransferAreIgnored() {
+        ScriptedMember member = receiver(first(3));
+
+        send(member, 0);
+        member.peer(3).send(new Chunk(transfer + 1, 1, true, new byte[0]));
+        send(member, 1, 1, 2);
+
+        assertEquals(List.of(42L), member.journal().commands());
+    }
+
+    @Test
+    void chunksOfAnotherLineageAreIgnored() {
+        ScriptedMember member = receiver(first(3));
+        member.peer(3).lineage = new Lineage(8, 1000);
+
+        send(member, 0, 1, 2);
+
+        assertEquals(1, member.commitIndex());
+    }
+
+    @Test
+    void joiningAnotherGenerationCancelsATransfer() {
+        ScriptedMember member = receiver(first(3));
+        send(member, 0, 1);
+        member.peer(2).lineage = new Lineage(LINEAGE.origin(), 2000);
+        member.peer(3).lineage = member.peer(2).lineage;
+        member.peer(2).lead(4);
+
+        send(member, 2);
+
+        assertEquals(0, member.commitIndex());
+    }
+
+    @Test
+    void newLeaderCancelsItsTransfer() {
+        ScriptedMember member = receiver(first(3));
+        send(member, 0, 1);
+        member.peer(2).isLeader = false;
+        member.elect();
+
+        send(member, 2);
+
+        assertEquals("1 4", member.terms());
+    }
+
+    @Test
+    void acceptsNoEntriesDuringATransfer() {
+        ScriptedMember member = receiver(first(3));
+
+        member.peer(2).append(1, 1, 0, entry(1));
+
+        assertEquals("1", member.terms());
+    }
+
+    @Test
+    void powerLossDuringATransferLeavesTheOldState() {
+        ScriptedMember member = receiver(first(3), entry(1));
+        send(member, 0, 1);
+        assertEquals(List.of(), member.journal().commands());
+
+        member.start();
+
+        assertEquals(List.of("1 1", 1L), List.of(member.terms(), member.commitIndex()));
+    }
+
+    @Test
+    void donorSendsOnlyCommittedStateThatIsNewEnough() {
+        ScriptedMember member = stored(2, 2, first(3), entry(1), entry(2)).start(2, 3);
+        ScriptedPeer receiver = member.peer(3);
+
+        receiver.send(new Pull(5, member.process(), true, 3, 10_000));
+        receiver.send(new Pull(5, member.process() + 1, true, 2, 10_000));
+        assertFalse(receiver.hasReceived(Chunk.class));
+        receiver.send(new Pull(6, member.process(), true, 2, 10_000));
+
+        List<Chunk> chunks = receiver.take(Chunk.class);
+        assertEquals(
+                new LogPosition(1, 2), RaftLedger.decode(chunks.get(0).bytes()).position());
+        assertEquals(
+                List.of(false, false, true), chunks.stream().map(Chunk::isLast).toList());
+    }
+
+    @Test
+    void leaderSendsAFollowerToASnapshotOnlyForEntriesThatItHasDiscarded() {
+        ScriptedMember member = receiver(first(3));
+        send(member, 0, 1, 2);
+        member.peer(2).isLeader = false;
+        ScriptedPeer follower = member.elect().peer(3);
+
+        follower.send(new Fetch(follower.process, 4));
+        assertEquals(new LogPosition(2, 4), follower.takeLast(Append.class).previous());
+        follower.send(new Fetch(follower.process, 3));
+        assertEquals(List.of(new TooOld(follower.process, 4)), follower.take(TooOld.class));
+    }
+
+    @Test
+    void compactionKeepsTheStateAndTheUncommittedEntries() {
+        ScriptedMember member = stored(1, 1, first(3));
+        member.heapBytes = 128 << 10;
+        ScriptedPeer leader = member.start(2, 3).peer(2).lead(1);
+        member.admit();
+        Command large = new Command(new CommandReference(leader.process, STAMP_BASE + 2, 1, true), new byte[5000]);
+        large.bytes()[7] = 42;
+
+        leader.append(1, 2, 3, new RaftEntry(1, large), entry(1));
+        member.start();
+
+        assertEquals(
+                List.of(List.of(42L), 3L, "1"),
+                List.of(member.journal().commands(), member.commitIndex(), member.terms()));
+    }
+}
