@@ -75,6 +75,9 @@ public final class LeaseKeeper implements HeartbeatUser {
 
     private long publishedPromiseNanos;
 
+    /** The longest lease that this process's settings have ever allowed. */
+    private long longestLeaseNanos;
+
     /** Set from a leave message until the next ring is installed. This node then has no lease and accepts no promise. */
     private boolean hasGivenUp;
 
@@ -301,6 +304,7 @@ public final class LeaseKeeper implements HeartbeatUser {
             long countedNanos = Math.min(
                     FailoverTiming.withoutDrift(durationNanos),
                     owner.peerTimes().ownLeaseNanos());
+            longestLeaseNanos = Math.max(longestLeaseNanos, timing().leaseNanos());
             covered.accepted(lease, pong, at);
             held.accept(hostId, pingNanos, pingNanos + countedNanos);
             if (isRequired) {
@@ -318,6 +322,13 @@ public final class LeaseKeeper implements HeartbeatUser {
     private void publish(FailoverTimes times) {
         long nowNanos = context.loop.nanoTime();
         long endNanos = hasGivenUp ? given.startNanos() : held.leaseEndNanos();
+        if (endNanos - nowNanos > longestLeaseNanos && !context.votes.isMajority(context.votes.of(context.nodeId))) {
+            // The other nodes could form a quorate ring while this one still reports quorum.
+            context.fail(new IllegalStateException("The quorum lease would last " + toMillis(endNanos - nowNanos)
+                    + " ms, expected at most " + toMillis(longestLeaseNanos) + " ms. The monotonic clock has gone back,"
+                    + " or this is a bug. Check the host's clock source, and restart the node."));
+            return;
+        }
         long firstRing = covered.next(lease, times.guarantee() == Guarantee.LEASE, endNanos, nowNanos);
         // Identity is enough here, and the first call of a record's equals would delay a ring change by milliseconds.
         @SuppressWarnings("ReferenceEquality")
