@@ -1,0 +1,259 @@
+package carousel.totem.internal.failover;
+
+import carousel.api.knet.Connectivity;
+import carousel.api.knet.HeartbeatUser;
+import carousel.api.knet.PeerKind;
+import carousel.api.totem.ConfigurationChange;
+import carousel.api.totem.FailoverSettings;
+import carousel.api.totem.Lease;
+import carousel.api.totem.MessageGroup;
+import carousel.api.totem.RingId;
+import carousel.api.totem.TotemListener;
+import carousel.api.totem.TotemNetwork;
+import carousel.api.totem.Votes;
+import carousel.api.totem.Votes.Rule;
+import carousel.itest.doubles.ManualLoop;
+import carousel.totem.internal.Contexts;
+import carousel.totem.internal.NodeSet;
+import carousel.totem.internal.RingContext;
+import carousel.totem.internal.lease.LeaseKeeper;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/**
+ * The lease of node 1 without a ring or a network. A test commits and installs the rings, and writes the pongs. The token
+ * timeout is 3 s, so the longest promise lasts 4583 ms and the longest lease 3750 ms.
+ */
+public final class LeaseNode implements LeaseKeeper.Owner, TotemListener, TotemNetwork, Connectivity {
+    /** The data of a pong, as totem-wire 19 describes it. The duration is negative for a promise from outside. */
+    public record Pong(int flags, int millis, long firstRing, long lastRing) {
+        public static final int SETTLED = 1;
+        public static final int LEFT_OUT = 2;
+    }
+
+    /** Pongs are at an offset, as in a packet. */
+    private static final int AT = 3;
+
+    public final ManualLoop loop = new ManualLoop();
+    public final RingContext context;
+    public final LeaseKeeper keeper;
+    public final Set<Integer> failed = new HashSet<>();
+    public final Map<Integer, PeerKind> kinds = new HashMap<>();
+    public long silenceMillis;
+    public boolean isOperational = true;
+    public int releases;
+    public Lease lease = Lease.NOT_REQUIRED;
+    public String failure = "";
+
+    private final Map<Integer, ByteBuffer> notes = new HashMap<>();
+    private final PeerMeasurements peers;
+    private final DetectionMode mode;
+    private final PeerTimes peerTimes;
+
+    /** Starts a node that has one of {@code size} votes, and no ring. */
+    public LeaseNode(int size) {
+        loop.sleepMillis(100_000);
+        context = Contexts.create(loop, this, this);
+        IntStream.rangeClosed(1, size).forEach(context.configuredNodes::add);
+        peers = new PeerMeasurements(context);
+        mode = new DetectionMode(context, peers);
+        peerTimes = new PeerTimes(context, peers);
+        keeper = new LeaseKeeper(context, this);
+        configure(3000);
+        setVotes(Rule.MAJORITY, 1);
+    }
+
+    /** Returns a node that is past the wait after its start, and has installed ring 10 with all nodes. */
+    public static LeaseNode inRing(int size) {
+        LeaseNode node = new LeaseNode(size);
+        node.loop.sleepMillis(10_000);
+        node.install(10, IntStream.rangeClosed(1, size).toArray());
+        for (int id = 2; id <= size; id++) {
+            node.read(id, 0, new Pong(Pong.SETTLED, 0, 0, 0));
+        }
+        return node;
+    }
+
+    public static NodeSet nodes(int... ids) {
+        NodeSet set = new NodeSet();
+        IntStream.of(ids).forEach(set::add);
+        return set;
+    }
+
+    /** Sets the token timeout, or Corosync's failure detection for 0. */
+    public void configure(long tokenMillis) {
+        peers.configure(
+                tokenMillis == 0
+                        ? FailoverSettings.OFF
+                        : FailoverSettings.defaults(tokenMillis, context.configuredNodes.toList()));
+    }
+
+    /** Gives every other node one vote. */
+    public void setVotes(Rule rule, long ownVotes) {
+        Map<Integer, Long> byNode = new HashMap<>();
+        context.configuredNodes.toList().forEach(id -> byNode.put(id, id == 1 ? ownVotes : 1));
+        Contexts.setVotes(
+                context,
+                new Votes(rule, byNode, (byNode.size() - 1 + ownVotes) / 2 + 1, rule == Rule.DEVICE ? 500 : 0));
+    }
+
+    public void commit(long sequence, int... members) {
+        context.ringId = new RingId(1, sequence);
+        context.newMembers.setTo(nodes(members));
+        keeper.committed();
+    }
+
+    public void install(long sequence, int... members) {
+        commit(sequence, members);
+        context.installedRingId = context.ringId;
+        context.members.setTo(context.newMembers);
+        keeper.installed();
+    }
+
+    /** Publishes a peer's note. */
+    public void note(int id, long ring, boolean hasMajority, long evictionMillis, long processId) {
+        RingNote note = new RingNote(
+                true,
+                hasMajority,
+                false,
+                false,
+                false,
+                MessageGap.Report.NONE,
+                ring,
+                evictionMillis,
+                processId,
+                List.of(),
+                List.of(),
+                null,
+                0);
+        notes.put(id, note.encode());
+        peerTimes.update();
+    }
+
+    /** Returns this node's answer to a ping. */
+    public Pong answer(int id) {
+        ByteBuffer bytes = ByteBuffer.allocate(AT + HeartbeatUser.DATA_BYTES);
+        keeper.writePong(id, bytes, AT);
+        return new Pong(bytes.position(AT).get(), bytes.getInt(), bytes.getLong(), bytes.getLong());
+    }
+
+    /** Receives the answer to a ping that was sent this long ago. */
+    public void read(int id, long pingAgeMillis, Pong pong) {
+        ByteBuffer bytes = ByteBuffer.allocate(AT + HeartbeatUser.DATA_BYTES).position(AT);
+        bytes.put((byte) pong.flags())
+                .putInt(pong.millis())
+                .putLong(pong.firstRing())
+                .putLong(pong.lastRing());
+        keeper.readPong(id, loop.nanoTime() - TimeUnit.MILLISECONDS.toNanos(pingAgeMillis), bytes, AT);
+    }
+
+    /** Receives a promise without any delay, for the rings from 10 to the installed one. */
+    public void promisedBy(int id, int millis) {
+        read(id, 0, new Pong(Pong.SETTLED, millis, 10, context.installedRingId.sequence()));
+    }
+
+    /** Returns how much longer the published lease lasts, or 0. */
+    public long leaseMillis() {
+        return Math.max(0, TimeUnit.NANOSECONDS.toMillis(lease.endNanos() - loop.nanoTime()));
+    }
+
+    public boolean covers(long ring) {
+        return lease.covers(new RingId(1, ring), loop.nanoTime());
+    }
+
+    /** Returns how long this node must wait before it commits a ring. */
+    public long waitMillis(int... ring) {
+        return TimeUnit.NANOSECONDS.toMillis(keeper.waitNanos(nodes(ring)));
+    }
+
+    @Override
+    public DetectionMode mode() {
+        return mode;
+    }
+
+    @Override
+    public FailoverTiming timing() {
+        return peers.timing();
+    }
+
+    @Override
+    public PeerTimes peerTimes() {
+        return peerTimes;
+    }
+
+    @Override
+    public boolean isOperational() {
+        return isOperational;
+    }
+
+    @Override
+    public boolean isCandidate(int nodeId) {
+        return !failed.contains(nodeId);
+    }
+
+    @Override
+    public void promiseReleased() {
+        releases++;
+    }
+
+    @Override
+    public void leaseChanged(Lease next) {
+        lease = next;
+    }
+
+    @Override
+    public void failed(Throwable cause) {
+        failure = String.valueOf(cause.getMessage());
+    }
+
+    @Override
+    public Connectivity connectivity() {
+        return this;
+    }
+
+    @Override
+    public PeerKind kind(int hostId) {
+        return kinds.getOrDefault(hostId, PeerKind.CAROUSEL);
+    }
+
+    @Override
+    public boolean isCapable(int hostId) {
+        return kind(hostId) == PeerKind.CAROUSEL;
+    }
+
+    @Override
+    public boolean hasHeartbeatUser(int hostId) {
+        return isCapable(hostId);
+    }
+
+    @Override
+    public long unansweredNanos(int hostId) {
+        return TimeUnit.MILLISECONDS.toNanos(silenceMillis);
+    }
+
+    @Override
+    public ByteBuffer note(int hostId) {
+        return notes.getOrDefault(hostId, ByteBuffer.allocate(0));
+    }
+
+    @Override
+    public void delivered(MessageGroup group, int senderNodeId, ByteBuffer message) {}
+
+    @Override
+    public void configurationChanged(ConfigurationChange change) {}
+
+    @Override
+    public void tokenSent() {}
+
+    @Override
+    public void sendQueueAvailable() {}
+
+    @Override
+    public void unicast(int nodeId, ByteBuffer datagram) {}
+}
