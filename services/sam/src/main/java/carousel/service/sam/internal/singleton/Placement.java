@@ -22,6 +22,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides when this node starts and stops its singletons. It is deterministic, and is used on one event loop.
@@ -67,6 +69,7 @@ final class Placement {
     /** The timeout of a planned stop, which the application's own {@code stop_timeout} shortens. */
     static final long PLANNED_STOP_MILLIS = Integer.MAX_VALUE;
 
+    private static final Logger LOG = LoggerFactory.getLogger("SAM");
     private static final String UNCOORDINATED = " runs it without \"singleton: yes\", or has one of its mounts active.";
 
     private final Actions actions;
@@ -89,6 +92,9 @@ final class Placement {
     private boolean isNodeStopping;
     private boolean isNeededForQuorum;
     private boolean isStoring;
+
+    /** Why this placement has stopped permanently, or an empty string. */
+    private String violation = "";
 
     /** Creates a placement that reads the quorum and the lease before each decision, because it may have been paused. */
     Placement(
@@ -336,15 +342,13 @@ final class Placement {
     private void decide(String name, Slot slot) {
         if (slot.isStarted) {
             if (!isConnected()) {
-                stop(
-                        name,
-                        slot,
-                        InstanceLease.STOP_MILLIS,
-                        members.isEmpty()
-                                ? "this node has left the supervisors' process group"
-                                : "this node has lost quorum");
+                stop(name, slot, InstanceLease.STOP_MILLIS, reasonForDisconnection());
             } else if (slot.newestToken > slot.claimToken) {
                 stop(name, slot, 0, "another node has started a newer instance");
+            } else if (others(name).values().stream()
+                    .anyMatch(other -> other.isStarted() && other.claimToken() == slot.claimToken)) {
+                // Both sides of a two_node partition can issue one token. No resource can tell such instances apart.
+                stop(name, slot, 0, "another node runs an instance with the same fencing token");
             } else if (view().isReadyForMoves() || maintenance.modes().isOn(Kind.DISABLED, name)) {
                 String reason = view().reasonToStop(name, settings.nodeId(), slot.claimToken);
                 if (!reason.isEmpty()) {
@@ -354,7 +358,7 @@ final class Placement {
         } else if (!obstacle(name, slot).isEmpty() || !isChosen(name, slot)) {
             slot.claimToken = 0;
         } else if (slot.claimToken <= slot.newestToken || !tokens.isOfNewestRing(slot.claimToken)) {
-            slot.claimToken = tokens.next();
+            claim(name, slot);
         } else if (isAcknowledged(name, slot)) {
             slot.isStarted = true;
             slot.isIncumbent = true;
@@ -363,6 +367,28 @@ final class Placement {
             slot.ownedToken = slot.claimToken;
             actions.start(name, slot.claimToken, lease);
         }
+    }
+
+    /** Claims a singleton, unless the token would let an earlier instance pass for the newer one. */
+    private void claim(String name, Slot slot) {
+        long token = tokens.next();
+        if (token > slot.newestToken) {
+            slot.claimToken = token;
+            return;
+        }
+        slot.claimToken = 0;
+        violation = "This node runs no singletons, because its next fencing token " + token
+                + " does not exceed the token " + slot.newestToken + " of " + name
+                + ". This is a bug. Keep the logs for a report, and restart the node.";
+        LOG.error("{}", violation);
+        slots.forEach((other, each) -> stop(other, each, InstanceLease.STOP_MILLIS, reasonForDisconnection()));
+    }
+
+    private String reasonForDisconnection() {
+        if (!violation.isEmpty()) {
+            return "this node cannot issue valid fencing tokens";
+        }
+        return members.isEmpty() ? "this node has left the supervisors' process group" : "this node has lost quorum";
     }
 
     private void stop(String name, Slot slot, long timeoutMillis, String reason) {
@@ -379,6 +405,9 @@ final class Placement {
     }
 
     private String lastingObstacle(String name, Slot slot, boolean ignoresFreeze) {
+        if (!violation.isEmpty()) {
+            return violation;
+        }
         if (!quorum.provided()) {
             return "No quorum provider is configured. Set quorum.provider to corosync_votequorum.";
         }
@@ -427,7 +456,7 @@ final class Placement {
     }
 
     private boolean isConnected() {
-        return quorum.provided() && quorum.quorate() && !members.isEmpty();
+        return quorum.provided() && quorum.quorate() && !members.isEmpty() && violation.isEmpty();
     }
 
     private boolean needsConfirmation(Slot slot) {
