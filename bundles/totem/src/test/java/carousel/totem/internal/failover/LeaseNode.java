@@ -18,9 +18,9 @@ import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
 import carousel.totem.internal.lease.LeaseKeeper;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -116,23 +116,12 @@ public final class LeaseNode implements LeaseKeeper.Owner, TotemListener, TotemN
         keeper.installed();
     }
 
-    /** Publishes a peer's note. */
+    /** Publishes the note of a peer that uses the lease, in the format of totem-wire 17. */
     public void note(int id, long ring, boolean hasMajority, long evictionMillis, long processId) {
-        RingNote note = new RingNote(
-                true,
-                hasMajority,
-                false,
-                false,
-                false,
-                MessageGap.Report.NONE,
-                ring,
-                evictionMillis,
-                processId,
-                List.of(),
-                List.of(),
-                null,
-                0);
-        notes.put(id, note.encode());
+        ByteBuffer note = ByteBuffer.allocate(29).order(ByteOrder.LITTLE_ENDIAN);
+        note.put((byte) 1).put((byte) (hasMajority ? 4 : 0)).putShort((short) 0);
+        note.putLong(ring).putInt((int) evictionMillis).putInt(0);
+        notes.put(id, note.put((byte) 1).putLong(processId).flip());
         peerTimes.update();
     }
 
