@@ -3,6 +3,7 @@ package carousel.blocks.internal.replication.raft;
 import carousel.blocks.internal.replication.CallbackExecutor;
 import carousel.blocks.internal.replication.ChunkedSnapshots;
 import carousel.blocks.internal.replication.Machine;
+import carousel.blocks.internal.replication.ReplicaHost;
 import carousel.blocks.internal.replication.ReplicaMember;
 import carousel.text.log.Futures;
 import java.nio.ByteBuffer;

@@ -4,6 +4,7 @@ import carousel.api.cpg.GroupChange;
 import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.replication.Environment;
 import carousel.blocks.internal.replication.Machine;
+import carousel.blocks.internal.replication.ReplicaHost;
 import carousel.blocks.internal.replication.ReplicaMember;
 import carousel.blocks.internal.replication.ReplicaSettings;
 import carousel.blocks.internal.replication.ReplicaStatus;

@@ -1,6 +1,7 @@
 package carousel.blocks.internal.replication.raft;
 
 import carousel.api.cpg.GroupMember;
+import carousel.blocks.internal.replication.log.Invariants;
 import carousel.blocks.internal.replication.log.Lineage;
 import carousel.blocks.internal.replication.log.LogPosition;
 import carousel.blocks.internal.replication.log.VoterConfiguration;

@@ -3,6 +3,7 @@ package carousel.blocks.internal.replication.raft;
 import carousel.blocks.internal.replication.ChunkedSnapshots;
 import carousel.blocks.internal.replication.Environment;
 import carousel.blocks.internal.replication.MemoryLimits;
+import carousel.blocks.internal.replication.ReplicaHost;
 import carousel.blocks.internal.replication.ReplicaSettings;
 import carousel.blocks.internal.replication.log.Lineage;
 import carousel.blocks.internal.replication.log.LogPosition;

@@ -11,9 +11,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.blocks.SimulatedThreads;
 import carousel.blocks.internal.replication.Environment;
+import carousel.blocks.internal.replication.ReplicaHost;
 import carousel.blocks.internal.replication.ReplicaSettings;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.Voters;
+import carousel.blocks.internal.replication.log.Invariants;
 import java.lang.reflect.Proxy;
 import java.util.Random;
 import java.util.function.Consumer;

@@ -1,9 +1,9 @@
-package carousel.blocks.internal.replication.raft;
+package carousel.blocks.internal.replication;
 
 import carousel.api.cpg.CpgSession;
 
-/** The protocol's interface to its {@link GroupReplica}. Only the first three methods are thread-safe. */
-interface ReplicaHost {
+/** The protocol's interface to its {@code GroupReplica}. Only the first three methods are thread-safe. */
+public interface ReplicaHost {
     /** Runs a task on the protocol thread, unless the member has stopped. */
     void post(Runnable task);
 
