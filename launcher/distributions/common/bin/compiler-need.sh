@@ -1,0 +1,53 @@
+# shellcheck shell=sh
+# sh compiler-need.sh HOME CONFIGURATION DIRECTORY...
+# Prints why a node needs the JVM's optimising compiler (C2), or nothing. CONFIGURATION is empty if the node has none,
+# and the directories are those with the user's bundles. Without C2, a node needs far less CPU time in its first hours,
+# but computes slowly in Java. carousel-node runs this before the JVM starts, and the node whenever these files change.
+home=$1
+configuration=$2
+shift 2
+export LC_ALL=C
+
+# need REASON: prints its first line, and exits.
+need() {
+    printf '%s\n' "$1" | head -n 1
+    exit 0
+}
+
+if [ -n "$configuration" ]; then
+    # A pipe could not be read again. The node itself reports an unreadable file.
+    if [ ! -f "$configuration" ] || [ ! -r "$configuration" ]; then
+        echo "compiler-need.sh: cannot read $configuration" >&2
+        exit 1
+    fi
+    # These features process every packet in Java. Without its zero bytes, UTF-16 is readable too.
+    feature=$(tr -d '\000' < "$configuration" | sed -n -E \
+        -e 's/^[[:space:]]*satellites[[:space:].{].*/satellites/Ip' \
+        -e 's/^[[:space:]]*(maglev\.)?pool[[:space:].{].*/load balancing/Ip' \
+        -e 's/^[^#]*(transport|compression_model)[[:space:]]*:[[:space:]]*(tls|lzo2|lzma|bzip2)[[:space:]]*$/\2/Ip')
+    [ -z "$feature" ] || need "corosync.conf uses $feature"
+fi
+
+for directory in "$@"; do
+    for bundle in "$directory"/*.jar; do
+        [ ! -e "$bundle" ] || need "the bundle $bundle is deployed"
+    done
+done
+
+crypto=
+bundles=$(cat "$home/bundles/LIST" 2> /dev/null || ls "$home/bundles")
+for bundle in $bundles; do
+    case $bundle in
+        carousel.satellite-* | carousel.sample.* | carousel.itest.*) need "the distribution has the bundle $bundle" ;;
+        carousel.crypto.libcrypto-*) crypto=libcrypto ;;
+        carousel.crypto.*) crypto=${crypto:-java} ;;
+        carousel.* | org.apache.felix.* | org.osgi.* | netty-* | jna-* | lz4-java-* | xz-* | zstd-jni-*) ;;
+        gson-* | jsr305-* | prometheus-metrics-*) ;;
+        *) need "the distribution has the bundle $bundle" ;;
+    esac
+done
+
+# The dynamic linker prints an error if it cannot load the library.
+if [ "$crypto" = java ] || { [ "$crypto" = libcrypto ] && [ -n "$(LD_PRELOAD=libcrypto.so.3 sh -c : 2>&1)" ]; }; then
+    need "only crypto providers in Java are available"
+fi
