@@ -10,6 +10,7 @@ import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.PendingRequests;
 import carousel.api.cpg.SendQueue;
 import carousel.api.node.NodeNames;
+import carousel.api.process.ThreadPools;
 import carousel.text.group.RejoiningSession;
 import carousel.text.log.Futures;
 import carousel.text.wire.Decoder;
@@ -103,7 +104,7 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
     AuthenticatedPeers(Function<GroupListener, CpgSession> joiner, MessageCipher cipher, RandomGenerator random) {
         this(
                 joiner,
-                (task, delayNanos) -> CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS)
+                (task, delayNanos) -> CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, ThreadPools.shared())
                         .execute(task),
                 cipher,
                 random);

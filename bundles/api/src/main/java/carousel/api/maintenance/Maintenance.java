@@ -30,8 +30,8 @@ public interface Maintenance {
      * and have their floating addresses. The future always completes, but the wait includes a singleton's stop and start
      * timeouts, which can be minutes.
      *
-     * <p>The future returns the status of those singletons by name, and completes on the default asynchronous executor
-     * of {@link CompletableFuture}. It fails with a {@link carousel.api.CorosyncException} whose message gives the cause
+     * <p>The future returns the status of those singletons by name, and completes on a pool thread, so its callbacks
+     * may block. It fails with a {@link carousel.api.CorosyncException} whose message gives the cause
      * and the remedy:
      *
      * <ul>

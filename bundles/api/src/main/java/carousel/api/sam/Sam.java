@@ -12,8 +12,8 @@ import org.osgi.annotation.versioning.ProviderType;
  *
  * <p>Each method acts only on this node. A singleton that is stopped or marked as failed here moves to another node.
  *
- * <p>All methods are thread-safe and do not block. Futures are completed on the default asynchronous executor of {@link
- * CompletableFuture}. They fail with a {@link carousel.api.CorosyncException}:
+ * <p>All methods are thread-safe and do not block. Futures are completed on a pool thread, so their
+ * callbacks may block. They fail with a {@link carousel.api.CorosyncException}:
  *
  * <ul>
  *   <li>NOT_EXIST: no application has this name

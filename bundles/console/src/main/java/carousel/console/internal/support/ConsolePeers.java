@@ -9,6 +9,7 @@ import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.InternalGroup;
 import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.PendingRequests;
+import carousel.api.process.ThreadPools;
 import carousel.console.internal.view.ConsoleReport;
 import carousel.text.group.RejoiningSession;
 import carousel.text.log.Futures;
@@ -87,7 +88,7 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
                 handler,
                 handlerThreads,
                 firstNumber,
-                (task, delayNanos) -> CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS)
+                (task, delayNanos) -> CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, ThreadPools.shared())
                         .execute(task));
     }
 

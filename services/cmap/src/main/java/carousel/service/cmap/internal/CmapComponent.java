@@ -61,7 +61,7 @@ public final class CmapComponent implements Cmap {
                 sources,
                 node,
                 ThreadPools.shared(),
-                CompletableFuture.delayedExecutor(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS));
+                CompletableFuture.delayedExecutor(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS, ThreadPools.shared()));
         triggers = List.of(
                 store.track(NodeKeys.DUMP_STATE, WRITTEN, ThreadPools.shared(), this::dumpState),
                 store.track(NodeKeys.DUMP_FLIGHT_DATA, WRITTEN, Runnable::run, this::dumpFlightData),

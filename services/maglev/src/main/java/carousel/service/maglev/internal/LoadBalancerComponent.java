@@ -2,6 +2,7 @@ package carousel.service.maglev.internal;
 
 import carousel.api.maglev.BalancerStatus;
 import carousel.api.maglev.LoadBalancer;
+import carousel.api.process.ThreadPools;
 import carousel.service.maglev.internal.control.BackendChange;
 import carousel.service.maglev.internal.control.MaglevService;
 import carousel.service.maglev.internal.reconcile.Installer;
@@ -32,13 +33,14 @@ public final class LoadBalancerComponent implements LoadBalancer {
     @Override
     public CompletableFuture<BalancerStatus> status() {
         // The report completes on the event loop, and reading a plane's counters may block.
-        return service.report().thenApplyAsync(report -> {
-            NodeCondition condition = installer.condition();
-            return condition == null
-                    ? new BalancerStatus(
-                            StateView.configurationProblem(report).toList(), List.of(), List.of(), List.of())
-                    : new StateView(condition, report, installer.counters()).status();
-        });
+        return service.report().thenApplyAsync(this::status, ThreadPools.shared());
+    }
+
+    private BalancerStatus status(MaglevService.Report report) {
+        NodeCondition condition = installer.condition();
+        return condition == null
+                ? new BalancerStatus(StateView.configurationProblem(report).toList(), List.of(), List.of(), List.of())
+                : new StateView(condition, report, installer.counters()).status();
     }
 
     @Override
@@ -67,6 +69,6 @@ public final class LoadBalancerComponent implements LoadBalancer {
 
     /** Moves the completion off the event loop. Unlike thenRunAsync, whenCompleteAsync does that for failures too. */
     private CompletableFuture<Void> change(BackendChange change) {
-        return service.change(change).thenRun(() -> {}).whenCompleteAsync((result, failure) -> {});
+        return service.change(change).thenRun(() -> {}).whenCompleteAsync((result, failure) -> {}, ThreadPools.shared());
     }
 }

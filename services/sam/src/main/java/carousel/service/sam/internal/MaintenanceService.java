@@ -8,6 +8,7 @@ import carousel.api.maintenance.Maintenance;
 import carousel.api.maintenance.MaintenanceRequest;
 import carousel.api.maintenance.MaintenanceState;
 import carousel.api.node.NodeNames;
+import carousel.api.process.ThreadPools;
 import carousel.api.sam.SingletonStatus;
 import carousel.service.sam.internal.io.SupervisorLoop;
 import carousel.service.sam.internal.singleton.MaintenanceFile;
@@ -154,7 +155,7 @@ final class MaintenanceService implements Maintenance {
                                         "The supervisor of this node does not respond, so nothing was changed. Check the node's disk, or run the command on another node.")
                                 : failure))
                 .thenCompose(placement -> placement.change(request))
-                .whenCompleteAsync((statuses, failure) -> {});
+                .whenCompleteAsync((statuses, failure) -> {}, ThreadPools.shared());
     }
 
     /** Lists the modes for the log. */

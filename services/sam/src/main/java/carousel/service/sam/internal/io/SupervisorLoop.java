@@ -5,6 +5,7 @@ import carousel.api.CorosyncStatus;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.process.DaemonThreads;
+import carousel.api.process.ThreadPools;
 import java.io.IOException;
 import java.nio.channels.SelectableChannel;
 import java.nio.channels.SelectionKey;
@@ -124,7 +125,7 @@ public final class SupervisorLoop implements EventLoop {
         try {
             return CompletableFuture.supplyAsync(operation, this)
                     .thenCompose(Function.identity())
-                    .thenApplyAsync(Function.identity());
+                    .thenApplyAsync(Function.identity(), ThreadPools.shared());
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(
                     new CorosyncException(CorosyncStatus.LIBRARY, "The supervisor has stopped."));
