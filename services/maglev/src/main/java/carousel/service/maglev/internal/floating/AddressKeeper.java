@@ -37,8 +37,11 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
     /** The interval of the passes while a takeover waits for the response to a probe. */
     private static final long URGENT_INTERVAL_MILLIS = 50;
 
-    /** The interval while the node probes, announces or watches an application. */
+    /** The interval while the node probes or announces. */
     private static final long BUSY_INTERVAL_MILLIS = 250;
+
+    /** How often the node reads the states of its applications and the quorum. A change causes a pass. */
+    private static final long APPLICATION_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** The interval while the node only probes the other nodes. */
     private static final long PROBING_INTERVAL_MILLIS = 500;
@@ -84,6 +87,9 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
 
     /** The sets of the last pass. Confined to the keeper's thread. */
     private Set<String> owned = Set.of();
+
+    /** Whether an address of the last pass depends on an application. Confined to the keeper's thread. */
+    private boolean hasApplication;
 
     /** When the last pass began. Confined to the keeper's thread. */
     private long passedNanos = System.nanoTime();
@@ -168,15 +174,31 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
         try {
             while (!isStopped) {
                 wakeups.drainPermits();
+                boolean wasQuorate = isQuorate.getAsBoolean();
                 long passMillis = pass();
                 long intervalMillis =
                         Math.max(MIN_INTERVAL_MILLIS, memory.leases.millisUntilRenewal(System.nanoTime(), passMillis));
-                var unused = isStopped || wakeups.tryAcquire(intervalMillis, TimeUnit.MILLISECONDS);
+                awaitNextPass(TimeUnit.MILLISECONDS.toNanos(intervalMillis), wasQuorate);
             }
         } catch (InterruptedException e) {
             LOG.debug("The service is stopping", e);
         }
         pass();
+    }
+
+    /** Polls while it waits, because the end of a lease changes a singleton's state and the quorum without an event. */
+    private void awaitNextPass(long intervalNanos, boolean wasQuorate) throws InterruptedException {
+        long endNanos = System.nanoTime() + intervalNanos;
+        while (!isStopped) {
+            long leftNanos = endNanos - System.nanoTime();
+            boolean isPollDue = hasApplication && leftNanos > APPLICATION_POLL_NANOS;
+            if (wakeups.tryAcquire(isPollDue ? APPLICATION_POLL_NANOS : leftNanos, TimeUnit.NANOSECONDS)
+                    || !isPollDue
+                    || isQuorate.getAsBoolean() != wasQuorate) {
+                return;
+            }
+            requirements.poll();
+        }
     }
 
     /** Runs a pass, and returns the milliseconds until the next one is needed. */
@@ -188,7 +210,7 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
         List<FloatingSettings> wanted = now.configuration().floating().stream()
                 .filter(floating -> !isStopped && floating.priority(nodeId) > 0)
                 .toList();
-        boolean hasApplication =
+        hasApplication =
                 wanted.stream().anyMatch(floating -> !floating.application().isEmpty());
         if (hasApplication) {
             requirements.poll();
@@ -216,7 +238,7 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
             if (pass.isUrgent()) {
                 return URGENT_INTERVAL_MILLIS;
             }
-            if (hasApplication || pass.isBusy()) {
+            if (pass.isBusy()) {
                 return BUSY_INTERVAL_MILLIS;
             }
             return pass.isProbingNodes() ? PROBING_INTERVAL_MILLIS : IDLE_INTERVAL_MILLIS;
