@@ -13,6 +13,7 @@ import carousel.itests.fixture.Clients;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProgramRun;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -110,6 +111,27 @@ class ConsoleAccessIT {
 
     private static void assertHas(String expected, String text) {
         assertTrue(text.contains(expected), text);
+    }
+
+    private static boolean hasJettyThreads() {
+        for (File task : new File("/proc/" + node.pid() + "/task").listFiles()) {
+            try {
+                if (Files.readString(task.toPath().resolve("comm")).startsWith("qtp")) {
+                    return true;
+                }
+            } catch (IOException exited) {
+                // The thread has just exited.
+            }
+        }
+        return false;
+    }
+
+    @Test
+    void jettyStartsForTheFirstRequest() throws Exception {
+        url = configure("http.port = 0\nhttp.address = 127.0.0.1\nanonymous = true\n");
+        Await.until("no Jetty runs", NamespaceRing.TIMEOUT, () -> !hasJettyThreads());
+        assertHas("200 ", call("", "", ""));
+        assertTrue(hasJettyThreads());
     }
 
     /** By default, Felix HTTP would open a port on all interfaces. */

@@ -67,7 +67,7 @@ public final class WebConsole {
     private final ClusterConsole console;
     private final CompletableFuture<Serving> serving;
 
-    /** Starts the web server in the background, because Jetty takes about a second to start. */
+    /** Starts the web server in the background, because that reads files and may resolve names. */
     @Activate
     public WebConsole(
             BundleContext context,
@@ -104,7 +104,7 @@ public final class WebConsole {
             }
             return new Serving(server, logins);
         } catch (RuntimeException e) {
-            String message = "The web console is not available on this node: " + ConsoleException.messageOf(e);
+            String message = WebServer.unavailable(e);
             LOG.atLevel(level).log("{}", message);
             throw new ConsoleException(message);
         }
@@ -168,7 +168,9 @@ public final class WebConsole {
 
     private Serving started() throws CommandFailure {
         try {
-            return Blocking.result(serving, START_TIMEOUT_SECONDS, "The web server");
+            Serving started = Blocking.result(serving, START_TIMEOUT_SECONDS, "The web server");
+            started.server().requireUsable();
+            return started;
         } catch (ConsoleException e) {
             throw new CommandFailure(ConsoleException.messageOf(e));
         }
