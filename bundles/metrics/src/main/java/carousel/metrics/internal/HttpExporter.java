@@ -2,27 +2,48 @@ package carousel.metrics.internal;
 
 import carousel.api.process.ThreadPools;
 import carousel.api.process.ThreadStartException;
-import io.prometheus.metrics.exporter.httpserver.HTTPServer;
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpServer;
+import io.prometheus.metrics.exporter.httpserver.HealthyHandler;
+import io.prometheus.metrics.exporter.httpserver.MetricsHandler;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The HTTP server for {@code /metrics}, {@code /-/healthy} and the {@link NodePages}. */
+/**
+ * The HTTP server for {@code /metrics}, {@code /-/healthy} and the {@link NodePages}. It loads the collectors and
+ * Prometheus' library only for the first scrape.
+ */
 final class HttpExporter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("METRICS");
 
     private static final int MAX_THREADS = 10;
 
-    /** The server shuts it down when it closes. */
+    private static final int BACKLOG = 3;
+
+    static {
+        // Without these limits, in seconds, slow clients could hold all threads. The JDK reads them only once.
+        System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", "60");
+        System.getProperties().putIfAbsent("sun.net.httpserver.maxRspTime", "600");
+    }
+
     private final ExecutorService threads = ThreadPools.upTo(MAX_THREADS, "carousel-metrics", Duration.ofMinutes(2));
 
-    private final HTTPServer server;
+    private final Supplier<List<MultiCollector>> collectors;
+    private final HttpServer server;
+
+    /** Guarded by this. */
+    private @Nullable HttpHandler metrics;
 
     /**
      * Starts the server.
@@ -33,24 +54,33 @@ final class HttpExporter implements AutoCloseable {
      * @throws IOException if it cannot listen, for example because the port is in use
      */
     HttpExporter(
-            List<MultiCollector> collectors, ReadinessCheck readiness, String address, int port, List<String> hosts)
+            Supplier<List<MultiCollector>> collectors, ReadinessCheck readiness, String address, int port, List<String> hosts)
             throws IOException {
-        PrometheusRegistry registry = new PrometheusRegistry();
-        collectors.forEach(registry::register);
-        server = HTTPServer.builder()
-                .executorService(threads)
-                .hostname(address)
-                .port(port)
-                .authenticator(new HostCheck(address, hosts))
-                .registry(registry)
-                .defaultHandler(new NodePages(readiness))
-                .buildAndStart();
-        LOG.info("Metrics are served at http://{}:{}/metrics", address, server.getPort());
+        this.collectors = collectors;
+        server = HttpServer.create(new InetSocketAddress(address, port), BACKLOG);
+        server.setExecutor(threads);
+        HostCheck hostCheck = new HostCheck(address, hosts);
+        Map.<String, HttpHandler>of(
+                        "/", new NodePages(readiness),
+                        "/metrics", exchange -> metrics().handle(exchange),
+                        "/-/healthy", exchange -> new HealthyHandler().handle(exchange))
+                .forEach((path, handler) -> server.createContext(path, handler).setAuthenticator(hostCheck));
+        server.start();
+        LOG.info("Metrics are served at http://{}:{}/metrics", address, port());
+    }
+
+    private synchronized HttpHandler metrics() {
+        if (metrics == null) {
+            PrometheusRegistry registry = new PrometheusRegistry();
+            collectors.get().forEach(registry::register);
+            metrics = new MetricsHandler(registry);
+        }
+        return metrics;
     }
 
     /** Starts a server on each configured port. A failure is logged and does not stop the node. */
     static List<HttpExporter> startAll(
-            List<MultiCollector> collectors, ReadinessCheck readiness, MetricsSettings settings) {
+            Supplier<List<MultiCollector>> collectors, ReadinessCheck readiness, MetricsSettings settings) {
         List<HttpExporter> started = new ArrayList<>();
         String address = settings.httpAddress();
         for (int port : settings.httpPorts()) {
@@ -86,11 +116,12 @@ final class HttpExporter implements AutoCloseable {
     }
 
     int port() {
-        return server.getPort();
+        return server.getAddress().getPort();
     }
 
     @Override
     public void close() {
-        server.close();
+        server.stop(0);
+        threads.shutdown();
     }
 }

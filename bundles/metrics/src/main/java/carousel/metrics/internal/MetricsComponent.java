@@ -3,6 +3,7 @@ package carousel.metrics.internal;
 import carousel.api.cmap.Cmap;
 import carousel.api.diagnosis.ClusterHealth;
 import carousel.api.node.Node;
+import carousel.api.process.ThreadPools;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.Votequorum;
 import carousel.api.satellite.SatelliteOverview;
@@ -11,6 +12,8 @@ import io.prometheus.metrics.model.registry.MultiCollector;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -53,14 +56,19 @@ public final class MetricsComponent {
             @Reference ClusterHealth health) {
         MetricsSettings settings =
                 MetricsSettings.of(properties, problem -> LOG.error("etc/carousel.metrics.cfg: {}.", problem));
-        List<MultiCollector> collectors =
-                collectors(node, health, cmap, () -> quorum, () -> votequorum, this::satelliteOverview);
+        Supplier<List<MultiCollector>> collectors =
+                () -> collectors(node, health, cmap, () -> quorum, () -> votequorum, this::satelliteOverview);
         String name = bundle.getProperty("carousel.node");
         beans = settings.isJmxEnabled()
-                ? new StatisticsBeans(cmap, ManagementFactory.getPlatformMBeanServer(), name == null ? "" : name)
+                ? new StatisticsBeans(cmap, ManagementFactory.getPlatformMBeanServer(), name == null ? "" : name, MetricsComponent::schedule)
                 : null;
         // This comes last, because a failed activation would leave the ports open.
         exporters = HttpExporter.startAll(collectors, new ReadinessCheck(node, () -> quorum), settings);
+    }
+
+    private static void schedule(Runnable task, long delayMillis) {
+        CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS, ThreadPools.shared())
+                .execute(task);
     }
 
     private @Nullable SatelliteOverview satelliteOverview() {

@@ -4,10 +4,11 @@ import carousel.api.cmap.Cmap;
 import carousel.api.cmap.CmapEvent;
 import carousel.api.cmap.CmapMap;
 import carousel.api.cmap.CmapTrack;
+import carousel.text.log.Futures;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.management.JMException;
@@ -17,7 +18,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Registers an MBean for each section of the statistics map while that section exists. */
+/**
+ * Registers an MBean for each section of the statistics map while that section exists. Finding the sections makes the
+ * event loop collect all statistics. They change only with the links and the bundles, so this class reads them often
+ * after its start and after a change of the nodelist, and then less and less often.
+ */
 final class StatisticsBeans implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("METRICS");
     private static final Pattern LINK = Pattern.compile("(stats\\.knet\\.node(\\d+)\\.link(\\d+)\\.).*");
@@ -27,36 +32,61 @@ final class StatisticsBeans implements AutoCloseable {
             "stats.knet.handle.", "type=Knet",
             "stats.ipcs.global.", "type=Ipc");
 
+    private static final long MIN_DELAY_MILLIS = 1000;
+    private static final long MAX_DELAY_MILLIS = 60_000;
+
+    /** Runs a task after a delay. */
+    interface Scheduler {
+        void schedule(Runnable task, long delayMillis);
+    }
+
     private record Section(String prefix, String properties) {}
 
     private final Cmap cmap;
     private final MBeanServer server;
     private final String node;
+    private final Scheduler scheduler;
     private final CmapTrack track;
-    /** The initial read of existing keys. If no node is running yet, it fails and the keys arrive as events later. */
-    private final CompletableFuture<Void> initialRead;
 
     // Guarded by this.
     private final Map<Section, StatisticsBean> beans = new HashMap<>();
+    private Set<String> keys = Set.of();
     private boolean closed;
 
+    /** Counts the changes of the nodelist. Each one begins a new series of reads, which ends the previous one. */
+    private long series;
+
     /** Starts watching the keys. Each MBean's name includes {@code node}, because one JVM may run several nodes. */
-    StatisticsBeans(Cmap cmap, MBeanServer server, String node) {
+    StatisticsBeans(Cmap cmap, MBeanServer server, String node, Scheduler scheduler) {
         this.cmap = cmap;
         this.server = server;
         this.node = node;
+        this.scheduler = scheduler;
         track = cmap.trackAll(
-                CmapMap.STATS, "stats.", Set.of(CmapEvent.Kind.ADD, CmapEvent.Kind.DELETE), this::changed);
-        initialRead = cmap.entries(CmapMap.STATS, "stats.")
-                .thenAccept(entries -> entries.keySet().forEach(this::add));
+                CmapMap.ICMAP, "nodelist.", EnumSet.allOf(CmapEvent.Kind.class), event -> nodelistChanged());
+        read(0, MIN_DELAY_MILLIS);
     }
 
-    private void changed(CmapEvent event) {
-        switch (event.kind()) {
-            case ADD -> add(event.key());
-            case DELETE -> remove(event.key());
-            case MODIFY -> {}
+    private synchronized void nodelistChanged() {
+        long next = ++series;
+        scheduler.schedule(() -> read(next, MIN_DELAY_MILLIS), MIN_DELAY_MILLIS);
+    }
+
+    private synchronized void read(long ownSeries, long delayMillis) {
+        if (closed || ownSeries != series) {
+            return;
         }
+        scheduler.schedule(() -> read(ownSeries, Math.min(2 * delayMillis, MAX_DELAY_MILLIS)), delayMillis);
+        Futures.logFailureAtDebug(
+                cmap.entries(CmapMap.STATS, "stats.").thenAccept(entries -> update(entries.keySet())),
+                LOG,
+                "Reading the statistics for JMX");
+    }
+
+    private synchronized void update(Set<String> now) {
+        keys.stream().filter(key -> !now.contains(key)).forEach(this::remove);
+        now.stream().filter(key -> !keys.contains(key)).forEach(this::add);
+        keys = Set.copyOf(now);
     }
 
     private static @Nullable Section section(String key) {
@@ -114,7 +144,6 @@ final class StatisticsBeans implements AutoCloseable {
     @Override
     public void close() {
         track.close();
-        initialRead.cancel(false);
         synchronized (this) {
             closed = true;
             beans.keySet().forEach(this::unregister);

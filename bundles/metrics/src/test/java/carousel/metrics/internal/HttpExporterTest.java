@@ -47,7 +47,7 @@ class HttpExporterTest {
     }
 
     private List<String> samples() throws IOException, InterruptedException {
-        try (HttpExporter exporter = new HttpExporter(collectors, readiness, "127.0.0.1", 0, List.of())) {
+        try (HttpExporter exporter = new HttpExporter(() -> collectors, readiness, "127.0.0.1", 0, List.of())) {
             HttpResponse<String> answer = scrape(exporter);
             assertEquals(
                     OPEN_METRICS, answer.headers().firstValue("Content-Type").orElse(""));
@@ -160,7 +160,7 @@ class HttpExporterTest {
 
     @Test
     void everyPageRejectsAForeignHost() throws Exception {
-        try (HttpExporter exporter = new HttpExporter(collectors, readiness, "127.0.0.1", 0, List.of())) {
+        try (HttpExporter exporter = new HttpExporter(() -> collectors, readiness, "127.0.0.1", 0, List.of())) {
             for (String path : List.of("/metrics", "/-/ready", "/-/healthy", "/")) {
                 try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), exporter.port())) {
                     socket.getOutputStream()
@@ -180,7 +180,7 @@ class HttpExporterTest {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             for (List<Integer> ports : List.of(List.of(0, taken.getLocalPort()), List.of(taken.getLocalPort(), 0))) {
                 List<HttpExporter> started = HttpExporter.startAll(
-                        collectors, readiness, new MetricsSettings("127.0.0.1", ports, List.of(), false));
+                        () -> collectors, readiness, new MetricsSettings("127.0.0.1", ports, List.of(), false));
                 assertEquals(1, started.size());
                 try (HttpExporter exporter = started.get(0)) {
                     assertTrue(get(exporter, "/metrics").startsWith("200"));
@@ -265,7 +265,7 @@ class HttpExporterTest {
 
     @Test
     void isReadyOnlyInASynchronisedQuorateRing() throws Exception {
-        try (HttpExporter exporter = new HttpExporter(collectors, readiness, "127.0.0.1", 0, List.of())) {
+        try (HttpExporter exporter = new HttpExporter(() -> collectors, readiness, "127.0.0.1", 0, List.of())) {
             assertEquals("503 the node has not joined a ring yet", get(exporter, "/-/ready"));
             node.ring = new RingId(1, 4);
             assertEquals("503 a new ring is forming", get(exporter, "/-/ready"));
@@ -283,7 +283,7 @@ class HttpExporterTest {
 
     @Test
     void unknownPagesAreNotFound() throws Exception {
-        try (HttpExporter exporter = new HttpExporter(collectors, readiness, "127.0.0.1", 0, List.of())) {
+        try (HttpExporter exporter = new HttpExporter(() -> collectors, readiness, "127.0.0.1", 0, List.of())) {
             assertEquals("404 Page not found. The available pages are:", get(exporter, "/health"));
             assertTrue(get(exporter, "/").startsWith("200 /metrics"));
         }
@@ -291,10 +291,10 @@ class HttpExporterTest {
 
     @Test
     void failsIfThePortIsInUse() throws Exception {
-        try (HttpExporter exporter = new HttpExporter(collectors, readiness, "127.0.0.1", 0, List.of())) {
+        try (HttpExporter exporter = new HttpExporter(() -> collectors, readiness, "127.0.0.1", 0, List.of())) {
             assertThrows(
                     IOException.class,
-                    () -> new HttpExporter(collectors, readiness, "127.0.0.1", exporter.port(), List.of()).close());
+                    () -> new HttpExporter(() -> collectors, readiness, "127.0.0.1", exporter.port(), List.of()).close());
         }
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import carousel.api.cmap.CmapValue;
 import carousel.itest.doubles.FakeCmap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -23,7 +24,19 @@ class StatisticsBeansTest {
 
     private final MBeanServer server = MBeanServerFactory.newMBeanServer();
     private final FakeCmap keys = new FakeCmap().with("stats.srp.orf_token_rx", CmapValue.unsigned64(7));
-    private final StatisticsBeans beans = new StatisticsBeans(keys, server, "node1");
+    private final List<Runnable> scheduled = new ArrayList<>();
+    private final List<Long> delaysMillis = new ArrayList<>();
+    private final StatisticsBeans beans = new StatisticsBeans(keys, server, "node1", (task, delayMillis) -> {
+        scheduled.add(task);
+        delaysMillis.add(delayMillis);
+    });
+
+    private void runScheduled() {
+        List<Runnable> due = List.copyOf(scheduled);
+        scheduled.clear();
+        delaysMillis.clear();
+        due.forEach(Runnable::run);
+    }
 
     @AfterEach
     void close() {
@@ -59,12 +72,30 @@ class StatisticsBeansTest {
     void registersAndUnregistersBeansWithTheirKeys() throws Exception {
         keys.with("stats.knet.node2.link0.up_count", CmapValue.unsigned32(1));
         keys.with("stats.knet.node2.link0.mtu", CmapValue.unsigned32(1446));
+        runScheduled();
         assertEquals(Set.of(TOTEM, LINK), names());
         assertEquals(1446L, attribute(LINK, "Mtu"));
         keys.without("stats.knet.node2.link0.mtu");
+        runScheduled();
         assertThrows(AttributeNotFoundException.class, () -> attribute(LINK, "Mtu"));
         keys.without("stats.knet.node2.link0.up_count");
+        runScheduled();
         assertEquals(Set.of(TOTEM), names());
+    }
+
+    @Test
+    void readsRarelyUntilTheNodelistChanges() {
+        for (int i = 0; i < 10; i++) {
+            runScheduled();
+        }
+        assertEquals(List.of(60_000L), delaysMillis);
+        keys.with("nodelist.node.1.ring1_addr", CmapValue.of("192.0.2.2"));
+        assertEquals(List.of(60_000L, 1000L), delaysMillis);
+        runScheduled();
+        assertEquals(List.of(1000L), delaysMillis);
+        beans.close();
+        runScheduled();
+        assertEquals(List.of(), delaysMillis);
     }
 
     @Test
