@@ -82,6 +82,26 @@ class CompilerChoiceIT {
     }
 
     @Test
+    void singletonWithAFloatingAddressNeedsNoOptimisingCompiler() throws Exception {
+        String service = """
+                sam {
+                application {
+                name: web
+                command: /bin/sleep 600
+                singleton: yes
+                }
+                }
+                maglev {
+                floating.web.addr: 192.0.2.100
+                floating.web.application: web
+                }
+                """;
+        Files.writeString(configuration, Files.readString(configuration) + service);
+        start("home");
+        assertTrue(processFile("cmdline").contains(QUICK));
+    }
+
+    @Test
     void optimisesTheJavaProvidersWithoutAUsableLibcrypto() throws Exception {
         Path libraries = Files.createDirectory(directory.resolve("libraries"));
         Files.writeString(libraries.resolve("libcrypto.so.3"), "broken");
