@@ -27,6 +27,7 @@ import carousel.blocks.internal.host.HostedCoordinator;
 import carousel.embedded.internal.ClassPathBundles;
 import carousel.embedded.internal.Deadline;
 import carousel.embedded.internal.JdkCrypto;
+import carousel.embedded.internal.OptionalProviders;
 import carousel.embedded.internal.OsgiLog;
 import carousel.framework.NodeFramework;
 import carousel.framework.NodeServices;
@@ -61,6 +62,7 @@ public final class ClusterNode implements AutoCloseable {
 
     private final NodeFramework framework;
     private final NodeServices services;
+    private final OptionalProviders providers;
     private final NodeHome home;
     private final Duration timeout;
     private final Thread exitHook = new Thread(this::closeAtExit, "carousel-close");
@@ -73,8 +75,9 @@ public final class ClusterNode implements AutoCloseable {
     /** Null if the node was started from a configuration file. */
     private volatile @Nullable MemberChanges changes;
 
-    private ClusterNode(NodeFramework framework, NodeHome home, Duration timeout) {
+    private ClusterNode(NodeFramework framework, OptionalProviders providers, NodeHome home, Duration timeout) {
         this.framework = framework;
+        this.providers = providers;
         this.home = home;
         this.timeout = timeout;
         services = new NodeServices(framework::context);
@@ -84,7 +87,9 @@ public final class ClusterNode implements AutoCloseable {
     static ClusterNode start(
             @Nullable String name, Path configuration, NodeHome home, Deadline deadline, boolean closeAtExit) {
         CountDownLatch inRing = new CountDownLatch(1);
-        ClusterNode node = new ClusterNode(run(name, configuration, home, deadline, inRing), home, deadline.timeout());
+        OptionalProviders providers = new OptionalProviders();
+        NodeFramework framework = run(name, configuration, home, deadline, providers, inRing);
+        ClusterNode node = new ClusterNode(framework, providers, home, deadline.timeout());
         boolean ready = false;
         try {
             node.framework.await(inRing, deadline.remaining().toMillis(), "The node did not join a ring");
@@ -106,7 +111,7 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     private static NodeFramework run(
-            @Nullable String name, Path configuration, NodeHome home, Deadline deadline, CountDownLatch inRing) {
+            @Nullable String name, Path configuration, NodeHome home, Deadline deadline, OptionalProviders providers, CountDownLatch inRing) {
         boolean started = false;
         try {
             NettyPreload preload = new NettyPreload();
@@ -119,6 +124,7 @@ public final class ClusterNode implements AutoCloseable {
                         context.addBundleListener(preload);
                         new OsgiLog(context).open();
                         new JdkCrypto(context).open();
+                        providers.register(context);
                         awaitReady(context, inRing);
                     },
                     deadline.remaining());
@@ -371,6 +377,11 @@ public final class ClusterNode implements AutoCloseable {
      */
     public <T> T service(Class<T> type) {
         T found = services.find(type);
+        BundleContext context = framework.context();
+        if (found == null && context != null) {
+            providers.startAll(context);
+            found = services.find(type);
+        }
         if (found == null) {
             throw unavailable("has no service " + type.getName());
         }
@@ -454,6 +465,7 @@ public final class ClusterNode implements AutoCloseable {
         if (context == null) {
             throw unavailable("is not running");
         }
+        providers.startAll(context);
         return context;
     }
 

@@ -2,10 +2,12 @@ package carousel.embedded;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cpg.CpgSession;
+import carousel.api.crypto.CryptoProvider;
 import carousel.framework.LoopbackNetwork;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -134,6 +136,25 @@ class ClusterNodeTest {
                 String crypto = first.status().cryptoModel();
                 assertTrue(crypto.contains("aes256"), crypto);
             }
+        }
+    }
+
+    /** The second node's configuration names no compression, so only a packet can start its provider. */
+    @Test
+    void startsProvidersWhenTheyAreNeeded() throws InterruptedException {
+        NodeBuilder builder = Carousel.cluster("lazy").members(one, two).awaitMajority(false);
+        try (ClusterNode plain = builder.localAddress(two).start();
+                ClusterNode compressing = builder.localAddress(one)
+                        .set("totem.knet_compression_model", "zlib")
+                        .start()) {
+            plain.awaitMembers(2);
+            BlockingQueue<String> received = join(plain, "first");
+            assertEquals("first", take(received));
+            join(compressing, "a".repeat(1000));
+            assertEquals("a".repeat(1000), take(received));
+
+            assertNotNull(compressing.service(CryptoProvider.class));
+            assertNotNull(plain.context().getServiceReference(CryptoProvider.class));
         }
     }
 

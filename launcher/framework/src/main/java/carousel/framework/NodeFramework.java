@@ -66,9 +66,9 @@ public final class NodeFramework {
      *
      * @param location the bundle's OSGi location
      * @param startLevel the OSGi start level, 1 or higher
-     * @param fragment whether the bundle is a fragment, which cannot be started
+     * @param staysResolved whether the bundle does not start with the framework, as a fragment cannot
      */
-    public record BundleSpec(String location, int startLevel, boolean fragment) {}
+    public record BundleSpec(String location, int startLevel, boolean staysResolved) {}
 
     private final Framework framework;
     private final Identity identity;
@@ -170,7 +170,7 @@ public final class NodeFramework {
         // Resolving all bundles together is faster than resolving each when it starts.
         framework.adapt(FrameworkWiring.class).resolveBundles(installed.keySet());
         for (Map.Entry<Bundle, BundleSpec> entry : installed.entrySet()) {
-            if (!entry.getValue().fragment()) {
+            if (!entry.getValue().staysResolved()) {
                 entry.getKey().start(Bundle.START_ACTIVATION_POLICY);
             }
         }

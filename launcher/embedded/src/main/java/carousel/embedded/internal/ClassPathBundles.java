@@ -18,7 +18,7 @@ import org.osgi.framework.connect.ModuleConnector;
  * application's class loader loads their classes.
  */
 public final class ClassPathBundles implements ModuleConnector {
-    private static final String SCHEME = "classpath:";
+    static final String SCHEME = "classpath:";
 
     private final ClassLoader classPath;
     private final Map<String, BundleIndex.Entry> bundles;
@@ -42,7 +42,7 @@ public final class ClassPathBundles implements ModuleConnector {
         return bundles.entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
                 .map(entry -> new NodeFramework.BundleSpec(
-                        entry.getKey(), entry.getValue().startLevel(), false))
+                        entry.getKey(), entry.getValue().startLevel(), OptionalProviders.includes(entry.getValue().symbolicName())))
                 .toList();
     }
 
