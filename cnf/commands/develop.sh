@@ -128,6 +128,7 @@ help_bench() {
 Runs a benchmark on this machine, and compares with the other product if it is installed. Needs root for namespaces.
 
   cold        CPU time and memory of new nodes in their first minute, compared with Corosync
+  host        CPU time and memory of all cluster software at rest, compared with Pacemaker and keepalived
   cpu         CPU time and latency at rest and at 10 to 1,000 messages per second, compared with Corosync
   throughput  messages per second from a C client and from a sender inside the node, compared with Corosync
   flood       garbage collections, pauses and delivery gaps during a flood of large messages
@@ -162,7 +163,7 @@ bench() {
     [ $# -eq 0 ] || shift
     case $kind in
         cluster | console | database | faults | jgroups | knet | maglev | sam | satellites) exec "$root/itests/benchmarks/run-$kind" "$@" ;;
-        busy | cold | coordination | cpu | embedded | failover | flood | recovery | scale | start | stats | throughput)
+        busy | cold | coordination | cpu | embedded | failover | flood | host | recovery | scale | start | stats | throughput)
             exec "$root/itests/benchmarks/run-scenario" "$kind" "$@"
             ;;
         ipc) exec "$root/itests/benchmarks/run-cluster" ipc "$@" ;;

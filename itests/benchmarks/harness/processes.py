@@ -76,6 +76,10 @@ def children_cpu_nanos(pid: int) -> int:
     return (int(user) + int(system)) * 10**9 // os.sysconf("SC_CLK_TCK")
 
 
+def thread_count(pid: int) -> int:
+    return len(list(Path(f"/proc/{pid}/task").iterdir()))
+
+
 def resident_megabytes(pid: int, *, peak: bool = False) -> float:
     field = "VmHWM" if peak else "VmRSS"
     kibibytes = re.findall(rf"{field}:\s*(\d+)", Path(f"/proc/{pid}/status").read_text())

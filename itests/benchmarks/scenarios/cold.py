@@ -1,40 +1,41 @@
 """Measures what new nodes cost in their first minute, without any warm-up.
 
-Each round starts a new ring of three for each system, with aes256/sha256 and without real-time scheduling. The Carousel
-nodes are managed, as after "carousel cluster init" and "join", and have the start-up caches of the package. Every node
-has one C client in the same group, and node 2 sends. These phases follow each other on the same processes:
+Each round starts a new ring of three for each system, with aes256/sha256 and without real-time scheduling. Carousel
+runs as in the tutorials: the distribution "full" with the start-up caches of the package, managed, and with a singleton
+and a floating address. Corosync runs alone; "./carousel bench host" adds Pacemaker. Every node has one C client in the
+same group, and node 2 sends. These phases follow each other on the same processes:
 
-  Start        until the ring has formed, the clients have joined and the nodes are quiet
-  At rest      no messages; the resident memory is read afterwards
+  Start        until the ring has formed, the address is served, the clients have joined and the nodes are quiet
+  At rest      no messages; the resident memory and the threads are read afterwards
   10/s, 100/s  64-byte messages at this rate
   Bursts       2,000 messages of 1,000 bytes, then 20 of 1 MB, each until the JIT compilers have finished
   Status       one call of "carousel status" or "corosync-quorumtool -s"; only the command's own CPU time
 
-CPU time is the mean of the nodes, without the clients. "At rest" directly follows the start, so it still includes work
-of the JIT compiler; "./carousel bench cpu --rates 0" measures a warm node. The steady phases compile the path of a
-message before the bursts. To measure a burst that is almost a node's first traffic, use --seconds 0.1.
+CPU time is the mean of the nodes, without the clients and the singleton's helper processes. The nodes are quiet when
+they use less than 5 % of a CPU for 0.4 s, and that interval counts towards a start or a burst. "At rest" directly
+follows the start, so it still includes work of the JIT compiler. The steady phases compile the path of a message before
+the bursts. To measure a burst that is almost a node's first traffic, use --seconds 0.1.
 
 With libcrypto installed, these nodes run without the optimising compiler. A node that needs it costs more until it is
 warm.
 """
 
 import argparse
-import re
 import resource
 import statistics
 import time
 
-from harness import options, pacing, processes, systems
+from harness import options, pacing, processes, service, systems
 from harness.clients import ClientGroup
 from harness.cluster import Cluster
-from harness.failure import Failure, await_true
+from harness.failure import await_true
 from harness.session import Session
 from harness.table import Table
 
 ROUNDS = 3
 BURSTS = {"2,000 messages of 1 KB": (2000, 1000), "20 messages of 1 MB": (20, 1_000_000)}
 QUIET_SECONDS = 0.4
-QUIET_CPU_SHARE = 0.02
+QUIET_CPU_SHARE = 0.05
 STATUS_CALLS = 5
 
 
@@ -42,25 +43,8 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     add = parser.add_argument
     add("--seconds", type=options.seconds, default=10, metavar="S", help="the length of a steady phase (default: 10)")
     add("--model", choices=("nss", "openssl"), default="nss", help="the crypto_model of both systems (default: nss)")
+    add("--plain", action="store_true", help='measures the distribution "standard" without a service')
     systems.add_arguments(parser, sched_rr="no")
-
-
-def carousel(cluster: Cluster, node: int, *arguments: str) -> str:
-    return processes.run(cluster.tool(node, *arguments), env=cluster.environment())
-
-
-def adopt(cluster: Cluster) -> None:
-    """Makes the nodes managed. That state is stored next to corosync.conf, so it outlives their state directories."""
-    cluster.start(cluster.nodes)
-    cluster.await_ring()
-    carousel(cluster, 1, "cluster", "adopt")
-    for node in cluster.nodes[1:]:
-        commands = re.findall(r"carousel (cluster adopt .*)", carousel(cluster, 1, "cluster", "token"))
-        if not commands:
-            raise Failure('"carousel cluster token" printed no command')
-        carousel(cluster, node, *commands[0].split())
-    carousel(cluster, 1, "cluster", "status", "--wait")
-    cluster.stop()
 
 
 def cpu_millis(cluster: Cluster) -> float:
@@ -112,6 +96,8 @@ def status_millis(cluster: Cluster) -> float:
 def measure(session: Session, cluster: Cluster, seconds: float) -> dict[str, float]:
     cluster.start(cluster.nodes)
     cluster.await_ring()
+    if cluster.system.tree and not session.options.plain:
+        service.await_owner(cluster)
     members = Members(session, cluster)
     await_quiet(cluster)
     values = {"Start: CPU, ms": cpu_millis(cluster)}
@@ -120,6 +106,7 @@ def measure(session: Session, cluster: Cluster, seconds: float) -> dict[str, flo
             values[f"{load}: CPU, %"] = pacing.measure([members], load, seconds)[members.name]["CPU, %"]
             if not load.rate:
                 values["Resident memory, MB"] = statistics.mean(map(processes.resident_megabytes, cluster.pids()))
+                values["Threads"] = statistics.mean(map(processes.thread_count, cluster.pids()))
         for name, (count, size_bytes) in BURSTS.items():
             await_quiet(cluster)
             before = cpu_millis(cluster)
@@ -133,11 +120,11 @@ def measure(session: Session, cluster: Cluster, seconds: float) -> dict[str, flo
 def run(session: Session, arguments: argparse.Namespace) -> None:
     selected = systems.select_for_each_jdk(arguments)
     table = session.table(Table((system.name for system in selected), systems.ratios(selected)))
-    session.build_nodes()
-    clusters = [session.create_cluster(system, 3, "aes256/sha256", arguments.model) for system in selected]
+    session.build_nodes("standard" if arguments.plain else service.DISTRIBUTION)
+    clusters = [session.create_cluster(system, 3, service.CRYPTO, arguments.model) for system in selected]
     for cluster in clusters:
         if cluster.system.tree:
-            adopt(cluster)
+            service.prepare(cluster, "" if arguments.plain else service.SINGLETON_WITH_ADDRESS)
     for _ in session.rounds():
         for cluster in clusters:
             with session.scope():
