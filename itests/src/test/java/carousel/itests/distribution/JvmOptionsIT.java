@@ -27,16 +27,17 @@ import org.junit.jupiter.api.Test;
 /** The JVM silently ignores a compile command or a property that names nothing, for example after a rename. */
 class JvmOptionsIT {
     private static final Path HOME = Path.of(System.getProperty("full.dir"));
-    private static final Pattern COMPILE_COMMAND =
-            Pattern.compile("^-XX:CompileCommand=\\w+,(.*)", Pattern.MULTILINE);
-    private static final Pattern LIBRARY_PROPERTY = Pattern.compile("^-D((?:io\\.netty|jna)\\.[^=]+)", Pattern.MULTILINE);
+    private static final Pattern COMPILE_COMMAND = Pattern.compile("^-XX:CompileCommand=\\w+,(.*)", Pattern.MULTILINE);
+    private static final Pattern LIBRARY_PROPERTY =
+            Pattern.compile("^-D((?:io\\.netty|jna)\\.[^=]+)", Pattern.MULTILINE);
 
     private static final Set<String> CLASSES = new HashSet<>();
 
     @BeforeAll
     static void listClasses() throws IOException {
         List<String> files = new ArrayList<>();
-        try (ModuleReader jdk = ModuleFinder.ofSystem().find("java.base").orElseThrow().open()) {
+        try (ModuleReader jdk =
+                ModuleFinder.ofSystem().find("java.base").orElseThrow().open()) {
             files.addAll(jdk.list().toList());
         }
         for (Path bundle : files("bundles", "*.jar")) {
@@ -60,7 +61,8 @@ class JvmOptionsIT {
     private static List<String> namesInOptions(Pattern option) throws IOException {
         List<String> names = new ArrayList<>();
         for (Path file : files("defaults", "*.options")) {
-            for (MatchResult match : option.matcher(Files.readString(file)).results().toList()) {
+            for (MatchResult match :
+                    option.matcher(Files.readString(file)).results().toList()) {
                 names.add(match.group(1));
             }
         }

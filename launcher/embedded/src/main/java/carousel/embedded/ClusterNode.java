@@ -111,7 +111,12 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     private static NodeFramework run(
-            @Nullable String name, Path configuration, NodeHome home, Deadline deadline, OptionalProviders providers, CountDownLatch inRing) {
+            @Nullable String name,
+            Path configuration,
+            NodeHome home,
+            Deadline deadline,
+            OptionalProviders providers,
+            CountDownLatch inRing) {
         boolean started = false;
         try {
             NettyPreload preload = new NettyPreload();

@@ -104,7 +104,8 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
     AuthenticatedPeers(Function<GroupListener, CpgSession> joiner, MessageCipher cipher, RandomGenerator random) {
         this(
                 joiner,
-                (task, delayNanos) -> CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, ThreadPools.shared())
+                (task, delayNanos) -> CompletableFuture.delayedExecutor(
+                                delayNanos, TimeUnit.NANOSECONDS, ThreadPools.shared())
                         .execute(task),
                 cipher,
                 random);

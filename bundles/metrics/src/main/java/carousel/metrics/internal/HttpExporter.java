@@ -54,7 +54,11 @@ final class HttpExporter implements AutoCloseable {
      * @throws IOException if it cannot listen, for example because the port is in use
      */
     HttpExporter(
-            Supplier<List<MultiCollector>> collectors, ReadinessCheck readiness, String address, int port, List<String> hosts)
+            Supplier<List<MultiCollector>> collectors,
+            ReadinessCheck readiness,
+            String address,
+            int port,
+            List<String> hosts)
             throws IOException {
         this.collectors = collectors;
         server = HttpServer.create(new InetSocketAddress(address, port), BACKLOG);

@@ -60,7 +60,11 @@ public final class MetricsComponent {
                 () -> collectors(node, health, cmap, () -> quorum, () -> votequorum, this::satelliteOverview);
         String name = bundle.getProperty("carousel.node");
         beans = settings.isJmxEnabled()
-                ? new StatisticsBeans(cmap, ManagementFactory.getPlatformMBeanServer(), name == null ? "" : name, MetricsComponent::schedule)
+                ? new StatisticsBeans(
+                        cmap,
+                        ManagementFactory.getPlatformMBeanServer(),
+                        name == null ? "" : name,
+                        MetricsComponent::schedule)
                 : null;
         // This comes last, because a failed activation would leave the ports open.
         exporters = HttpExporter.startAll(collectors, new ReadinessCheck(node, () -> quorum), settings);

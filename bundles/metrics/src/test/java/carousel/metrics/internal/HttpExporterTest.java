@@ -294,7 +294,8 @@ class HttpExporterTest {
         try (HttpExporter exporter = new HttpExporter(() -> collectors, readiness, "127.0.0.1", 0, List.of())) {
             assertThrows(
                     IOException.class,
-                    () -> new HttpExporter(() -> collectors, readiness, "127.0.0.1", exporter.port(), List.of()).close());
+                    () -> new HttpExporter(() -> collectors, readiness, "127.0.0.1", exporter.port(), List.of())
+                            .close());
         }
     }
 }

@@ -42,7 +42,9 @@ public final class ClassPathBundles implements ModuleConnector {
         return bundles.entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
                 .map(entry -> new NodeFramework.BundleSpec(
-                        entry.getKey(), entry.getValue().startLevel(), OptionalProviders.includes(entry.getValue().symbolicName())))
+                        entry.getKey(),
+                        entry.getValue().startLevel(),
+                        OptionalProviders.includes(entry.getValue().symbolicName())))
                 .toList();
     }
 

@@ -88,7 +88,8 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
                 handler,
                 handlerThreads,
                 firstNumber,
-                (task, delayNanos) -> CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, ThreadPools.shared())
+                (task, delayNanos) -> CompletableFuture.delayedExecutor(
+                                delayNanos, TimeUnit.NANOSECONDS, ThreadPools.shared())
                         .execute(task));
     }
 

@@ -69,6 +69,8 @@ public final class LoadBalancerComponent implements LoadBalancer {
 
     /** Moves the completion off the event loop. Unlike thenRunAsync, whenCompleteAsync does that for failures too. */
     private CompletableFuture<Void> change(BackendChange change) {
-        return service.change(change).thenRun(() -> {}).whenCompleteAsync((result, failure) -> {}, ThreadPools.shared());
+        return service.change(change)
+                .thenRun(() -> {})
+                .whenCompleteAsync((result, failure) -> {}, ThreadPools.shared());
     }
 }
