@@ -13,5 +13,6 @@
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.gogo.runtime</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.framework</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.config</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.itest.doubles</artifactId><version>${project.version}</version><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.CorosyncStatus;
+import carousel.itest.doubles.Seeds;
 import carousel.text.log.Futures;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -224,7 +225,7 @@ class DistributedLockTest {
     @Test
     void tokensAreUniqueAndNoTicketIsLeftUnderRandomPartitions() {
         int granted = 0;
-        for (long seed = 1; seed <= 100; seed++) {
+        for (int seed : Seeds.range(1, 100)) {
             SimulatedCoordinators run = new SimulatedCoordinators(seed);
             Random random = new Random(seed);
             List<LockHandle> handles = new ArrayList<>();
@@ -273,7 +274,7 @@ class DistributedLockTest {
             }
             granted += tokens.size();
         }
-        assertTrue(granted > 300, granted + " granted");
+        assertTrue(Seeds.isExploring() || granted > 300, granted + " granted");
     }
 
     private static void releaseAll(List<LockHandle> handles) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.CorosyncStatus;
+import carousel.itest.doubles.Seeds;
 import carousel.text.log.Futures;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -170,7 +171,7 @@ class DistributedMapTest {
     @Test
     void exceptionsTellTheTruthUnderRandomPartitions() {
         Set<Class<?>> seen = new HashSet<>();
-        for (long seed = 1; seed <= 60; seed++) {
+        for (int seed : Seeds.range(1, 60)) {
             SimulatedCoordinators run = new SimulatedCoordinators(seed);
             Random random = new Random(seed);
             List<CompletableFuture<Long>> results = new ArrayList<>();
@@ -197,6 +198,7 @@ class DistributedMapTest {
                 }
             }
         }
-        assertEquals(Set.of(Long.class, NotAppliedException.class, OutcomeUnknownException.class), seen);
+        Set<Class<?>> outcomes = Set.of(Long.class, NotAppliedException.class, OutcomeUnknownException.class);
+        assertTrue(Seeds.isExploring() ? outcomes.containsAll(seen) : outcomes.equals(seen), seen::toString);
     }
 }

@@ -9,6 +9,7 @@ import carousel.blocks.SimulatedThreads.SimulatedProcess;
 import carousel.blocks.admin.Administration.HeldLock;
 import carousel.blocks.internal.admin.GroupAdministration;
 import carousel.blocks.internal.callbacks.Callbacks;
+import carousel.itest.doubles.Seeds;
 import carousel.text.log.Futures;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Lets three members move amounts between accounts, during partitions, crashes, forced releases and restores. Only
  * {@link Transaction#ifHeld} protects the accounts: a member never checks its handle, and continues until a transaction
- * fails. {@code -Dcarousel.transfers.seeds=N} runs more seeds. The invariants are:
+ * fails. {@code ./carousel explore locks} runs more seeds. The invariants are:
  *
  * <ul>
  *   <li>Every member's copy has the same sum at all times.
@@ -54,7 +55,7 @@ class TransferSimulationTest {
 
     @Test
     void fencedTransfersKeepTheSumDuringFaultsAndRestores() {
-        for (int seed = 1; seed <= Integer.getInteger("carousel.transfers.seeds", 4); seed++) {
+        for (int seed : Seeds.range(1, 4)) {
             try {
                 new Run(seed).run();
             } catch (AssertionError | RuntimeException e) {
@@ -62,7 +63,7 @@ class TransferSimulationTest {
             }
         }
         for (String event : List.of("transfer", "fenced", "restore", "failed restore", "forced release", "crash")) {
-            assertTrue(events.containsKey(event), event + " is missing from " + events);
+            assertTrue(Seeds.isExploring() || events.containsKey(event), event + " is missing from " + events);
         }
     }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.embedded.Announcement.Contact;
 import carousel.embedded.SimulatedPods.History;
 import carousel.embedded.SimulatedPods.Pod;
+import carousel.itest.doubles.Seeds;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -25,21 +26,18 @@ import org.junit.jupiter.api.Test;
  * records. docs/protocol/embedded-member-list.md lists the invariants.
  */
 class MemberSimulationTest {
-    private static final int SEEDS = Integer.getInteger("carousel.members.seeds", 100);
-    private static final long FIRST_SEED = Long.getLong("carousel.members.firstSeed", 1);
-
     private final Map<String, Integer> events = new TreeMap<>();
 
     @Test
     void eachClusterKeepsOneServingStateAndItsOwnMembers() {
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+        for (int seed : Seeds.range(1, 100)) {
             try {
                 new Run(seed).run();
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError("Seed " + seed + ": " + e, e);
             }
         }
-        if (SEEDS >= 100) {
+        if (!Seeds.isExploring()) {
             assertEquals(Set.of("call of a stranger", "healthy end", "two majorities"), events.keySet());
         }
     }

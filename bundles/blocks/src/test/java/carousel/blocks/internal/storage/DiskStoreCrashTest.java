@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.itest.doubles.Seeds;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -21,7 +22,7 @@ class DiskStoreCrashTest {
 
     @Test
     void keepsSyncedDataAfterPowerLossAtEveryOperation() throws IOException {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed : Seeds.range(0, SEEDS)) {
             boolean completed = false;
             for (int operations = 0; !completed; operations++) {
                 MemoryDirectory directory = new MemoryDirectory();
@@ -53,7 +54,7 @@ class DiskStoreCrashTest {
 
     @Test
     void staysFailedAndReopensAfterAnErrorAtEveryOperation() throws IOException {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed : Seeds.range(0, SEEDS)) {
             for (int operations = 0; ; operations++) {
                 MemoryDirectory directory = new MemoryDirectory();
                 directory.failOnceAfter(operations);

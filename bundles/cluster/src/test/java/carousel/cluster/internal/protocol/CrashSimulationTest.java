@@ -7,6 +7,7 @@ import carousel.cluster.internal.protocol.SimulatedCluster.Machine;
 import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.ConfigText;
 import carousel.cluster.internal.store.Revision;
+import carousel.itest.doubles.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * that no change without {@code --force} leaves two partitions quorate.
  */
 class CrashSimulationTest {
-    private static final int SEEDS = Integer.getInteger("carousel.cluster.seeds", 100);
+    private static final int SEEDS = 100;
 
     private static void run(SimulatedCluster cluster, Machine initiator, String command) throws ClusterException {
         switch (command) {
@@ -103,14 +104,16 @@ class CrashSimulationTest {
     @Test
     void convergesAfterCrashesPartitionsDiskFailuresAndConcurrentChanges() throws ClusterException {
         int applied = 0;
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed : Seeds.range(0, SEEDS)) {
             try {
                 applied += new RandomRun(seed).run();
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError("seed " + seed, e);
             }
         }
-        assertTrue(applied > SEEDS, "the faults must let some changes succeed, but only " + applied + " did");
+        assertTrue(
+                Seeds.isExploring() || applied > SEEDS,
+                "the faults must let some changes succeed, but only " + applied + " did");
     }
 
     /** Node 1 has the given votes, and the others one each. Node 2 runs the command. */
@@ -145,7 +148,7 @@ class CrashSimulationTest {
     @Test
     void leavesAtMostOneQuorateSideInRandomHistoriesWithUnequalVotes() throws ClusterException {
         int applied = 0;
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed : Seeds.range(0, SEEDS)) {
             SimulatedCluster cluster = new SimulatedCluster(3 + seed % 3, seed);
             Random random = cluster.random;
             List<Machine> founders = List.copyOf(cluster.machines.values());
@@ -165,7 +168,9 @@ class CrashSimulationTest {
                 cluster.assertAtMostOneQuorateSide("with seed " + seed);
             }
         }
-        assertTrue(applied > SEEDS, "the partitions must let some changes succeed, but only " + applied + " did");
+        assertTrue(
+                Seeds.isExploring() || applied > SEEDS,
+                "the partitions must let some changes succeed, but only " + applied + " did");
     }
 
     private static void changeVotes(SimulatedCluster cluster, Machine initiator) throws ClusterException {

@@ -12,6 +12,7 @@ import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.JoinRequest;
 import carousel.api.totem.RingId;
+import carousel.itest.doubles.Seeds;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,7 +31,7 @@ class CpgPropertyTest {
 
     @Test
     void membersInSamePartitionSeeSameEvents() {
-        for (long seed = 1; seed <= RUNS; seed++) {
+        for (int seed : Seeds.range(1, RUNS)) {
             try {
                 new Life(seed, seed % LONG_MESSAGES_IN_ONE_RUN_OF == 0).run();
             } catch (AssertionError | RuntimeException e) {

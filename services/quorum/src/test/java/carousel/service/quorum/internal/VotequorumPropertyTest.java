@@ -3,6 +3,7 @@ package carousel.service.quorum.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.itest.doubles.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,7 +32,7 @@ class VotequorumPropertyTest {
     }
 
     private static void holds(Property property) {
-        for (long seed = 1; seed <= RUNS; seed++) {
+        for (int seed : Seeds.range(1, RUNS)) {
             try {
                 property.check(new Random(seed));
             } catch (AssertionError | RuntimeException e) {

@@ -2,21 +2,18 @@ package carousel.blocks.internal.replication.raft;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.itest.doubles.Seeds;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Runs {@link FaultSimulation}. The properties {@code carousel.replication.seeds} and {@code .firstSeed} select runs. */
+/** Runs {@link FaultSimulation}. {@code ./carousel explore raft} runs it with new seeds. */
 class FaultSimulationTest {
-    private static final int DEFAULT_SEEDS = 100;
-
     @Test
     void keepsInvariantsUnderCombinedFaults() {
-        long firstSeed = Long.getLong("carousel.replication.firstSeed", 1);
-        int seeds = Integer.getInteger("carousel.replication.seeds", DEFAULT_SEEDS);
         Map<String, Integer> counts = new TreeMap<>();
-        for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
+        for (int seed : Seeds.range(1, 100)) {
             FaultSimulation simulation = new FaultSimulation(seed);
             try {
                 simulation.run();
@@ -40,6 +37,6 @@ class FaultSimulationTest {
                 "disk has space again",
                 "voter removed",
                 "continued after a loss");
-        assertTrue(seeds < DEFAULT_SEEDS || counts.keySet().containsAll(expected), counts::toString);
+        assertTrue(Seeds.isExploring() || counts.keySet().containsAll(expected), counts::toString);
     }
 }

@@ -3,6 +3,7 @@ package carousel.service.maglev.internal.control;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.itest.doubles.Seeds;
 import carousel.itest.doubles.SimulatedGroup;
 import carousel.service.maglev.internal.agreement.AgreedState;
 import carousel.service.maglev.internal.agreement.OwnerCandidacy.Presence;
@@ -20,10 +21,10 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs whole balancers while rings break with messages in flight, so that the sides of a partition receive different
- * last messages. The system property {@code maglev.seeds} sets the number of runs.
+ * last messages. {@code ./carousel explore balancers} runs it with new seeds.
  */
 class RandomFaultsTest {
-    private static final int SEEDS = Integer.getInteger("maglev.seeds", 16);
+    private static final int SEEDS = 16;
     private static final int ROUNDS = 4;
     private static final int FAULTS_PER_ROUND = 40;
     private static final int QUORUM = 3;
@@ -31,7 +32,7 @@ class RandomFaultsTest {
 
     @Test
     void balancersOfEachPartitionAgreeAndRecover() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed : Seeds.range(0, SEEDS)) {
             try {
                 new Run(seed).play();
             } catch (AssertionError | RuntimeException e) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.itest.doubles.Seeds;
 import carousel.service.maglev.internal.config.FloatingSettings;
 import carousel.service.maglev.internal.floating.FloatingHost.Abstention;
 import carousel.service.maglev.internal.floating.FloatingHost.Fitness;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 class OwnerElectionTest {
     private static final Fitness UNFIT = new Fitness(0, 1, false);
-    private static final int SEEDS = Integer.getInteger("maglev.seeds", 100);
+    private static final int SEEDS = 100;
     private static final int NO_PREEMPTION = -1;
 
     private static FloatingSettings floating(String name, Map<Integer, Integer> priorities, int preemptMillis) {
@@ -237,7 +238,7 @@ class OwnerElectionTest {
     /** Nodes learn of a new owner at different times, so the owners are compared only when nothing is in flight. */
     @Test
     void agreesOnOneOwnerAndAlwaysRecoversUnderRandomFaults() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed : Seeds.range(0, SEEDS)) {
             Random random = new Random(seed);
             List<FloatingSettings> settings = Stream.of("a", "b", "c")
                     .map(name -> floating(

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.itest.doubles.Seeds;
 import carousel.service.maglev.internal.floating.Ownership.Condition;
 import carousel.service.maglev.internal.floating.TestServers.Server;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs the election and the probes of several servers together, in simulated time. */
 class OwnershipTest {
-    private static final int SEEDS = Integer.getInteger("maglev.seeds", 20);
+    private static final int SEEDS = 20;
     private static final String TWO_ADDRESSES = "addr: 192.0.2.10 192.0.2.11";
 
     /** Starts a pair that needs no quorum, and waits until server 1 is the owner. */
@@ -280,7 +281,7 @@ class OwnershipTest {
     /** A cut of the ring, or of a server's port, may coincide with any other fault. */
     @Test
     void settlesOnOneOwnerAndFewProbesUnderRandomFaults() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed : Seeds.range(0, SEEDS)) {
             Random random = new Random(seed);
             int count = 2 + seed % 3;
             String addresses = IntStream.rangeClosed(1, seed % 4 == 0 ? 12 : 1 + random.nextInt(2))

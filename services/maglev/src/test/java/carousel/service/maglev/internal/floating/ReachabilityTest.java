@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.itest.doubles.Seeds;
 import carousel.service.maglev.internal.agreement.LinkReport;
 import carousel.service.maglev.internal.agreement.LinkReport.Link;
 import carousel.service.maglev.internal.floating.FloatingHost.Fitness;
@@ -32,7 +33,7 @@ class ReachabilityTest {
     private static final int GATEWAY = 254;
     private static final InetAddress FLOATING = address(10);
     private static final int PASS_MILLIS = 250;
-    private static final int SEEDS = Integer.getInteger("maglev.seeds", 40);
+    private static final int SEEDS = 40;
 
     private TestElectors network = new TestElectors(1, 1, List.of());
     private final Map<Integer, LinkWatch> watches = new HashMap<>();
@@ -258,7 +259,7 @@ class ReachabilityTest {
 
     @Test
     void addressAlwaysSettlesOnOneOwnerThatReachesGatewayIfAnyNodeDoes() throws IOException {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed : Seeds.range(0, SEEDS)) {
             Random random = new Random(seed);
             watches.clear();
             int count = 2 + random.nextInt(3);

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.api.maintenance.MaintenanceRequest;
 import carousel.api.maintenance.MaintenanceRequest.Action;
 import carousel.api.totem.FailoverTimes.Guarantee;
+import carousel.itest.doubles.Seeds;
 import carousel.text.log.Futures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -25,7 +26,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests the placement in a {@link SimulatedCluster}. {@code -Dcarousel.seeds=N} runs more random histories. */
+/** Tests the placement in a {@link SimulatedCluster}. {@code ./carousel explore singletons} runs more random histories. */
 class PlacementTest {
     private static final LocalState READY = new LocalState(Availability.READY, false);
     private static final LocalState CRASH_LOOP = new LocalState(Availability.READY, true);
@@ -73,7 +74,7 @@ class PlacementTest {
 
     @Test
     void neverRunsTwoInstancesAndTokensRise() {
-        int seeds = Integer.getInteger("carousel.seeds", 100);
+        int seeds = 100;
         simulate(seeds, each -> each.guarantee = Guarantee.LEASE);
         simulate(seeds, each -> each.guarantee = Guarantee.TIMEOUTS);
         simulate(seeds, each -> each.node(1).storedSequence = 1L << 62);
@@ -82,11 +83,13 @@ class PlacementTest {
     @Test
     void neverRunsTwoInstancesAndObeysCompletedMaintenanceRequests() {
         hasMaintenance = true;
-        int seeds = Integer.getInteger("carousel.seeds", 100) / 3;
+        int seeds = 33;
         simulate(seeds, each -> each.guarantee = Guarantee.LEASE);
         simulate(seeds, each -> each.guarantee = Guarantee.TIMEOUTS);
-        assertTrue(completedRequests > 2L * seeds, completedRequests + " requests have completed");
-        assertTrue(frozenStarts > seeds / 4, frozenStarts + " frozen singletons have started");
+        if (!Seeds.isExploring()) {
+            assertTrue(completedRequests > 2L * seeds, completedRequests + " requests have completed");
+            assertTrue(frozenStarts > seeds / 4, frozenStarts + " frozen singletons have started");
+        }
     }
 
     @Test
@@ -112,7 +115,7 @@ class PlacementTest {
 
     @Test
     void neverStartsBeforeTheWatchdogHasResetANodeThatKeepsItsMount() {
-        int seeds = Integer.getInteger("carousel.seeds", 100) / 3;
+        int seeds = 33;
         for (Guarantee guarantee : List.of(Guarantee.LEASE, Guarantee.TIMEOUTS)) {
             simulate(seeds, each -> {
                 each.guarantee = guarantee;
@@ -159,7 +162,7 @@ class PlacementTest {
     }
 
     private void simulate(int seeds, Consumer<SimulatedCluster> setup) {
-        for (int seed = 0; seed < seeds; seed++) {
+        for (int seed : Seeds.range(0, seeds)) {
             Random random = new Random(seed);
             int size = 2 + seed % 4;
             cluster = new SimulatedCluster(size, random);

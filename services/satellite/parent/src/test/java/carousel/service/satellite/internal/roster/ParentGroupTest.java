@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.itest.doubles.ManualLoop;
+import carousel.itest.doubles.Seeds;
 import carousel.itest.doubles.SimulatedGroup;
 import carousel.service.satellite.internal.config.Satellite;
 import carousel.service.satellite.internal.roster.RosterMessage.Kind;
@@ -19,7 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Runs the rosters of several parents on a simulated group. {@code -Dcarousel.seeds=N} runs more random histories. */
+/** Runs the rosters of several parents on a simulated group. {@code ./carousel explore parents} runs new seeds. */
 class ParentGroupTest {
     private static final int PARENTS = 4;
     private static final SortedMap<Integer, Satellite> SATELLITES =
@@ -162,7 +163,7 @@ class ParentGroupTest {
 
     @Test
     void rostersOfAPartitionAgreeAfterRandomFailures() {
-        for (int seed = 0; seed < Integer.getInteger("carousel.seeds", 200); seed++) {
+        for (int seed : Seeds.range(0, 200)) {
             start(seed);
             Random random = new Random(seed);
             try {
