@@ -4,7 +4,9 @@ The faults of a round overlap, and the system must recover after each round. The
 their victims, their variants and their timing. It cannot determine how the hosts' processes are scheduled.
 """
 
+import math
 import random
+import time
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -106,10 +108,11 @@ class Driver:
         self._tasks = tasks
         self._scenario = scenario
 
-    def run(self, rounds: Iterable[tuple[int, list[Fault]]], min_faults: float) -> None:
-        """Runs numbered rounds until they end, or until enough faults have been injected."""
+    def run(self, rounds: Iterable[tuple[int, list[Fault]]], min_faults: float, seconds: float = math.inf) -> None:
+        """Runs numbered rounds until they end, enough faults have been injected, or the time has passed."""
+        end = time.monotonic() + seconds
         for number, faults in rounds:
-            if self.counts.total() >= min_faults:
+            if self.counts.total() >= min_faults or time.monotonic() >= end:
                 return
             roles = self._scenario.roles()
             self._tasks.log(f"round {number}: {' + '.join(f'{fault.kind.name}:{fault.role}' for fault in faults)}")
