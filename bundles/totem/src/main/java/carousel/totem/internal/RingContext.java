@@ -60,6 +60,8 @@ public final class RingContext {
     public RingId ringId = RingId.NONE;
     /** The most recently installed ring, or this node's initial ring id (Corosync's my_old_ring). */
     public RingId installedRingId = RingId.NONE;
+    /** The last ring for which this node has entered RECOVERY. No member can install a ring before all have done so. */
+    public RingId recoveredRingId = RingId.NONE;
     /** The highest ring sequence seen, unsigned. */
     public long ringSequenceMax;
     /** Members of the installed ring; empty until the first is installed. */

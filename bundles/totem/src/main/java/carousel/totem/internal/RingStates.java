@@ -168,6 +168,7 @@ final class RingStates implements RingTransitions {
     public void recover(ByteBuffer commitToken, int at) {
         RingContext.LOG.debug("entering RECOVERY state for ring {}.", context.ringId);
         moveTo(RingState.RECOVERY);
+        context.recoveredRingId = context.ringId;
         leaseKeeper.recovering(commitToken, at);
         recovery.begin(commitToken, at);
         tokenPassing.recovering();

@@ -153,10 +153,11 @@ final class FailureDetector {
     }
 
     /**
-     * Returns whether a peer reports a newer ring than the one this node has committed to. Such a ring cannot include
-     * this node.
+     * Returns whether a peer has installed a ring that cannot include this node (protocol rule U-4). That ring is newer
+     * than the one this node has committed to, or another ring with the same sequence.
      */
     boolean hasLeft(int nodeId) {
-        return Long.compareUnsigned(peers.note(nodeId).ringSequence(), context.ringId.sequence()) > 0;
+        int order = Long.compareUnsigned(peers.note(nodeId).ringSequence(), context.ringId.sequence());
+        return order > 0 || (order == 0 && !context.ringId.equals(context.recoveredRingId));
     }
 }
