@@ -399,9 +399,7 @@ public final class Failover {
                 peers.settings().evictionMillis(),
                 leaseKeeper.processId(),
                 quarantine.releases(),
-                readmission.requests(),
-                null,
-                0);
+                readmission.requests());
         if (!note.equals(published)) {
             peers.links().publish(note.encode());
         }

@@ -48,30 +48,8 @@ final class Quarantine {
                 current.remove(nodeId);
             }
         });
-        for (int i = 0; i < reachable.size(); i++) {
-            if (!peers.isCurrent(reachable.get(i))) {
-                addDecisionsOfOlderNode(reachable.get(i), current);
-            }
-        }
         logChanges(current);
         quarantined = current;
-    }
-
-    /**
-     * Adds what a node of release 0.3.0 has decided alone: its own quarantine, and that of daemons. It ignores such a
-     * daemon, so admitting the daemon here would only cause one failed merge after another.
-     */
-    private void addDecisionsOfOlderNode(int nodeId, Map<Integer, QuarantinedNode> current) {
-        RingNote note = peers.note(nodeId);
-        QuarantinedNode self = note.ownQuarantine(nodeId);
-        if (self != null) {
-            current.put(nodeId, self);
-        }
-        for (QuarantinedNode daemon : note.requests()) {
-            if (note.hasMajority() && !context.members.contains(daemon.nodeId())) {
-                current.put(daemon.nodeId(), daemon);
-            }
-        }
     }
 
     private void count(

@@ -20,11 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param gap what the node reports about a message that its ring keeps retransmitting
  * @param ringSequence the sequence number of the node's installed ring
  * @param evictionMillis the node's own eviction time
- * @param processId a value that changes when the node restarts; 0 for a node of release 0.3.0
+ * @param processId a value that changes when the node restarts
  * @param releases the nodes that an administrator of this node has released from quarantine
  * @param requests the nodes that this node wants quarantined
- * @param selfQuarantine why the node has quarantined itself, which only release 0.3.0 does, or null
- * @param selfQuarantineSeconds how much longer the links of such a node must stay healthy
  */
 record RingNote(
         boolean isFast,
@@ -37,12 +35,10 @@ record RingNote(
         long evictionMillis,
         long processId,
         List<Integer> releases,
-        List<QuarantinedNode> requests,
-        @Nullable Reason selfQuarantine,
-        int selfQuarantineSeconds) {
+        List<QuarantinedNode> requests) {
     /** The placeholder for a node that has published no note. */
     static final RingNote NONE = new RingNote(
-            false, false, false, false, false, MessageGap.Report.NONE, 0, 0, 0, List.of(), List.of(), null, 0);
+            false, false, false, false, false, MessageGap.Report.NONE, 0, 0, 0, List.of(), List.of());
 
     static final int MAX_RELEASES = 6;
     static final int MAX_REQUESTS = 8;
@@ -52,30 +48,24 @@ record RingNote(
     private static final int REQUEST_BYTES = 9;
     private static final int TRAILER_BYTES = 9;
 
-    // The flags of the header. Flags 1 and 2 stay clear: they would let release 0.3.0 evict a member early.
+    // The flags of the header. The others are reserved, and stay clear.
     private static final int MAJORITY = 4;
     private static final int DEGRADED = 8;
+
+    // The flags of a request.
     private static final int FLAPPING = 16;
     private static final int SLOW = 32;
 
-    /** Only in a request, and always with {@link #SLOW}: release 0.4.0 rejects a note that has no reason that it knows. */
+    /** Always set with {@link #SLOW}: release 0.4.0 rejects a note that has no reason that it knows. */
     private static final int LOSES_MESSAGES = 64;
 
-    // The flags of the trailer, which release 0.3.0 neither writes nor reads.
+    // The flags of the trailer.
     private static final int FAST = 1;
     private static final int DISCARDED_PROMISES = 2;
     private static final int LEFT_FOR_ITS_PATHS = 4;
     private static final int GAP_RECEIVED = 8;
     private static final int GAP_MISSING = 16;
     private static final int GAP_LEFT = GAP_RECEIVED | GAP_MISSING;
-
-    /** Returns the quarantine that the author of this note has imposed on itself, or null. */
-    @Nullable
-    QuarantinedNode ownQuarantine(int author) {
-        return selfQuarantine == null
-                ? null
-                : new QuarantinedNode(author, selfQuarantine, TimeUnit.SECONDS.toMillis(selfQuarantineSeconds));
-    }
 
     ByteBuffer encode() {
         ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES
@@ -84,12 +74,12 @@ record RingNote(
                         + TRAILER_BYTES)
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .put(VERSION)
-                .put((byte) ((hasMajority ? MAJORITY : 0) | (isDegraded ? DEGRADED : 0) | flag(selfQuarantine)))
+                .put((byte) ((hasMajority ? MAJORITY : 0) | (isDegraded ? DEGRADED : 0)))
                 .put((byte) releases.size())
                 .put((byte) requests.size())
                 .putLong(ringSequence)
                 .putInt((int) Math.min(evictionMillis, Integer.MAX_VALUE))
-                .putInt(selfQuarantineSeconds);
+                .putInt(0); // reserved
         releases.forEach(bytes::putInt);
         for (QuarantinedNode request : requests) {
             bytes.putInt(request.nodeId()).put((byte) flag(request.reason())).putInt((int)
@@ -113,10 +103,9 @@ record RingNote(
         int requestCount = Byte.toUnsignedInt(bytes.get());
         long ringSequence = bytes.getLong();
         int evictionMillis = bytes.getInt();
-        int selfQuarantineSeconds = bytes.getInt();
-        if (bytes.remaining() < Integer.BYTES * releaseCount + REQUEST_BYTES * requestCount
-                || evictionMillis < 0
-                || selfQuarantineSeconds < 0) {
+        bytes.position(bytes.position() + Integer.BYTES); // reserved
+        if (bytes.remaining() < Integer.BYTES * releaseCount + REQUEST_BYTES * requestCount + TRAILER_BYTES
+                || evictionMillis < 0) {
             return NONE;
         }
         List<Integer> releases = new ArrayList<>(releaseCount);
@@ -133,8 +122,7 @@ record RingNote(
             }
             requests.add(new QuarantinedNode(nodeId, reason, TimeUnit.SECONDS.toMillis(seconds)));
         }
-        boolean hasTrailer = bytes.remaining() >= TRAILER_BYTES;
-        int trailerFlags = hasTrailer ? bytes.get() : 0;
+        int trailerFlags = bytes.get();
         return new RingNote(
                 (trailerFlags & FAST) != 0,
                 (flags & MAJORITY) != 0,
@@ -144,11 +132,9 @@ record RingNote(
                 gap(trailerFlags),
                 ringSequence,
                 evictionMillis,
-                hasTrailer ? bytes.getLong() : 0,
+                bytes.getLong(),
                 releases,
-                requests,
-                reason(flags & (FLAPPING | SLOW)),
-                selfQuarantineSeconds);
+                requests);
     }
 
     private int gapFlags() {
@@ -169,10 +155,7 @@ record RingNote(
         };
     }
 
-    private static int flag(@Nullable Reason reason) {
-        if (reason == null) {
-            return 0;
-        }
+    private static int flag(Reason reason) {
         return switch (reason) {
             case FLAPPING -> FLAPPING;
             case SLOW -> SLOW;

@@ -23,11 +23,7 @@ class RingNoteTest {
             3000,
             -77,
             Collections.nCopies(RingNote.MAX_RELEASES, 7),
-            Collections.nCopies(RingNote.MAX_REQUESTS, new QuarantinedNode(9, Reason.LOSES_MESSAGES, 10_000)),
-            Reason.SLOW,
-            320);
-
-    private static final int TRAILER_BYTES = 9;
+            Collections.nCopies(RingNote.MAX_REQUESTS, new QuarantinedNode(9, Reason.LOSES_MESSAGES, 10_000)));
 
     @Test
     void longestNoteFitsIntoAReportAndRoundTrips() {
@@ -39,7 +35,7 @@ class RingNoteTest {
 
     @Test
     void ignoresTruncatedNotesAndOtherVersions() {
-        for (int length = 0; length < LONGEST.encode().remaining() - TRAILER_BYTES; length++) {
+        for (int length = 0; length < LONGEST.encode().remaining(); length++) {
             assertEquals(RingNote.NONE, RingNote.decode(LONGEST.encode().limit(length)));
         }
         assertEquals(RingNote.NONE, RingNote.decode(LONGEST.encode().put(0, (byte) 2)));
@@ -52,17 +48,5 @@ class RingNoteTest {
         int reasonAt = 20 + Integer.BYTES * RingNote.MAX_RELEASES + Integer.BYTES;
 
         assertEquals(32, bytes.get(reasonAt) & (16 | 32));
-    }
-
-    /** Release 0.3.0 sets the header's flags 1 and 2 for its own fast eviction, which has no lease. */
-    @Test
-    void neitherHonoursNorSetsTheFastEvictionFlagsOfTheEarlierRelease() {
-        ByteBuffer bytes = LONGEST.encode();
-        assertEquals(0, bytes.get(1) & 3);
-
-        RingNote older = RingNote.decode(bytes.put(1, (byte) (bytes.get(1) | 3)).limit(bytes.limit() - TRAILER_BYTES));
-
-        assertEquals(List.of(false, false), List.of(older.isFast(), older.hasDiscardedPromises()));
-        assertEquals(new QuarantinedNode(4, Reason.SLOW, 320_000), older.ownQuarantine(4));
     }
 }
