@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Uses the consoles of a ring in which node 1 runs this release and node 2 runs release 0.2.0. */
+/** Uses the consoles of a ring in which node 1 runs this release and node 2 runs release 0.4.0. */
 @Soak.Slice2
 class ConsoleUpgradeIT {
     @Test
@@ -22,7 +22,7 @@ class ConsoleUpgradeIT {
         Optional<String> missing = NamespaceRing.missing(0).or(Browser::missing);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         Path earlier = directory.resolve("earlier");
-        EarlierDistribution.FULL_0_2.unpack(earlier);
+        EarlierDistribution.FULL_0_4.unpack(earlier);
         NamespaceRing ring = NamespaceRing.started(
                 Path.of(System.getProperty("full.dir")), directory, 0, 2, (unused, id) -> {}, "--token", "5000");
         NodeProcess old = null;
@@ -33,8 +33,7 @@ class ConsoleUpgradeIT {
             try (Browser page = new Browser(ring.node(1), directory)) {
                 logIn(page, ring.node(1));
                 page.press("node2");
-                page.awaitText("Version 0.2.0");
-                page.awaitText("No data from node2: The node runs release 0.2.0.");
+                page.awaitText("Version 0.4.0");
                 page.press("debug");
                 page.press("Confirm");
                 page.awaitText("Done: ");
@@ -48,7 +47,7 @@ class ConsoleUpgradeIT {
                 page.awaitText("formed; joined: node2");
                 page.press("overview");
                 page.press("Stop node1");
-                page.press("Do it");
+                page.press("Confirm");
                 assertEquals(0, ring.node(1).awaitExit());
             }
         } finally {

@@ -1,7 +1,5 @@
 package carousel.itests.upgrade;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.CorosyncCluster;
@@ -23,12 +21,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Upgrades three nodes under load from release 0.3.0, which has no quorum lease, and rolls all of them back. The lease
- * must begin and end without a gap in the quorum of the running nodes.
+ * Upgrades three nodes under load from release 0.4.0, and rolls all of them back. The lease must hold throughout,
+ * without a gap in the quorum of the running nodes.
  */
 @Timeout(400)
 class LeaseUpgradeIT {
-    private static final EarlierDistribution RELEASE = EarlierDistribution.FULL_0_3;
+    private static final EarlierDistribution RELEASE = EarlierDistribution.FULL_0_4;
 
     @TempDir
     Path directory;
@@ -65,29 +63,17 @@ class LeaseUpgradeIT {
     }
 
     @Test
-    void leaseBeginsWithTheLastUpgradeAndEndsWithTheFirstRollback() throws Exception {
-        replace(1, cluster::upgrade);
-        awaitGuarantee("timeouts", 1);
-        assertStandbyNamesTheOlderNodes();
-        isolateNodeTwo();
-        replace(2, cluster::upgrade);
-        awaitGuarantee("timeouts", 1, 2);
-        isolateNodeTwo();
-        replace(3, cluster::upgrade);
-        awaitGuarantee("lease", 1, 2, 3);
-
-        replace(1, cluster::rollBack);
-        awaitGuarantee("timeouts", 2, 3);
-        replace(2, cluster::rollBack);
-        awaitGuarantee("timeouts", 3);
-        replace(3, cluster::rollBack);
+    void leaseHoldsThroughAnUpgradeAndARollback() throws Exception {
+        for (int id = 1; id <= 3; id++) {
+            replace(id, cluster::upgrade);
+            if (id < 3) {
+                isolateNodeTwo();
+            }
+        }
+        for (int id = 1; id <= 3; id++) {
+            replace(id, cluster::rollBack);
+        }
         cluster.stopAll();
-    }
-
-    private void assertStandbyNamesTheOlderNodes() {
-        String error = assertThrows(IOException.class, () -> cluster.node(1).shell("cluster standby"))
-                .getMessage();
-        assertTrue(error.contains(": node2, node3.") && error.contains("older release"), error);
     }
 
     private interface Replacement {
@@ -102,17 +88,13 @@ class LeaseUpgradeIT {
             first.assertAlwaysQuorate();
             second.assertAlwaysQuorate();
         }
+        for (NodeProcess node : cluster.nodes()) {
+            Doctor.awaitGuarantee(node, "lease");
+        }
     }
 
-    /** Node 3 runs the release, which takes "port unreachable" for an exit. Node 1 must delay their common ring. */
     private void isolateNodeTwo() throws IOException, InterruptedException {
         RejectingFirewall.assertQuorumsDoNotOverlap(network, 2, quorumPeer);
         cluster.awaitAllMembers();
-    }
-
-    private void awaitGuarantee(String guarantee, int... ids) throws InterruptedException {
-        for (int id : ids) {
-            Doctor.awaitGuarantee(cluster.node(id), guarantee);
-        }
     }
 }

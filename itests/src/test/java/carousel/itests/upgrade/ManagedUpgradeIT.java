@@ -35,17 +35,17 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows docs/operating/upgrading.md with a managed, encrypted cluster that release 0.3.0 has created. The nodes have
+ * Follows docs/operating/upgrading.md with a managed, encrypted cluster that release 0.4.0 has created. The nodes have
  * a cluster-wide bundle and setting, applications, changed backends, and locks and maps in data directories.
  */
 @Soak.Slice9
 @Timeout(600)
 class ManagedUpgradeIT {
-    private static final EarlierDistribution RELEASE = EarlierDistribution.FULL_0_3;
+    private static final EarlierDistribution RELEASE = EarlierDistribution.FULL_0_4;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final List<Integer> ALL = List.of(1, 2, 3);
     private static final Path RELEASED_BLOCKS = Path.of(System.getProperty("carousel.program"))
-            .resolveSibling("cnf/released/carousel/carousel.blocks/0.3.0/carousel.blocks-0.3.0.jar");
+            .resolveSibling("cnf/released/carousel/carousel.blocks/0.4.0/carousel.blocks-0.4.0.jar");
 
     /** Real-time scheduling would starve concurrent tests, and a loaded machine needs a longer token timeout. */
     private static final String SECTIONS = """
@@ -228,7 +228,7 @@ class ManagedUpgradeIT {
         openLedgers(List.of(id));
         for (String bundle : List.of("engine", "blocks")) {
             String version = awaitMatch(id, "lb -s", "\\|carousel\\." + bundle + " \\((\\S+)\\)");
-            assertEquals(runsRelease, version.equals("0.3.0"), bundle + " " + version);
+            assertEquals(runsRelease, version.equals("0.4.0"), bundle + " " + version);
         }
         assertRingSequenceRose(id);
         acquireLock(id);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Upgrades a cluster node by node from each release, as docs/operating/upgrading.md describes, and rolls one node back.
+ * Upgrades a cluster node by node, as docs/operating/upgrading.md describes, and rolls one node back.
  * The other nodes must stay quorate and lose no message.
  */
 @Soak.Slice10
@@ -76,6 +76,7 @@ class RollingUpgradeIT {
                 new NodeProcess(earlier, home, List.of(), "-c", configuration.toString(), "--node", "node" + id));
     }
 
+    /** The ring's own protocol is Corosync's, so it works even with the first release. */
     @Test
     void upgradesNodesUnderLoadAndRollsOneBack() throws Exception {
         EarlierDistribution release = EarlierDistribution.MINIMAL_0_1;
@@ -89,7 +90,7 @@ class RollingUpgradeIT {
 
     @Test
     void builtInServicesOfBothVersionsCooperateDuringAnUpgrade() throws Exception {
-        EarlierDistribution release = EarlierDistribution.FULL_0_2;
+        EarlierDistribution release = EarlierDistribution.FULL_0_4;
         start(release, "maglev {\npool {\nweb {\nbackends: 10.77.0.1\n}\n}\n}\n", home -> {
             Path key = Files.writeString(home.resolve("etc/administration.key"), "a key for this test\n".repeat(16));
             Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("r--------"));

@@ -8,7 +8,7 @@ import java.util.SortedMap;
  *
  * @param links the number of links between each two nodes; each link is a network of its own
  * @param daemons the nodes that behave like Corosync daemons: Corosync's timing, and none of Carousel's extensions
- * @param olderNodes the nodes that run the Totem and knet bundles of release 0.3.0
+ * @param olderNodes the nodes that run the Totem and knet bundles of release 0.4.0
  * @param votes the votes of every node, by node id
  * @param baseTokenMillis {@code totem.token} as it is written in the file, without the coefficient
  * @param times the eviction times that the nodes use
@@ -22,17 +22,11 @@ public record LinkLayer(
         long baseTokenMillis,
         EvictionTimes times,
         long quarantineMillis) {
-    /** Release 0.3.0 doubles the quarantine time, up to this factor. */
-    private static final int MAX_OLDER_BACKOFF = 32;
-
-    /** The quarantine of a node that loses messages doubles too, up to this factor. */
+    /** The quarantine of a node that loses messages doubles, up to this factor. */
     private static final int MAX_BACKOFF = 16;
 
     /** Returns the longest time for which a node with healthy links can stay in quarantine. */
     public long maxHoldDownMillis(boolean hadMessageFilter) {
-        if (!olderNodes.isEmpty()) {
-            return MAX_OLDER_BACKOFF * quarantineMillis;
-        }
         return hadMessageFilter ? MAX_BACKOFF * quarantineMillis : quarantineMillis;
     }
 
@@ -41,9 +35,9 @@ public record LinkLayer(
         return times.longestMillis() + Math.max(baseTokenMillis / 20, 120) + Math.max(baseTokenMillis / 5, 200);
     }
 
-    /** Returns whether a node runs this version with adaptive failure detection. */
-    public boolean isCurrent(int nodeId) {
-        return !daemons.contains(nodeId) && !olderNodes.contains(nodeId);
+    /** Returns whether a node runs Carousel, and so takes part in the lease. */
+    public boolean isCarousel(int nodeId) {
+        return !daemons.contains(nodeId);
     }
 
     /** Returns whether the cluster has daemons or older nodes. */

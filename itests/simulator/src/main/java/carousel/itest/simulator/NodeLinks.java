@@ -120,14 +120,6 @@ final class NodeLinks implements KnetListener {
     }
 
     @Override
-    @SuppressWarnings("deprecation") // The engine of release 0.3.0 passes this call to its ring.
-    public void hostGone(int hostId) {
-        if (totem != null && isOlder()) {
-            totem.memberGone(hostId);
-        }
-    }
-
-    @Override
     public void connectivityChanged() {
         if (totem != null) {
             totem.connectivityChanged();

@@ -39,11 +39,7 @@ final class NodeNetwork implements TotemNetwork {
     @Override
     public void unicast(int nodeId, ByteBuffer datagram) {
         byte[] bytes = copy(datagram);
-        // A quarantined node of release 0.3.0 broadcasts by sending a copy to each member. The checker must count only
-        // one.
-        if (nodeId == node.id() || Header.type(SimulatedNetwork.littleEndian(bytes), 0) != MessageType.MCAST) {
-            simulation.sent(node, bytes);
-        }
+        simulation.sent(node, bytes);
         if (knet == null) {
             simulation.network.unicast(node, nodeId, bytes);
         } else {

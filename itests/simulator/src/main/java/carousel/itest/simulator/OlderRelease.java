@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/** Loads the Totem and knet bundles of release 0.3.0 from the simulator's resources. They use this build's API. */
+/** Loads the Totem and knet bundles of release 0.4.0 from the simulator's resources. They use this build's API. */
 final class OlderRelease extends ClassLoader {
-    private static final List<String> JARS = List.of("carousel.totem-0.3.0.jar", "carousel.knet-0.3.0.jar");
+    private static final List<String> JARS = List.of("carousel.totem-0.4.0.jar", "carousel.knet-0.4.0.jar");
     private static final OlderRelease LOADER = new OlderRelease();
 
     /** The files of the jars, by path. */
@@ -37,7 +37,7 @@ final class OlderRelease extends ClassLoader {
                     .getMethod("bindTransport", TransportProvider.class, Map.class)
                     .invoke(component, transport, Map.of());
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("The knet of release 0.3.0 did not accept the simulated transport", e);
+            throw new IllegalStateException("The knet of release 0.4.0 did not accept the simulated transport", e);
         }
         return (KnetFactory) component;
     }
@@ -46,7 +46,7 @@ final class OlderRelease extends ClassLoader {
         try {
             return LOADER.loadClass(className).getConstructor().newInstance();
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(className + " of release 0.3.0 cannot be created", e);
+            throw new IllegalStateException(className + " of release 0.4.0 cannot be created", e);
         }
     }
 

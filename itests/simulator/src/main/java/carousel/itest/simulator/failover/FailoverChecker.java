@@ -43,7 +43,7 @@ public final class FailoverChecker implements RunObserver {
     /** Whether a join message has listed a failed node since all nodes were last in one ring. */
     private boolean hasAccusation;
 
-    /** Whether the first such message came from a daemon or an older node that has had a consensus timeout. */
+    /** Whether the first such message came from a daemon that has had a consensus timeout. */
     private boolean isTimeoutOfOtherSoftware;
 
     private FailoverChecker(Simulation simulation, LinkLayer layer, TotemSettings settings) {
@@ -120,10 +120,6 @@ public final class FailoverChecker implements RunObserver {
         if (history.canAffectHealthyNodes() || isTimeoutOfOtherSoftware) {
             return;
         }
-        if (layer.olderNodes().contains(node.id()) && node.status().members().equals(List.of(node.id()))) {
-            // Release 0.3.0 adds up the pauses of its peers, and then leaves by itself.
-            return;
-        }
         if (history.blameless().contains(node)) {
             String reason =
                     history.pauseMillis(node) > 0 ? "none of its pauses reached the token timeout" : "it had no fault";
@@ -138,13 +134,13 @@ public final class FailoverChecker implements RunObserver {
     }
 
     /**
-     * Records which node starts an eviction. Daemons and release 0.3.0 accuse a member at their first consensus
-     * timeout, even if several short pauses explain it. Totem then forms no ring with both nodes.
+     * Records which node starts an eviction. Daemons accuse a member at their first consensus timeout, even if several
+     * short pauses explain it. Totem then forms no ring with both nodes.
      */
     private void sent(int from, ByteBuffer datagram) {
         if (!hasAccusation && Header.type(datagram, 0) == MessageType.JOIN && Join.failedEntries(datagram, 0) > 0) {
             hasAccusation = true;
-            isTimeoutOfOtherSoftware = !layer.isCurrent(from)
+            isTimeoutOfOtherSoftware = !layer.isCarousel(from)
                     && simulation.node(from).totem().statistics().getOrDefault(RingCounter.CONSENSUS_TIMEOUTS, 0L) > 0;
         }
     }
@@ -154,12 +150,6 @@ public final class FailoverChecker implements RunObserver {
         if (!layer.daemons().contains(node.id())
                 || history.hadStartOrStop()
                 || !history.isIsolated(node, ring.members())) {
-            return;
-        }
-        // Release 0.3.0 takes a rejected packet for an exit, and only a node of this version delays that eviction.
-        if (history.hadFirewall()
-                && ring.members().stream().anyMatch(layer.olderNodes()::contains)
-                && ring.members().stream().noneMatch(layer::isCurrent)) {
             return;
         }
         // The token timer may have started one hold time before the fault.

@@ -55,7 +55,6 @@ final class FaultHistory {
     private final BitSet longPauses = new BitSet();
     private final BitSet suspended = new BitSet();
     private boolean hadNetworkFault;
-    private boolean hadFirewall;
     private boolean hadPartialFault;
     private boolean hadStartOrStop = true;
     private double fastestClockRate = 1;
@@ -177,7 +176,6 @@ final class FaultHistory {
     private void evaluate() {
         isOutdated = false;
         hadNetworkFault |= hasNetworkFault();
-        hadFirewall |= simulation.network.paths.hasFirewall();
         FaultGraph now = new FaultGraph(votes);
         FaultGraph cutsAndPauses = new FaultGraph(votes);
         stopped.stream().forEach(now::addNode);
@@ -227,7 +225,6 @@ final class FaultHistory {
         longPauses.clear();
         suspended.clear();
         hadNetworkFault = false;
-        hadFirewall = false;
         hadPartialFault = false;
         hadStartOrStop = false;
         firstFaultMillis = NEVER;
@@ -332,10 +329,6 @@ final class FaultHistory {
      */
     boolean canAffectHealthyNodes() {
         return isMixed && (hadNetworkFault || hadStartOrStop);
-    }
-
-    boolean hadFirewall() {
-        return hadFirewall;
     }
 
     boolean hadStartOrStop() {

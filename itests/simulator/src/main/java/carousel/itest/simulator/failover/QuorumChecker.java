@@ -159,7 +159,7 @@ final class QuorumChecker {
 
     /** Decides from the scenario, and not from what the node reports, whether its ring must use the lease. */
     private boolean needsLease(SimulatedNode node) {
-        return node.members().stream().allMatch(layer::isCurrent);
+        return node.members().stream().allMatch(layer::isCarousel);
     }
 
     /** Checks W-6, and W-7 for the quorum. */
@@ -189,7 +189,7 @@ final class QuorumChecker {
     }
 
     private void notePublishedOverlap(SimulatedNode node) {
-        if (layer.isCurrent(node.id())) {
+        if (layer.isCarousel(node.id())) {
             FailoverTimes times = node.totem().lease().times();
             publishedOverlapMillis = Math.max(publishedOverlapMillis, times.overlapMillis());
         }
@@ -198,14 +198,14 @@ final class QuorumChecker {
     /** Checks V-2. */
     private void checkOverlap(Answers answers) {
         SimulatedNode node = answers.node;
-        Answers rival = answers.last.quorate() && !layer.olderNodes().contains(node.id()) ? rivalOf(answers) : null;
+        Answers rival = answers.last.quorate() ? rivalOf(answers) : null;
         if (rival == null || node.isPaused()) {
             answers.overlapSinceMillis = NEVER;
             return;
         }
         answers.overlapSinceMillis = Math.min(answers.overlapSinceMillis, simulation.nowMillis());
         long overlapMillis =
-                layer.isCurrent(node.id()) ? node.totem().lease().times().overlapMillis() : publishedOverlapMillis;
+                layer.isCarousel(node.id()) ? node.totem().lease().times().overlapMillis() : publishedOverlapMillis;
         if (simulation.nowMillis() - answers.overlapSinceMillis
                 > history.onSlowestClockMillis(overlapMillis) + history.pauseMillis(node)) {
             throw violation("V-2: for more than the published overlap of " + overlapMillis + " ms, isolated "
@@ -213,13 +213,13 @@ final class QuorumChecker {
         }
     }
 
-    /** Returns a quorate node whose view has a node of this version, and from which the given node is isolated. */
+    /** Returns a quorate node whose view has a Carousel node, and from which the given node is isolated. */
     private @Nullable Answers rivalOf(Answers answers) {
         for (Answers other : nodes) {
             if (other.last.quorate()
                     && !other.last.ring().equals(answers.last.ring())
                     && isLeftBehind(answers.node, answers.last, other.last)
-                    && other.last.members().stream().anyMatch(layer::isCurrent)
+                    && other.last.members().stream().anyMatch(layer::isCarousel)
                     && history.isIsolated(answers.node, other.last.members())) {
                 return other;
             }

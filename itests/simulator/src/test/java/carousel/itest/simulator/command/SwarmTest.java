@@ -16,20 +16,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Many simulations with mixed faults; {@code -Dtotem.swarm.seeds=N} and {@code -Dtotem.swarm.first=S} for more, or
- * {@code ./carousel simulate --seeds N}.
+ * Many simulations with mixed faults and fixed seeds. {@code ./carousel explore} runs new ones.
  */
 class SwarmTest {
     @Test
     void propertiesHoldForRandomSeeds() {
-        ProgramRun run = ProgramRun.of(
-                "--seeds", System.getProperty("totem.swarm.seeds", "30"),
-                "--first", System.getProperty("totem.swarm.first", "100001"));
+        ProgramRun run = ProgramRun.of("--seeds", "30", "--first", "100001");
         assertEquals(0, run.status(), run.toString());
         assertTrue(run.out().endsWith("every property held" + System.lineSeparator()), run.toString());
     }
 
-    /** With faults of nodes, satellites and the connections between them; CI runs 550 others. */
+    /** With faults of nodes, satellites and the connections between them; .ci/idle-checks runs more. */
     @Test
     void satellitesReceiveTheSameMessagesAsTheirParents() {
         ProgramRun run = ProgramRun.of("--satellites", "6", "--seeds", "15", "--minutes", "0.4", "--first", "200001");

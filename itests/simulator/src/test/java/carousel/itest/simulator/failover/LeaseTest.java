@@ -97,19 +97,20 @@ class LeaseTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"daemons 3", "daemons 2 3", "older 1", "older 3", "older 1; daemons 3"})
+    @ValueSource(strings = {"daemons 3", "daemons 2 3", "older 1; daemons 3"})
     void mixedRingWaitsForCorosyncsTimeoutsDespiteAFirewall(String others) throws PlanFormatException {
         LinkRun run = LinkRun.of(others + "; seconds 35; at 20 reject 3 drop-outgoing");
 
         assertTrue(run.ringMillis(0, 1, 2) >= 20_000 + COROSYNC_MILLIS, run::toString);
     }
 
-    /** This also shows that the simulated firewall reports closed ports, and that older nodes run the released code. */
-    @Test
-    void onlyOlderNodesTakeAFirewallForAnExit() throws PlanFormatException {
-        LinkRun run = LinkRun.of("older 1 2 3; seconds 30; at 20 reject 3 drop-outgoing");
+    @ParameterizedTest
+    @ValueSource(strings = {"older 1", "older 3"})
+    void leaseCoversARingWithThePreviousRelease(String older) throws PlanFormatException {
+        LinkRun run = LinkRun.of(older + "; seconds 30; at 20 reject 3 drop-outgoing");
 
-        assertTrue(run.ringMillis(0, 1, 2) < run.lossMillis(3) - 1000, run::toString);
+        assertTrue(run.lossMillis(3) <= run.ringMillis(0, 1, 2) + 10, run::toString);
+        assertTrue(run.ringMillis(0, 1, 2) < 20_000 + COROSYNC_MILLIS, run::toString);
     }
 
     @Test

@@ -91,10 +91,9 @@ class QuarantineTest {
         assertTrue(run.ringMillis(85_000, 1, 2, 3) < 85_000 + RETURN_MILLIS, run::toString);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"daemons 1", "older 1"})
-    void mixedRingQuarantinesNoNode(String others) throws PlanFormatException {
-        LinkRun run = LinkRun.of(others + "; set quarantine_time 60000; seconds 95" + outages("3", 3, 12, 25));
+    @Test
+    void ringWithADaemonQuarantinesNoNode() throws PlanFormatException {
+        LinkRun run = LinkRun.of("daemons 1; set quarantine_time 60000; seconds 95" + outages("3", 3, 12, 25));
 
         assertTrue(run.ringMillis(82_000, 1, 2, 3) < 82_000 + RETURN_MILLIS, run::toString);
     }
