@@ -85,12 +85,6 @@ public final class StateAgreement {
     /** The balancers in the process group. Observers, such as clients that joined the group, are excluded. */
     private List<GroupMember> members = List.of();
 
-    /**
-     * The members that {@link #view} hashes: the balancers and, if any balancer runs release 0.2.0, also the clients
-     * that joined the group only to observe it.
-     */
-    private List<GroupMember> viewMembers = List.of();
-
     private final HealthVotes votes = new HealthVotes();
     private final ChangeHistory history = new ChangeHistory();
 
@@ -204,12 +198,9 @@ public final class StateAgreement {
      * Applies a membership change of the process group.
      *
      * @param now the balancers in the group
-     * @param commonView the balancers and, if any of them runs release 0.2.0, also the clients that only observe the
-     *     group
      */
-    public void membershipChanged(List<GroupMember> now, List<GroupMember> commonView, boolean memberJoined) {
+    public void membershipChanged(List<GroupMember> now, boolean memberJoined) {
         members = List.copyOf(now);
-        viewMembers = List.copyOf(commonView);
         votes.retainOnly(now);
         if (memberJoined || states != null) {
             states = new HashMap<>();
@@ -248,7 +239,6 @@ public final class StateAgreement {
     /** Clears the membership after this node has left the group. */
     public void left() {
         members = List.of();
-        viewMembers = List.of();
         states = null;
         votes.retainOnly(List.of());
     }
@@ -256,7 +246,7 @@ public final class StateAgreement {
     /** Returns a hash of the members that is the same on every JVM. */
     private int view() {
         int view = 1;
-        for (GroupMember member : viewMembers) {
+        for (GroupMember member : members) {
             view = 31 * (31 * view + member.nodeId()) + member.processId();
         }
         return view;
@@ -273,12 +263,8 @@ public final class StateAgreement {
             apply(sender, message.get());
         } else if (message.get() instanceof State state && state.view() == view()) {
             awaited.put(sender, state);
-            if (awaited.size() == viewMembers.size()) {
+            if (awaited.size() == members.size()) {
                 settle(awaited);
-            } else if (awaited.size() == members.size()) {
-                // All balancers have sent their state, but those of release 0.2.0 also wait for clients that only
-                // observe the group. The Settle message makes every balancer stop waiting.
-                group.accept(BalancerMessages.encode(new Settle(view())));
             }
         } else if (message.get() instanceof Health health) {
             awaited.computeIfPresent(sender, (member, state) -> with(state, health.results()));

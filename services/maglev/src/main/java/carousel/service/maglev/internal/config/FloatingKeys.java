@@ -28,8 +28,6 @@ public final class FloatingKeys {
     private static final int MAX_WEIGHT = 253;
     private static final int MAX_REPEAT = 100;
     private static final Pattern WEIGHT = Pattern.compile("[+-]?[0-9]{1,3}");
-    private static final Pattern NEWER_THAN_030 = Pattern.compile("vip\\.[^.]+\\.other_ports|floating\\.[^.]+\\."
-            + "((addr|interface|weight)\\..+|reverse|preempt_nodes|garp_.+|verify_link)");
     private static final Pattern NEWER_THAN_040 = Pattern.compile("floating\\.[^.]+\\.(quorum|whole)");
     private static final Pattern PREFIX_LENGTH = Pattern.compile("[1-9][0-9]{0,2}");
     private static final Pattern APPLICATION = Pattern.compile("[!-~]{0,255}");
@@ -111,11 +109,6 @@ public final class FloatingKeys {
         this.keys = keys;
         this.checks = checks;
         this.virtualAddresses = virtualAddresses;
-    }
-
-    /** Returns whether a balancer of release 0.3.0 rejects a configuration with this key. */
-    public static boolean isNewerThan030(String key) {
-        return NEWER_THAN_030.matcher(key).matches();
     }
 
     /** Describes a setting that a balancer of release 0.4.0 rejects. {@code sections} is the result of the keys. */

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Reads typed values from the replicated keys, and rejects unknown keys. Booleans must be {@code yes} or {@code no}, as
- * in release 0.3.0; {@link MapKeys#replicated} converts the other spellings.
+ * Reads typed values from the replicated keys, and rejects unknown keys. Booleans must be {@code yes} or {@code no};
+ * {@link MapKeys#replicated} converts the other spellings.
  */
 final class KeyReader extends ValueReader<InvalidConfigurationException> {
     private static final String PREFIX = "maglev.";

@@ -43,15 +43,15 @@ public final class MapKeys {
     public static final String HOOK = HOOK_PROGRAM.name();
 
     /**
-     * Nodes of release 0.2.0 reject a configuration with an unknown key. The key {@code pool.POOL.fallback} is
-     * therefore replicated under its deprecated name, {@code pool.POOL.last_resort}.
+     * The key {@code pool.POOL.fallback} is replicated under its deprecated name, {@code pool.POOL.last_resort}, as
+     * in release 0.4.0.
      */
     static final String REPLICATED_FALLBACK = "last_resort";
 
     private static final Pattern FALLBACK_KEY = Pattern.compile("(pool\\.[^.]+\\.)fallback");
     private static final Pattern REPLICATED_FALLBACK_KEY = Pattern.compile("(pool\\.[^.]+\\.)" + REPLICATED_FALLBACK);
 
-    /** The keys that {@link KeyReader#flag} reads. Release 0.3.0 accepts only {@code yes} and {@code no} for them. */
+    /** The keys that {@link KeyReader#flag} reads. They are replicated as {@code yes} or {@code no}. */
     private static final Pattern BOOLEAN_KEY = Pattern.compile(
             "persistent|check\\.[^.]+\\.verify|vip\\.[^.]+\\.(conn|frag)|floating\\.[^.]+\\.(preempt|verify_link)"
                     + "|pool\\.[^.]+\\.snat");

@@ -69,15 +69,14 @@ public final class BackendChange {
     /**
      * Translates the change into keys.
      *
-     * @param hasOldNodes whether release 0.2.0 must accept the result
      * @throws IllegalArgumentException if no backend matches
      */
-    Plan plan(MaglevSettings configuration, SortedMap<String, String> keys, boolean hasOldNodes) {
+    Plan plan(MaglevSettings configuration, SortedMap<String, String> keys) {
         SortedMap<String, Optional<String>> changes = new TreeMap<>();
         List<String> lines = new ArrayList<>();
         for (PoolSettings pool : configuration.pools().values()) {
             String listKey = "pool." + pool.name() + ".backends";
-            List<String> listed = new ArrayList<>(PoolKeys.listedNames(keys.getOrDefault(listKey, "")));
+            List<String> listed = PoolKeys.listedNames(keys.getOrDefault(listKey, ""));
             for (BackendSettings backend : selected(pool)) {
                 String ownKey = "pool." + pool.name() + ".backend." + backend.name() + "." + key;
                 if (isDefault && listed.contains(backend.name())) {
@@ -85,10 +84,6 @@ public final class BackendChange {
                     changes.put(ownKey, Optional.empty());
                 } else {
                     changes.put(ownKey, Optional.of(value));
-                    if (hasOldNodes && listed.remove(backend.name())) {
-                        // Release 0.2.0 rejects keys for a listed backend. The name stays, so no flow moves.
-                        changes.put(listKey, Optional.of(String.join(" ", listed)));
-                    }
                 }
                 lines.add(describe(pool, backend));
             }

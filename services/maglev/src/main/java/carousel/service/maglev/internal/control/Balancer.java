@@ -24,7 +24,6 @@ import carousel.service.maglev.internal.agreement.SlowStart;
 import carousel.service.maglev.internal.agreement.SlowStartTimers;
 import carousel.service.maglev.internal.agreement.StateAgreement;
 import carousel.service.maglev.internal.config.ConfigurationParser;
-import carousel.service.maglev.internal.config.EarlierRelease;
 import carousel.service.maglev.internal.config.FloatingKeys;
 import carousel.service.maglev.internal.config.InvalidConfigurationException;
 import carousel.service.maglev.internal.config.MaglevSettings;
@@ -73,10 +72,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     /** The number of polls between two retries of a failed data plane. */
     private static final int POLLS_PER_RETRY = 2;
 
-    /**
-     * How long a state exchange waits for all members. A member on a node of release 0.2.0 may be an ordinary client,
-     * which never sends its state.
-     */
+    /** How long a state exchange waits for a member that cannot send its state. */
     private static final long STATE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final String HASH_KEY = "hash_key";
@@ -106,9 +102,6 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     private long writtenVersion;
     private String problem = "";
     private int pollCount;
-
-    /** Whether a member of the group runs release 0.2.0. */
-    private boolean hasOldNodes;
 
     /**
      * Creates a balancer, and joins the group if the map has keys.
@@ -221,20 +214,17 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
         if (current == null) {
             return;
         }
-        hasOldNodes = change.hasOldNodes();
         List<GroupMember> balancers = change.participants().members();
         if (balancers.stream().noneMatch(member -> member.nodeId() == nodeId)) {
             current.left();
-            elector.membershipChanged(List.of(), false);
-        } else if (change.concernsParticipants()) {
-            if (change.changesParticipants()) {
-                installer
-                        .drainingFlows()
-                        .membershipChanged(
-                                balancers.stream().map(GroupMember::nodeId).collect(Collectors.toSet()));
-                elector.membershipChanged(balancers, hasOldNodes);
-            }
-            current.membershipChanged(balancers, change.commonView(), change.startsStateExchange());
+            elector.membershipChanged(List.of());
+        } else if (change.changesParticipants()) {
+            installer
+                    .drainingFlows()
+                    .membershipChanged(
+                            balancers.stream().map(GroupMember::nodeId).collect(Collectors.toSet()));
+            elector.membershipChanged(balancers);
+            current.membershipChanged(balancers, change.startsStateExchange());
             stateTimeout.start(STATE_TIMEOUT_NANOS);
         } else if (!change.all().joined().isEmpty() && !stateForObservers.isRunning()) {
             // delayed, so that clients that join often cannot flood the ring
@@ -257,7 +247,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
         if (current != null) {
             LOG.warn("This node lost its membership in the balancer group and will rejoin: {}", reason);
             current.left();
-            elector.membershipChanged(List.of(), false);
+            elector.membershipChanged(List.of());
         }
     }
 
@@ -297,14 +287,6 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
             reportProblem(e.reason());
             return;
         }
-        Optional<String> tooNew =
-                hasOldNodes && EarlierRelease.rejectedKey(agreed.keys()).isEmpty()
-                        ? EarlierRelease.rejectedKey(desired)
-                        : Optional.empty();
-        Optional<String> newerThan030 = elector.hasRelease030()
-                        && agreed.keys().keySet().stream().noneMatch(FloatingKeys::isNewerThan030)
-                ? desired.keySet().stream().filter(FloatingKeys::isNewerThan030).findFirst()
-                : Optional.empty();
         Optional<String> newerThan040 = elector.hasRelease040()
                         && FloatingKeys.newerThan040(
                                         agreed.keys().keySet(),
@@ -312,14 +294,8 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
                                 .isEmpty()
                 ? FloatingKeys.newerThan040(desired.keySet(), wanted.floating())
                 : Optional.empty();
-        if (tooNew.isPresent()) {
-            reportProblem("A balancer runs release 0.2.0, which would reject " + MapKeys.PREFIX + tooNew.get()
-                    + ". The change will be applied when all balancers are upgraded.");
-        } else if (newerThan030.isPresent()) {
-            reportProblem("A balancer runs release 0.3.0, which would reject " + MapKeys.PREFIX + newerThan030.get()
-                    + ". The change will be applied when all balancers are upgraded.");
-        } else if (newerThan040.isPresent()) {
-            reportProblem("A balancer runs release 0.4.0 or earlier, which would reject " + MapKeys.PREFIX
+        if (newerThan040.isPresent()) {
+            reportProblem("A balancer runs release 0.4.0, which would reject " + MapKeys.PREFIX
                     + newerThan040.get() + ". The change will be applied when all balancers are upgraded.");
         } else if (isQuorate.getAsBoolean()) {
             current.propose(changes);
@@ -352,7 +328,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
             throw new IllegalStateException("The balancers have not agreed on a configuration yet. Try again.");
         }
         BackendChange.Plan plan =
-                change.plan(current.configuration(), current.agreed().keys(), hasOldNodes);
+                change.plan(current.configuration(), current.agreed().keys());
         CompletableFuture<Void> applied = pendingChanges.await(plan.keys(), current.agreed());
         if (!applied.isDone()) {
             current.propose(plan.keys());

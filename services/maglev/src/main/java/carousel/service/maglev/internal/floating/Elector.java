@@ -49,9 +49,6 @@ public final class Elector {
     /** How long an exchange waits for a member that does not understand the configuration. */
     private static final long EXCHANGE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** The same if a member runs release 0.2.0, which never sends a candidacy. */
-    private static final long MIXED_EXCHANGE_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-
     private final int nodeId;
     private final EventLoop loop;
     private final BooleanSupplier isQuorate;
@@ -117,7 +114,7 @@ public final class Elector {
     }
 
     /** Starts an exchange. {@code members} is empty if this node has left the group. */
-    public void membershipChanged(List<GroupMember> members, boolean hasOldNodes) {
+    public void membershipChanged(List<GroupMember> members) {
         election.membershipChanged(members);
         Set<Integer> ids = members.stream().map(GroupMember::nodeId).collect(Collectors.toUnmodifiableSet());
         // A node can leave and join in one change.
@@ -128,7 +125,7 @@ public final class Elector {
         sent = null;
         sentReport = null;
         changedNanos = loop.nanoTime();
-        exchangeTimeout.start(hasOldNodes ? MIXED_EXCHANGE_TIMEOUT_NANOS : EXCHANGE_TIMEOUT_NANOS);
+        exchangeTimeout.start(EXCHANGE_TIMEOUT_NANOS);
         refresh();
     }
 
@@ -142,12 +139,7 @@ public final class Elector {
         }
     }
 
-    /** Returns whether a member runs release 0.3.0. That is known only while floating addresses are configured. */
-    public boolean hasRelease030() {
-        return reachability.hasRelease030();
-    }
-
-    /** The same for release 0.4.0 or 0.3.0. */
+    /** Returns whether a member runs release 0.4.0. That is known only while floating addresses are configured. */
     public boolean hasRelease040() {
         return reachability.hasRelease040();
     }

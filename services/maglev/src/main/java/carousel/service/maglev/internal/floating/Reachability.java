@@ -65,12 +65,7 @@ final class Reachability {
         }
     }
 
-    /** Returns whether a member bids without a report. Later releases send their report first. */
-    boolean hasRelease030() {
-        return !reports.keySet().containsAll(candidacies.keySet());
-    }
-
-    /** Returns whether a member runs release 0.4.0 or 0.3.0. */
+    /** Returns whether a member runs release 0.4.0. */
     boolean hasRelease040() {
         return candidacies.values().stream()
                 .anyMatch(candidacy -> !candidacy.presence().isNewerThan040());

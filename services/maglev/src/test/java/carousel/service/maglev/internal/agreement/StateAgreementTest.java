@@ -61,7 +61,7 @@ class StateAgreementTest {
     private static void changeMembership(boolean memberJoined, Member... members) {
         List<GroupMember> ids = ids(members);
         for (Member member : members) {
-            member.agreement.membershipChanged(ids, ids, memberJoined);
+            member.agreement.membershipChanged(ids, memberJoined);
         }
         deliver(members);
     }
@@ -161,8 +161,8 @@ class StateAgreementTest {
         Member first = new Member(1, "1500");
         Member second = new Member(2, "1500");
         List<GroupMember> ids = ids(first, second);
-        first.agreement.membershipChanged(ids, ids, true);
-        second.agreement.membershipChanged(ids, ids, true);
+        first.agreement.membershipChanged(ids, true);
+        second.agreement.membershipChanged(ids, true);
         first.agreement.report(new HealthResults(DEAD, true));
         assertFalse(first.agreement.isSettled());
         deliver(first, second);
@@ -171,30 +171,13 @@ class StateAgreementTest {
         assertEquals(first.agreement.agreed(), second.agreement.agreed());
     }
 
-    /** An old balancer counts the observer, so it must be told that the exchange is over. */
-    @Test
-    void silentObserverDelaysNeitherOldNorNewBalancers() throws InvalidConfigurationException {
-        Member current = new Member(1, "1500");
-        Member old = new Member(2, "1500");
-        changeMembership(true, current, old);
-        List<GroupMember> all = List.of(current.id, old.id, new GroupMember(1001, 7));
-        current.agreement.membershipChanged(ids(current, old), all, true);
-        old.agreement.membershipChanged(all, all, true);
-        deliver(current, old);
-        assertTrue(current.agreement.isSettled() && old.agreement.isSettled());
-        old.propose("1400");
-        deliver(current, old);
-        assertEquals("1400", current.mtu());
-        assertEquals(old.agreement.agreed(), current.agreement.agreed());
-    }
-
     @Test
     void countsMemberWhoseStateArrivesLate() throws InvalidConfigurationException {
         Member first = new Member(1, "1500");
         Member late = new Member(2, "1500");
         List<GroupMember> ids = ids(first, late);
-        first.agreement.membershipChanged(ids, ids, true);
-        late.agreement.membershipChanged(ids, ids, true);
+        first.agreement.membershipChanged(ids, true);
+        late.agreement.membershipChanged(ids, true);
         List<ByteBuffer> held = List.copyOf(late.sent);
         late.sent.clear();
         assertTrue(first.agreement.settle());

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.maglev.Backend;
 import carousel.service.maglev.internal.agreement.AgreedState;
-import carousel.service.maglev.internal.config.EarlierRelease;
 import carousel.service.maglev.internal.config.MaglevSettings;
 import java.util.Objects;
 import java.util.Optional;
@@ -78,17 +77,6 @@ class BackendChangeTest {
         assertEquals(
                 "six/10.77.0.11: state up, but it gets no new flows while its weight is 0\nweb/10.77.0.11: state up",
                 run(BackendChange.enable("10.77.0.11")));
-    }
-
-    @Test
-    void drainsListedBackendWithKeysThatRelease02Accepts() {
-        cluster.network.markAsOldRelease(3);
-        start();
-        run(BackendChange.drain("10.77.0.12"));
-        assertEquals(Backend.State.DRAINING, cluster.node(1).backend("10.77.0.12"));
-        AgreedState agreed = Objects.requireNonNull(cluster.node(1).balancer.agreed());
-        assertEquals("10.77.0.11 10.77.0.13", agreed.keys().get("pool.web.backends"));
-        assertEquals(Optional.empty(), EarlierRelease.rejectedKey(agreed.keys()));
     }
 
     @Test

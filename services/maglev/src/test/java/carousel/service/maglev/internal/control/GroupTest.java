@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cpg.GroupListener;
+import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.JoinRequest;
 import carousel.api.maglev.Backend;
 import carousel.itest.doubles.ManualLoop;
@@ -32,14 +33,13 @@ class GroupTest {
     private final ManualLoop loop = cluster.loop;
 
     @Test
-    void silentClientDoesNotBlockBalancers() {
+    void silentMemberDoesNotBlockBalancers() {
         Map<String, String> keys = TestCluster.keys();
         keys.put("tunnel.4", "10.99.0.4");
         keys.remove("tunnel.1");
         List.of(2, 3, 4).forEach(id -> cluster.add(id, keys));
         loop.advanceMillis(500);
-        cluster.network.markAsOldRelease(1);
-        joinAsClient(1, (sender, message) -> {});
+        joinAsBalancer(1, (sender, message) -> {});
         loop.advanceMillis(5_500);
         cluster.node(2).set("mtu", "1400");
         cluster.node(2).set("pool.web.slow_start_ms", "1000");
@@ -69,7 +69,6 @@ class GroupTest {
         cluster.assertAllEqual();
     }
 
-    /** A client on an old node is a participant, and an old balancer passes on whatever a client has sent it. */
     @Test
     void stateOfAnotherNodeCannotSetTheHookOrBreakTheMap() {
         cluster.start();
@@ -79,8 +78,7 @@ class GroupTest {
         SortedMap<String, String> keys = new TreeMap<>(TestCluster.keys());
         keys.putAll(Map.of("hook", "/foreign", "no key", "1", "long", "x".repeat(20_000), "mtu", "1400"));
         keys.put("command.web", "/foreign");
-        cluster.network.markAsOldRelease(4);
-        joinAsClient(
+        joinAsBalancer(
                 4,
                 (sender, message) -> BalancerMessages.decode(message)
                         .filter(BalancerMessages.State.class::isInstance)
@@ -98,7 +96,7 @@ class GroupTest {
         assertNull(cluster.node(2).map.get("maglev.hook"));
         assertNull(cluster.node(2).map.get("maglev.long"));
         var agreed = cluster.node(2).balancer.agreed();
-        assertTrue(agreed != null && !agreed.keys().containsKey("hook"), "it is not passed on to old nodes either");
+        assertTrue(agreed != null && !agreed.keys().containsKey("hook"), "it is not passed on to other nodes either");
     }
 
     /** A node that starts alone sees many events before it merges, but its file must still lose. */
@@ -154,27 +152,6 @@ class GroupTest {
         assertEquals("", cluster.node(1).balancer.problem());
         assertNull(cluster.node(2).map.get("maglev.hook"));
         assertNull(cluster.node(2).map.get("maglev.command.web"));
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "check.web.via, backend",
-        "check.web.type, https",
-        "pool.web.encap, direct",
-        "floating.web.preempt, yes",
-        "pool.web.backend.10.77.0.11.state, draining"
-    })
-    void changeThatRelease02RejectsWaitsForUpgrade(String key, String value) {
-        cluster.network.markAsOldRelease(3);
-        cluster.start();
-        cluster.node(1).set(key, value);
-        loop.advanceMillis(2_000);
-        assertNull(cluster.node(2).map.get("maglev." + key));
-        assertTrue(cluster.node(1).balancer.problem().contains("0.2.0, which would reject maglev." + key + "."));
-        cluster.kill(3);
-        loop.advanceMillis(2_000);
-        assertEquals(value, String.valueOf(cluster.node(2).map.get("maglev." + key)));
-        assertEquals("", cluster.node(1).balancer.problem());
     }
 
     @Test
@@ -296,7 +273,11 @@ class GroupTest {
         cluster.assertAllEqual();
     }
 
-    /** Joins an ordinary client. It is an observer, unless its node runs an old release. */
+    private void joinAsBalancer(int nodeId, InternalGroupListener listener) {
+        cluster.network.cpg(nodeId).join(JoinRequest.of(Balancer.GROUP), listener);
+    }
+
+    /** Joins an ordinary client, which is an observer. */
     private void joinAsClient(int nodeId, GroupListener listener) {
         cluster.network.cpg(nodeId).join(JoinRequest.of(Balancer.GROUP), listener);
     }

@@ -44,13 +44,12 @@ class FloatingSettingsTest {
         "preempt_nodes: one, ids of nodes",
         "garp_repeat: 0, from 1 to 100"
     })
-    void rejectsMistakeAndRecognisesKeyAsNew(String line, String expected) {
+    void rejectsMistake(String line, String expected) {
         String message = assertThrows(
                         IllegalArgumentException.class,
                         () -> TestElectors.parse("a", "addr: 192.0.2.1", "check: one", line))
                 .getMessage();
         assertTrue(String.valueOf(message).contains(expected), message);
-        assertTrue(FloatingKeys.isNewerThan030("floating.a." + line.substring(0, line.indexOf(':'))));
     }
 
     @Test
@@ -65,20 +64,6 @@ class FloatingSettingsTest {
         assertEquals(Optional.empty(), FloatingKeys.newerThan040(Set.of("floating.a.addr"), List.of(plain)));
         assertEquals(Optional.of("floating.a.whole"), FloatingKeys.newerThan040(Set.of("floating.a.whole"), List.of()));
         assertEquals(Optional.of("floating.a without an address"), FloatingKeys.newerThan040(Set.of(), List.of(other)));
-    }
-
-    @Test
-    void keysOfRelease030AreNotNew() {
-        Stream.of(
-                        "addr",
-                        "interface",
-                        "priority.1",
-                        "preempt",
-                        "preempt_delay_ms",
-                        "check",
-                        "check_addr",
-                        "application")
-                .forEach(key -> assertFalse(FloatingKeys.isNewerThan030("floating.a." + key), key));
     }
 
     @ParameterizedTest

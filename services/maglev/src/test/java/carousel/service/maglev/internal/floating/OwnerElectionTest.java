@@ -125,28 +125,12 @@ class OwnerElectionTest {
     }
 
     @Test
-    void agreesWithRelease030AndRecognisesIt() {
-        TestElectors network = three(2, floating("a", Map.of(4, 200), 0));
-        assertFalse(network.node(1).elector.hasRelease030());
-        Node old = network.start(4);
-        old.isRelease030 = true;
-        old.setFit();
-        network.pass(1000);
-        assertEquals(List.of(4), network.owners("a"));
-        assertTrue(network.node(1).elector.hasRelease030());
-        network.kill(4);
-        network.settle();
-        assertFalse(network.node(1).elector.hasRelease030());
-    }
-
-    @Test
     void recognisesRelease040() {
         TestElectors network = three(2, floating("a", Map.of(), NO_PREEMPTION));
         assertFalse(network.node(1).elector.hasRelease040());
         network.start(4).isRelease040 = true;
         network.settle();
         assertTrue(network.node(1).elector.hasRelease040());
-        assertFalse(network.node(1).elector.hasRelease030());
     }
 
     @Test
@@ -213,11 +197,11 @@ class OwnerElectionTest {
     }
 
     @Test
-    void doesNotWaitLongForEarlierRelease() {
+    void stopsWaitingForASilentMember() {
         TestElectors network = three(2, floating("a", Map.of(), NO_PREEMPTION));
         network.startSilent(4);
         network.kill(1);
-        network.pass(500);
+        network.pass(5000);
         assertEquals(List.of(2), network.owners("a"));
     }
 

@@ -50,9 +50,6 @@ final class TestElectors {
         boolean isQuorate;
         LinkReport links = LinkReport.NONE;
 
-        /** Release 0.3.0 neither sends nor reads reports. */
-        boolean isRelease030;
-
         boolean isRelease040;
 
         Node(int id) {
@@ -63,9 +60,6 @@ final class TestElectors {
         }
 
         void send(ElectionMessage message) {
-            if (isRelease030 && message instanceof LinkReport) {
-                return;
-            }
             sentCount++;
             ElectionMessage sent = isRelease040 && message instanceof OwnerCandidacy own
                     ? new OwnerCandidacy(
@@ -80,16 +74,14 @@ final class TestElectors {
         @Override
         public void delivered(GroupMember sender, ByteBuffer message) {
             var decoded = (ElectionMessage) BalancerMessages.decode(message).orElseThrow();
-            if (!(isRelease030 && decoded instanceof LinkReport)) {
-                elector.delivered(sender, decoded);
-            }
+            elector.delivered(sender, decoded);
         }
 
         /** As in a real ring, a node learns of the new members before it learns whether they have quorum. */
         @Override
         public void groupChanged(InternalGroupChange change) {
             memberCount = change.participants().members().size();
-            elector.membershipChanged(change.participants().members(), change.hasOldNodes());
+            elector.membershipChanged(change.participants().members());
             elector.refresh();
             isQuorate = memberCount >= quorum;
             elector.refresh();
@@ -154,10 +146,9 @@ final class TestElectors {
         return node(id);
     }
 
-    /** Starts a member that never sends, like a balancer of release 0.2.0. */
+    /** Starts a member that never sends, like a balancer that cannot read the configuration. */
     void startSilent(int id) {
-        group.markAsOldRelease(id);
-        group.cpg(id).join(JoinRequest.of(GROUP), (sender, message) -> {});
+        group.cpg(id).join(JoinRequest.of(GROUP), (InternalGroupListener) (sender, message) -> {});
     }
 
     /** Cuts a node's power, so that the others may miss its last messages. */
