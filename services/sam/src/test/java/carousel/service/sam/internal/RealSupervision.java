@@ -75,10 +75,9 @@ final class RealSupervision {
         return opened;
     }
 
-    /** Returns the service of node 1. The group has a silent client, on a node that cannot mark it as an observer. */
+    /** Returns the service of node 1. The group has a silent client, which is an observer. */
     private static Cpg newCpg() {
         SimulatedGroup group = new SimulatedGroup(1, 2);
-        group.markAsOldRelease(2);
         group.cpg(2, 4711).join(InternalGroup.SUPERVISORS.groupName(), (sender, message) -> {});
         group.settle();
         group.runOn(new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>()));

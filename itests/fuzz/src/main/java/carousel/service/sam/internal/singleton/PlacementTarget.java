@@ -122,6 +122,7 @@ public final class PlacementTarget {
     /** Returns well-formed inputs, in which the peer acknowledges the first claim and then runs a newer instance or sets modes. */
     public static List<byte[]> seeds() {
         long first = (1L << 32) + 1;
+        PlacementReport.Modes none = new PlacementReport.Modes(MaintenanceModes.NONE, true, true, false);
         PlacementReport.Entry newer = new PlacementReport.Entry(Availability.BUSY, first + 1, true, first + 1, true, 0);
         Setting on = new Setting(1, 1);
         MaintenanceModes modes = MaintenanceModes.of(Mode.standby(1), on)
@@ -132,9 +133,9 @@ public final class PlacementTarget {
                                 first, false, Map.of(), Set.of(), new PlacementReport.Modes(modes, true, true, false))
                         .encode()),
                 GroupInput.of(
-                        new PlacementReport(0, false, Map.of(), Set.of()).encode(),
-                        new PlacementReport(first, false, Map.of(), Set.of(new PlacementReport.Claim(1, first)))
+                        new PlacementReport(0, false, Map.of(), Set.of(), none).encode(),
+                        new PlacementReport(first, false, Map.of(), Set.of(new PlacementReport.Claim(1, first)), none)
                                 .encode(),
-                        new PlacementReport(first + 1, false, Map.of(NAME, newer), Set.of()).encode()));
+                        new PlacementReport(first + 1, false, Map.of(NAME, newer), Set.of(), none).encode()));
     }
 }

@@ -45,7 +45,7 @@ record ChangeOutcome(Stage stage, String explanation) {
             return needsService ? new ChangeOutcome(Stage.FAILED, explanation) : DONE;
         }
         Progress progress = view.progress(name, ownerId);
-        boolean isLeaving = view.supportsModes(ownerId)
+        boolean isLeaving = view.reports().containsKey(ownerId)
                 && !view.reasonToStop(name, ownerId, status.fencingToken()).isEmpty();
         if (!isLeaving && !needsService) {
             return DONE;

@@ -119,12 +119,6 @@ final class MaintenanceChanges {
             }
             Set<Integer> silent = ringAndGroup(view);
             silent.removeAll(view.reports().keySet());
-            Set<Integer> old = new TreeSet<>(view.reports().keySet());
-            old.removeIf(view::supportsModes);
-            if (!old.isEmpty() && !request.isForced()) {
-                throw unsupported("These nodes run an older release, which has no maintenance modes: "
-                        + view.settings().names().list(old) + ". Upgrade them");
-            }
             if (!silent.isEmpty() && !isOverdue) {
                 return;
             }
@@ -207,9 +201,7 @@ final class MaintenanceChanges {
         }
 
         private boolean isIgnored(PlacementView view, int nodeId) {
-            return request.isForced()
-                    && (!view.members().contains(nodeId)
-                            || (view.reports().containsKey(nodeId) && !view.supportsModes(nodeId)));
+            return request.isForced() && !view.members().contains(nodeId);
         }
 
         void fail(CorosyncException failure) {

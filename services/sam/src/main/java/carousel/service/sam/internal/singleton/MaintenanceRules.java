@@ -169,9 +169,7 @@ final class MaintenanceRules {
         }
         String refusal = "The singleton " + name + " cannot move to " + view.describe(nodeId) + ", because ";
         Entry entry = view.entries(name).get(nodeId);
-        if (!view.reports().keySet().stream().allMatch(view::supportsModes)) {
-            throw conflict(refusal + "a node of an older release takes part in its placement. Upgrade all nodes.");
-        } else if (view.modes().isStandby(nodeId)) {
+        if (view.modes().isStandby(nodeId)) {
             throw conflict(refusal + "that node is in standby. Run \"carousel cluster unstandby "
                     + view.settings().names().name(nodeId) + "\" first.");
         } else if (!view.reports().containsKey(nodeId)) {

@@ -211,9 +211,7 @@ final class Placement {
             reportedResources.delivered(nodeId, report);
             takeoverDelay.setResetTimes(reportedResources.resetTimesMillis());
             tokens.observe(report.highestToken());
-            if (report.maintenance() != null) {
-                maintenance.merge(report.maintenance().modes());
-            }
+            maintenance.merge(report.maintenance().modes());
             update();
         }
     }
@@ -496,7 +494,7 @@ final class Placement {
 
     private Set<Claim> acknowledgements() {
         Set<Claim> claims = new HashSet<>();
-        // Only the missing acknowledgement keeps a node of release 0.3.0 from starting a disabled singleton.
+        // The missing acknowledgement also stops a node that has not received the newest modes yet.
         reports.forEach((nodeId, report) -> report.entries().forEach((name, entry) -> {
             if (entry.claimToken() != 0
                     && !entry.isStarted()

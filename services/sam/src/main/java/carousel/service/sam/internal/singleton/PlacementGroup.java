@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 final class PlacementGroup {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
-    /** Services have process ids from here on. Nodes before 0.3.0 have no singletons, but their clients can join. */
+    /** Services have process ids from here on. */
     private static final int MIN_SERVICE_PROCESS_ID = 1 << 30;
 
     private final EventLoop loop;

@@ -18,16 +18,16 @@ import org.jspecify.annotations.Nullable;
  * @param isLeaving whether the sender is stopping cleanly, and will start no further instance
  * @param entries the sender's applications, by name
  * @param acknowledged the pending claims that the sender has seen
- * @param maintenance the sender's maintenance modes; null in a report of release 0.3.0, which also ignores them
- * @param progress the details of the sender's applications, by name; null in a report of release 0.4.0 or older
- * @param resources what the sender's singletons occupy, by name; empty in a report of release 0.4.0 or older
+ * @param maintenance the sender's maintenance modes
+ * @param progress the details of the sender's applications, by name; null in a report of release 0.4.0
+ * @param resources what the sender's singletons occupy, by name; empty in a report of release 0.4.0
  */
 record PlacementReport(
         long highestToken,
         boolean isLeaving,
         Map<String, Entry> entries,
         Set<Claim> acknowledged,
-        @Nullable Modes maintenance,
+        Modes maintenance,
         @Nullable Map<String, Progress> progress,
         Map<String, Resources> resources) {
     private static final int VERSION = 1;
@@ -38,13 +38,8 @@ record PlacementReport(
             boolean isLeaving,
             Map<String, Entry> entries,
             Set<Claim> acknowledged,
-            @Nullable Modes maintenance) {
+            Modes maintenance) {
         this(highestToken, isLeaving, entries, acknowledged, maintenance, null, Map.of());
-    }
-
-    /** Creates a report of release 0.3.0. */
-    PlacementReport(long highestToken, boolean isLeaving, Map<String, Entry> entries, Set<Claim> acknowledged) {
-        this(highestToken, isLeaving, entries, acknowledged, null);
     }
 
     /**
@@ -101,13 +96,9 @@ record PlacementReport(
                 .putLong(entry.crashLoopToken()));
         out.putShort(acknowledged.size());
         acknowledged.forEach(claim -> out.putInt(claim.nodeId()).putLong(claim.token()));
-        if (maintenance != null) {
-            maintenance.modes().write(out);
-            out.putBoolean(maintenance.isStored())
-                    .putBoolean(maintenance.isCurrent())
-                    .putBoolean(maintenance.isDelaying());
-        }
-        if (maintenance != null && progress != null) {
+        maintenance.modes().write(out);
+        out.putBoolean(maintenance.isStored()).putBoolean(maintenance.isCurrent()).putBoolean(maintenance.isDelaying());
+        if (progress != null) {
             out.putShort(progress.size());
             progress.forEach((name, each) -> each.write(out.putUtf(name)));
             Resources.write(resources, out);
@@ -120,7 +111,7 @@ record PlacementReport(
         try {
             return read(new Decoder(message));
         } catch (BufferUnderflowException | IllegalArgumentException e) {
-            throw new IOException("it is truncated or contains invalid text", e);
+            throw new IOException("it is truncated, contains invalid text, or is from a release before 0.4.0", e);
         }
     }
 
@@ -147,9 +138,7 @@ record PlacementReport(
         for (int left = in.getUnsignedShort(); left > 0; left--) {
             acknowledged.add(new Claim(in.getInt(), token(in, highestToken)));
         }
-        Modes maintenance = in.hasRemaining()
-                ? new Modes(MaintenanceModes.read(in, highestToken), in.getBoolean(), in.getBoolean(), in.getBoolean())
-                : null;
+        Modes maintenance = new Modes(MaintenanceModes.read(in, highestToken), in.getBoolean(), in.getBoolean(), in.getBoolean());
         Map<String, Progress> progress = in.hasRemaining() ? readProgress(in) : null;
         Map<String, Resources> resources = in.hasRemaining() ? Resources.read(in) : Map.of();
         return new PlacementReport(highestToken, isLeaving, entries, acknowledged, maintenance, progress, resources);

@@ -40,7 +40,7 @@ record PlacementView(
         return entries;
     }
 
-    /** Returns what a node has reported about an application. Releases up to 0.4.0 report no progress. */
+    /** Returns what a node has reported about an application. Release 0.4.0 reports no progress. */
     Progress progress(String name, int nodeId) {
         PlacementReport report = reports.get(nodeId);
         Map<String, Progress> reported = report == null ? null : report.progress();
@@ -83,17 +83,11 @@ record PlacementView(
         return names;
     }
 
-    /** Returns whether a node has reported, and knows about maintenance modes. Release 0.3.0 does not. */
-    boolean supportsModes(int nodeId) {
-        PlacementReport report = reports.get(nodeId);
-        return report != null && report.maintenance() != null;
-    }
-
     boolean hasCurrentPeer() {
         return reports.entrySet().stream()
                 .filter(node -> node.getKey() != settings.nodeId())
                 .map(node -> node.getValue().maintenance())
-                .anyMatch(reported -> reported != null && reported.isCurrent());
+                .anyMatch(PlacementReport.Modes::isCurrent);
     }
 
     /** Returns whether a successor could start without a delay. Until then, a planned move leaves its instance running. */
@@ -101,7 +95,7 @@ record PlacementView(
         return reports.keySet().containsAll(members)
                 && reports.values().stream()
                         .map(PlacementReport::maintenance)
-                        .allMatch(reported -> reported == null || (reported.isCurrent() && !reported.isDelaying()));
+                        .allMatch(reported -> reported.isCurrent() && !reported.isDelaying());
     }
 
     /** Returns the node that gets an application next, given the entries of all nodes. */
@@ -121,10 +115,9 @@ record PlacementView(
                 .map(Map.Entry::getKey);
     }
 
-    /** Returns the last move. None counts while an old member would choose another candidate, and both would wait. */
+    /** Returns the last move. */
     private Setting move(String name) {
-        boolean isUnderstood = reports.keySet().stream().allMatch(this::supportsModes);
-        return (isUnderstood ? modes : MaintenanceModes.NONE).get(new Mode(Kind.PREFERRED, name));
+        return modes.get(new Mode(Kind.PREFERRED, name));
     }
 
     /** Returns why the modes require a node to stop its instance with this token, or an empty string. */

@@ -420,14 +420,14 @@ class MaintenanceTest {
     }
 
     @Test
-    void oldNodeBlocksRequestsAndGetsNoAcknowledgementForADisabledSingleton() {
+    void nodeWithOutdatedModesGetsNoAcknowledgementForADisabledSingleton() {
         request(1, Action.DISABLE, 0);
         long token = 1L << 50;
         Entry claiming = new Entry(Availability.READY, token, false, 0, false, 0);
         cluster.node(3).freeze();
         Placement placement = cluster.node(1).placement();
-        placement.delivered(3, new PlacementReport(token, false, Map.of("web", claiming), Set.of()));
-        assertFails("older release, which has no maintenance modes: n3", begin(1, Action.ENABLE, 0));
+        PlacementReport.Modes outdated = new PlacementReport.Modes(MaintenanceModes.NONE, true, true, false);
+        placement.delivered(3, new PlacementReport(token, false, Map.of("web", claiming), Set.of(), outdated));
         cluster.advance(500);
         PlacementReport own = Objects.requireNonNull(placement.view().reports().get(1));
         assertEquals(token, own.highestToken());
@@ -466,13 +466,11 @@ class MaintenanceTest {
     }
 
     @Test
-    void appendsTheModesToTheReportOfRelease030() throws IOException {
+    void decodesModesAndRejectsDamagedOnes() throws IOException {
         MaintenanceModes modes = MaintenanceModes.of(Mode.standby(-1), new Setting(1, 9));
         PlacementReport report = report(modes);
-        ByteBuffer old = new PlacementReport(9, false, Map.of(), Set.of()).encode();
-        assertEquals(old, report.encode().limit(old.limit()));
         assertEquals(report, PlacementReport.decode(report.encode()));
-        for (int length = old.limit() + 1; length < report.encode().limit(); length++) {
+        for (int length = 0; length < report.encode().limit(); length++) {
             ByteBuffer truncated = report.encode().limit(length);
             assertThrows(IOException.class, () -> PlacementReport.decode(truncated));
         }
