@@ -11,8 +11,6 @@ import java.util.Optional;
  * server, the shell, applications, and all members on satellites and on Corosync daemons. Observers can exchange
  * messages with each other, but participants neither receive their messages nor wait for them. A Carousel node does not
  * pass the messages of participants on to its clients and satellites.
- *
- * <p>Nodes of releases before 0.3.0 do not mark their services, so all members on such a node are participants.
  */
 public enum InternalGroup {
     /** The group in which the load balancers agree on their configuration and on the health of backends. */

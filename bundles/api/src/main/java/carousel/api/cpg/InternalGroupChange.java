@@ -8,8 +8,8 @@ import java.util.List;
  *
  * @param participants the change without observers
  * @param all the change with observers
- * @param hasOldNodes whether a participant runs on a release before 0.3.0. Such a participant cannot recognise
- *     observers: it counts them as members and starts a state exchange when one joins.
+ * @param hasOldNodes whether a participant counts observers as members. It is always false, because no supported
+ *     release does that
  */
 public record InternalGroupChange(GroupChange participants, GroupChange all, boolean hasOldNodes) {
     /** Returns whether a participant (one of Carousel's own services, not an observer) joined or left. */
@@ -19,7 +19,7 @@ public record InternalGroupChange(GroupChange participants, GroupChange all, boo
 
     /**
      * Returns whether any participant (one of Carousel's own services) must handle this change. A change that affects
-     * only observers matters only if a participant runs a release before 0.3.0.
+     * only observers matters only if {@link #hasOldNodes} is true.
      */
     public boolean concernsParticipants() {
         return hasOldNodes || changesParticipants();
@@ -27,7 +27,7 @@ public record InternalGroupChange(GroupChange participants, GroupChange all, boo
 
     /**
      * Returns whether the participants must exchange their state. They must if a participant joined, or if an observer
-     * joined while a participant runs a release before 0.3.0.
+     * joined while {@link #hasOldNodes} is true.
      */
     public boolean startsStateExchange() {
         return !participants.joined().isEmpty() || (hasOldNodes && !all.joined().isEmpty());

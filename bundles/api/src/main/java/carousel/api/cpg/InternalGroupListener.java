@@ -11,8 +11,7 @@ import org.osgi.annotation.versioning.ConsumerType;
 public interface InternalGroupListener extends GroupListener {
     /**
      * Receives every membership change, including those of observers. The default calls {@link #membershipChanged} if
-     * the participants have changed. Override it if the service must react to the same changes as its peers on releases
-     * before 0.3.0, which count observers as members.
+     * the participants have changed. Override it if the service must react to observers too.
      */
     default void groupChanged(InternalGroupChange change) {
         if (change.changesParticipants()) {

@@ -306,14 +306,6 @@ public class SimulatedGroup {
         update(() -> node(node).isSendingBlocked = isBlocked);
     }
 
-    /**
-     * Lets a node run a release before 0.3.0. It has no datagrams, and every member of an internal group is a
-     * participant there.
-     */
-    public final void markAsOldRelease(int node) {
-        update(() -> node(node).isOldRelease = true);
-    }
-
     /** Makes each member miss this share of the other members' messages, which the real service never does. */
     public final void loseMessages(double probability) {
         update(() -> lossProbability = probability);

@@ -31,7 +31,6 @@ final class SimulatedNode {
     boolean areDatagramsDisabled;
     boolean isDown;
     boolean isSendingBlocked;
-    boolean isOldRelease;
 
     /** The members of all groups, on all nodes. */
     private final List<SimulatedSession> view = new ArrayList<>();

@@ -88,7 +88,7 @@ final class SimulatedSession implements CpgSession {
     }
 
     private boolean isParticipant() {
-        return isGroupInternal && (listener instanceof InternalGroupListener || node.isOldRelease);
+        return isGroupInternal && listener instanceof InternalGroupListener;
     }
 
     private boolean canSend() {
@@ -158,9 +158,7 @@ final class SimulatedSession implements CpgSession {
     void receive(Message message) {
         SimulatedSession sender = message.sender();
         boolean isFromParticipant = sender.isParticipant() && !message.isForObservers();
-        boolean isUnfiltered = node.isOldRelease && !(listener instanceof InternalGroupListener);
-        if ((isUnfiltered || isFromParticipant == isParticipant())
-                && (sender.equals(this) || !simulation.losesMessage())) {
+        if (isFromParticipant == isParticipant() && (sender.equals(this) || !simulation.losesMessage())) {
             GroupMember from = message.isForObservers() ? new GroupMember(sender.node.id, 0) : sender.self;
             call(() -> listener.delivered(from, message.bytes().asReadOnlyBuffer()));
         }
@@ -186,8 +184,7 @@ final class SimulatedSession implements CpgSession {
                 .toList();
         reportedParticipants = now;
         GroupChange participants = new GroupChange(group(), now, among(left, before), among(arrived, now));
-        boolean hasOldNodes = members.stream().anyMatch(member -> member.node.isOldRelease);
-        call(() -> service.groupChanged(new InternalGroupChange(participants, all, hasOldNodes)));
+        call(() -> service.groupChanged(new InternalGroupChange(participants, all, false)));
     }
 
     private static List<Changed> among(List<Changed> changes, List<GroupMember> members) {
@@ -311,7 +308,7 @@ final class SimulatedSession implements CpgSession {
     @Override
     public boolean supportsDatagrams() {
         synchronized (simulation.lock) {
-            return listener instanceof DatagramListener && !node.isOldRelease && !node.areDatagramsDisabled;
+            return listener instanceof DatagramListener && !node.areDatagramsDisabled;
         }
     }
 

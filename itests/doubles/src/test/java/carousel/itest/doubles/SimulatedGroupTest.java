@@ -53,15 +53,7 @@ class SimulatedGroupTest {
         }
     }
 
-    private static final class Participant extends Recorder implements InternalGroupListener {
-        boolean hasOldNodes;
-
-        @Override
-        public void groupChanged(InternalGroupChange change) {
-            hasOldNodes = change.hasOldNodes();
-            InternalGroupListener.super.groupChanged(change);
-        }
-    }
+    private static final class Participant extends Recorder implements InternalGroupListener {}
 
     private List<Recorder> joinAll() {
         List<Recorder> members = List.of(new Recorder(), new Recorder(), new Recorder());
@@ -144,13 +136,6 @@ class SimulatedGroupTest {
         group.settle();
         assertEquals(List.of("JOIN 1", "1:7"), participant.events);
         assertEquals(List.of("JOIN 2", "2:7"), observer.events);
-        assertFalse(participant.hasOldNodes);
-
-        group.markAsOldRelease(3);
-        group.cpg(3).join(GROUP, new Recorder());
-        group.settle();
-        assertEquals(List.of("JOIN 1", "1:7", "JOIN 3"), participant.events);
-        assertTrue(participant.hasOldNodes);
     }
 
     @Test

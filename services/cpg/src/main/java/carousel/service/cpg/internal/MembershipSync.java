@@ -160,12 +160,10 @@ final class MembershipSync {
 
     /** Updates the groups after all nodes have sent their lists. */
     void activate() {
-        ServiceContext context = service.context();
         // The down lists of the ring members show which group members are services. A satellite does not receive these
         // lists, and does not need them because its parent filters the messages for it.
         List<Integer> classified = members.contains(service.nodeId()) ? members : List.of();
-        groups.participants()
-                .ringActivated(classified, reserving, node -> context == null ? Set.of() : context.servicesOf(node));
+        groups.participants().ringActivated(classified, reserving);
         service.datagrams().ringActivated(members);
         groups.forEach(this::dropLostNodes);
         groups.forEach(this::dropUnlistedProcesses);

@@ -71,10 +71,7 @@ final class ParticipantView {
                 .map(member -> withReason(member, all.joined(), Reason.NODEUP))
                 .toList();
         announced = now;
-        InternalGroupChange change = new InternalGroupChange(
-                new GroupChange(all.group(), now, left, joined),
-                all,
-                now.stream().anyMatch(participants::isOnOldNode));
+        InternalGroupChange change = new InternalGroupChange(new GroupChange(all.group(), now, left, joined), all, false);
         if (change.changesParticipants()) {
             changes++;
         }

@@ -33,7 +33,6 @@ final class FakeRing {
     /** The software that a node appears to run, judging by its messages of a synchronisation. */
     enum Software {
         CAROUSEL(Set.of(0, 1, 2, 3, 5)),
-        OLD_CAROUSEL(Set.of(0, 1, 2, 3, 5, 8, 33)),
         DAEMON(Set.of(0, 2, 3, 5));
 
         @SuppressWarnings("ImmutableEnumChecker") // Set.of is immutable

@@ -165,19 +165,6 @@ class InternalGroupTest {
     }
 
     @Test
-    void membersOnOldNodesParticipateAndMakeObserversPartOfTheView() {
-        two.software = Software.OLD_CAROUSEL;
-        begin(CONSOLE);
-        send(two.join(CONSOLE, new RecordingListener()), "state");
-        assertEquals(List.of("members [1, 2] left [] joined [2JOIN]", "message 2 state"), service.lines);
-
-        send(one.join(CONSOLE, new RecordingListener()), "observer");
-        assertEquals(2, service.lines.size());
-        assertTrue(service.lastChange().startsStateExchange());
-        assertEquals(3, service.lastChange().commonView().size());
-    }
-
-    @Test
     void mergeAndPartitionReportOnlyServices() {
         FakeRing.Node daemon = ring.attached(3);
         daemon.software = Software.DAEMON;

@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * The cmap key prefixes that a satellite may read. The parent publishes them in {@link #KEY}, so that the satellite can
- * itself reject a request to track other keys. A parent of release 0.2.0 does not publish them and allows all keys.
+ * itself reject a request to track other keys.
  *
  * @param prefixes the empty prefix stands for all keys
  */

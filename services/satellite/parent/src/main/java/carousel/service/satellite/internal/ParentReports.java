@@ -114,7 +114,7 @@ final class ParentReports {
         for (int parent : roster.parents()) {
             Notice.Report report = reports.get(parent);
             if (report == null) {
-                return new Rebalancing(State.PAUSED, names.name(parent) + " is starting or runs release 0.2.0", moves);
+                return new Rebalancing(State.PAUSED, names.name(parent) + " is starting", moves);
             }
             if (!report.isReady() && !roster.isDraining(parent)) {
                 status = new Rebalancing(

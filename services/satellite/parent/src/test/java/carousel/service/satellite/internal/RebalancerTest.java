@@ -58,11 +58,11 @@ class RebalancerTest implements Rebalancer.Owner {
     }
 
     @Test
-    void pausesWhileAParentRunsAnEarlierRelease() {
+    void pausesUntilEachParentHasReported() {
         requestAll(true);
         assertEquals(List.of(), released);
         assertEquals(
-                "three is starting or runs release 0.2.0", rebalancer.status().reason());
+                "three is starting", rebalancer.status().reason());
     }
 
     @Test

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A message between parents that release 0.2.0 ignores. It must therefore never change the {@link Roster}. */
+/** A message between parents that only informs them. It never changes the {@link Roster}. */
 public sealed interface Notice {
     /**
      * The sender's part in rebalancing. It replaces the sender's previous report.

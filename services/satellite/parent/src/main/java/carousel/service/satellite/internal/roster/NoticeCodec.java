@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encodes a {@link Notice}. The format is big endian: prefix (5 bytes), version (u8), type (u8), fields, padding.
  *
- * <p>Parents of release 0.2.0 log a warning for each message of an unknown kind. The prefix and the padding therefore
- * make a notice a well-formed {@link RosterMessage} that has no effect: RESUME for node 0, which does not exist.
+ * <p>The prefix and the padding make a notice a well-formed {@link RosterMessage} that has no effect: RESUME for node
+ * 0, which does not exist.
  */
 public final class NoticeCodec {
     private static final byte[] PREFIX =

@@ -117,7 +117,7 @@ public final class ParentGroup implements InternalGroupListener, AutoCloseable {
      */
     @Override
     public void groupChanged(InternalGroupChange change) {
-        if (!change.concernsParticipants()) {
+        if (!change.changesParticipants()) {
             return;
         }
         List<Integer> present = change.participants().members().stream()
