@@ -57,7 +57,7 @@ record JoinHandler(ManagedNode node, NodeStore store, NodeRuntime host) implemen
                     request.user(),
                     action + request.name() + (isForced ? " --force" : ""));
             Revision revision = node.change(
-                            request.kind().isReplacement() ? change.with(Change.Condition.NO_OLDER_NODES) : change,
+                            request.kind().isReplacement() ? change.with(Change.Condition.ALL_MANAGED) : change,
                             line -> {},
                             line -> {})
                     .next();

@@ -126,7 +126,7 @@ final class ChangeCommands {
         Revision seen = node.newest(false, NOTHING_CHANGED);
         Revision earlier = version < 0 ? edits.beforeLastSettingsChange(seen) : edits.version(seen, version);
         ChangeCoordinator.Edit edit = base -> edits.rollBack(Edits.unchangedSince(seen, base), earlier, this::print);
-        return make(change(edit, "rollback " + earlier.text().version()).with(Change.Condition.NO_OLDER_NODES));
+        return make(change(edit, "rollback " + earlier.text().version()).with(Change.Condition.ALL_MANAGED));
     }
 
     private ChangeResult edit() throws ClusterException {
@@ -141,7 +141,7 @@ final class ChangeCommands {
             content = caller.edit(content).orElseThrow(() -> new ClusterException(NOTHING_CHANGED));
             try {
                 ConfigText text = parse(content);
-                return make(change(base -> edits.edit(base, opened, text)).with(Change.Condition.NO_OLDER_NODES));
+                return make(change(base -> edits.edit(base, opened, text)).with(Change.Condition.ALL_MANAGED));
             } catch (ClusterException e) {
                 boolean canBeCorrected = !e.isUndecided()
                         && node.participant().committed().text().equals(opened.text());

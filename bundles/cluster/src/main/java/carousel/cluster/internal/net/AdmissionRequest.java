@@ -19,14 +19,13 @@ public record AdmissionRequest(
         implements ClusterCodec.Writer {
     public static final int MAX_BYTES = 4096;
 
-    private static final String UNKNOWN_USER = "(unknown)";
 
     public enum Kind {
         /** Returns the configuration that a join would produce, without the key, so that the new node can check it. */
         PREVIEW,
         JOIN,
         ADOPT,
-        /** Like {@link #PREVIEW}, for a replacement. Release 0.3.0 knows neither this kind nor the next. */
+        /** Like {@link #PREVIEW}, for a replacement. */
         PREVIEW_REPLACE,
         REPLACE,
         /** Like {@link #PREVIEW}, for a witness. Release 0.4.0 knows neither this kind nor the next. */
@@ -44,11 +43,6 @@ public record AdmissionRequest(
         public boolean isReplacement() {
             return this == PREVIEW_REPLACE || this == REPLACE;
         }
-    }
-
-    /** Creates a request of an unknown user, as release 0.3.0 sends it. */
-    public AdmissionRequest(Kind kind, Bytes secret, String name, String addresses, String filesDigest) {
-        this(kind, secret, name, addresses, filesDigest, UNKNOWN_USER, false);
     }
 
     @Override
@@ -69,7 +63,7 @@ public record AdmissionRequest(
                 in.readUTF(),
                 in.readUTF(),
                 in.readUTF(),
-                ClusterCodec.hasExtension(in) ? in.readUTF() : UNKNOWN_USER,
-                ClusterCodec.hasExtension(in) && in.readBoolean());
+                in.readUTF(),
+                in.readBoolean());
     }
 }

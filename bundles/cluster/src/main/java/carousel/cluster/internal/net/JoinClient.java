@@ -65,9 +65,6 @@ public final class JoinClient implements AutoCloseable {
         } catch (IOException e) {
             throw new ClusterException("The connection to the member failed: " + TlsConnection.reason(e)
                     + ". Quorum is not affected. Repeat the command with a new token."
-                    + (kind == AdmissionRequest.Kind.PREVIEW_REPLACE
-                            ? " If the member runs Carousel 0.3.0, upgrade it first, because it does not know --replace."
-                            : "")
                     + (kind == AdmissionRequest.Kind.PREVIEW_WITNESS
                             ? " A witness needs Carousel 0.5.0 on all nodes. If the member runs an older release, upgrade it first."
                             : ""));

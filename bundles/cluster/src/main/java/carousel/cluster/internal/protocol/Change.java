@@ -12,8 +12,8 @@ import java.util.Set;
 public record Change(
         ChangeCoordinator.Edit edit, ChangeOptions options, String user, String action, Set<Condition> conditions) {
     public enum Condition {
-        /** The change fails if a running node has release 0.3.0. */
-        NO_OLDER_NODES,
+        /** The change fails if a running node is not managed. */
+        ALL_MANAGED,
         /** The change is only previewed if it would interrupt a service. */
         NOT_DISRUPTIVE
     }

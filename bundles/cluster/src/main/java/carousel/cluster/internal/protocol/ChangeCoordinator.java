@@ -109,7 +109,7 @@ public final class ChangeCoordinator {
                         + " nodes, so its copy may be outdated." + status.failures()
                         + "\nStart the missing nodes. " + advice);
             }
-            Preflight.checkReleases(status, host.ring(), advice);
+            Preflight.checkAllManaged(status, host.ring(), advice);
         }
         try {
             completeHistory(status);
@@ -175,8 +175,8 @@ public final class ChangeCoordinator {
         ChangeOptions options = change.options();
         MemberReplies status = agreement.synchronise();
         Revision base = status.revision();
-        if (change.conditions().contains(Change.Condition.NO_OLDER_NODES)) {
-            Preflight.checkReleases(status, host.ring(), "Nothing was changed.");
+        if (change.conditions().contains(Change.Condition.ALL_MANAGED)) {
+            Preflight.checkAllManaged(status, host.ring(), "Nothing was changed.");
         }
         Revision edited = change.edit().apply(base);
         boolean isClean = status.where(reply -> reply.isOk()

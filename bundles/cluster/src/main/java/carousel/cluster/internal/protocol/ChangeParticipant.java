@@ -130,7 +130,7 @@ public final class ChangeParticipant {
         Revision accepted =
                 request.kind() == MemberRequest.Kind.PREPARE ? state.vote().accepted() : null;
         return new MemberReply(
-                MemberReply.Result.OK, String.join("\n", warnings), progress(state), accepted, findings, false);
+                MemberReply.Result.OK, String.join("\n", warnings), progress(state), accepted, findings, true);
     }
 
     private boolean isLocal(String fingerprint) {

@@ -17,8 +17,8 @@ final class HostRejections {
     /**
      * Returns a warning for each subject that the change leaves unusable on some nodes.
      *
-     * @throws ClusterException if no node could use a subject, and the change is not forced. Nodes of release 0.3.0
-     *     cannot tell, and witnesses use nothing, so neither counts
+     * @throws ClusterException if no node could use a subject, and the change is not forced. Witnesses use nothing,
+     *     so they do not count
      */
     static List<String> check(MemberReplies validations, boolean isForced) throws ClusterException {
         Map<String, Map<String, List<Integer>>> nodesBySubjectAndReason = new TreeMap<>();
@@ -41,7 +41,7 @@ final class HostRejections {
         nodesBySubjectAndReason.forEach((subject, nodesByReason) -> {
             Set<Integer> nodes =
                     nodesByReason.values().stream().flatMap(List::stream).collect(Collectors.toSet());
-            boolean isUnusable = validations.where(reply -> !reply.isOlder()).stream()
+            boolean isUnusable = validations.byNode().keySet().stream()
                     .allMatch(id -> nodes.contains(id) || validations.revision().isWitness(id));
             nodesByReason.forEach((reason, ids) -> (isUnusable && !isForced ? errors : warnings)
                     .add(validations.revision().names(ids) + " would reject " + subject + ": " + reason + "."));

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * A member's response to a {@link MemberRequest}.
  *
  * @param text the reason for a failure; otherwise warnings, one per line
- * @param isOlder whether the receiver runs release 0.3.0, which sends no findings and keeps no history
  * @param knowsWitnesses whether the receiver runs release 0.5.0 or later, and so rejects the changes of a witness
  */
 public record MemberReply(
@@ -21,7 +20,6 @@ public record MemberReply(
         Progress progress,
         @Nullable Revision revision,
         Findings findings,
-        boolean isOlder,
         boolean knowsWitnesses)
         implements ClusterCodec.Writer {
     public enum Result {
@@ -43,17 +41,7 @@ public record MemberReply(
             long sequence, long revisionId, long version, long promised, long acceptedBallot, boolean isActive) {}
 
     public MemberReply(Result result, String text, Progress progress, @Nullable Revision revision) {
-        this(result, text, progress, revision, Findings.NONE, false);
-    }
-
-    public MemberReply(
-            Result result,
-            String text,
-            Progress progress,
-            @Nullable Revision revision,
-            Findings findings,
-            boolean isOlder) {
-        this(result, text, progress, revision, findings, isOlder, !isOlder);
+        this(result, text, progress, revision, Findings.NONE, true);
     }
 
     public static MemberReply unreachable(String reason) {
@@ -92,10 +80,8 @@ public record MemberReply(
         out.writeLong(progress.acceptedBallot());
         out.writeBoolean(progress.isActive());
         ClusterCodec.writeOptional(out, revision);
-        if (!isOlder) {
-            findings.write(out);
-            Revision.writeOrigin(out, revision);
-        }
+        findings.write(out);
+        Revision.writeOrigin(out, revision);
         if (knowsWitnesses) {
             Revision.writeSignature(out, revision);
         }
@@ -107,11 +93,13 @@ public record MemberReply(
         Progress progress = new Progress(
                 in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readBoolean());
         Revision revision = ClusterCodec.readOptional(in, Revision::read);
-        boolean isOlder = !ClusterCodec.hasExtension(in);
-        Findings findings = isOlder ? Findings.NONE : Findings.read(in);
+        if (!ClusterCodec.hasExtension(in)) {
+            throw new IOException("It runs a release before 0.4.0, which must be upgraded to 0.4.0 first.");
+        }
+        Findings findings = Findings.read(in);
         revision = Revision.readOrigin(in, revision);
         boolean knowsWitnesses = ClusterCodec.hasExtension(in);
         return new MemberReply(
-                result, text, progress, Revision.readSignature(in, revision), findings, isOlder, knowsWitnesses);
+                result, text, progress, Revision.readSignature(in, revision), findings, knowsWitnesses);
     }
 }

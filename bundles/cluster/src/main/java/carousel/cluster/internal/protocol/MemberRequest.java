@@ -33,7 +33,7 @@ public record MemberRequest(
         RETIRE,
         /** Reloads the files. */
         ACTIVATE,
-        /** Returns the newest revision of the history up to a sequence number. Release 0.3.0 does not know it. */
+        /** Returns the newest revision of the history up to a sequence number. */
         HISTORY
     }
 

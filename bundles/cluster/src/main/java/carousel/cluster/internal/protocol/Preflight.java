@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 record Preflight(MemberReplies status, Revision next, NodeRuntime.Ring ring, ChangeOptions options) {
     /** The advice for a host that is up but has nothing listening on the port. */
     private static final String OTHER_SOFTWARE =
-            "\nCorosync daemons and nodes before 0.3.0 cannot take part. " + OtherManagers.MANUAL_STEPS;
+            "\nCorosync daemons cannot take part. " + OtherManagers.MANUAL_STEPS;
 
     private Revision base() {
         return status.revision();
@@ -49,19 +49,14 @@ record Preflight(MemberReplies status, Revision next, NodeRuntime.Ring ring, Cha
                 >= RevisionAgreement.majority(base);
     }
 
-    /** Rejects a command that release 0.3.0 does not have while such a node, or an unmanaged one, is running. */
-    static void checkReleases(MemberReplies status, NodeRuntime.Ring ring, String advice) throws ClusterException {
+    /** Rejects a command that involves all nodes while an unmanaged node is running. */
+    static void checkAllManaged(MemberReplies status, NodeRuntime.Ring ring, String advice) throws ClusterException {
         Revision base = status.revision();
-        List<Integer> older = status.where(reply -> reply.isOk() && reply.isOlder());
-        if (!older.isEmpty()) {
-            throw new ClusterException("This command needs Carousel 0.4.0 on all running nodes. Upgrade "
-                    + base.names(older) + " first. " + advice);
-        }
         List<Integer> unmanaged =
                 ring.members().stream().filter(id -> base.member(id).isEmpty()).toList();
         if (!unmanaged.isEmpty()) {
-            throw new ClusterException("This command needs Carousel 0.4.0 on all running nodes, and these are older or"
-                    + " not managed: " + base.names(unmanaged) + ". Upgrade and adopt them first. " + advice);
+            throw new ClusterException("This command needs all running nodes, and these are not managed: "
+                    + base.names(unmanaged) + ". Adopt them first. " + advice);
         }
     }
 
@@ -116,8 +111,8 @@ record Preflight(MemberReplies status, Revision next, NodeRuntime.Ring ring, Cha
         if (!unmanaged.isEmpty()) {
             throw new ClusterException(
                     "Nothing was changed, because these nodes are not managed: " + base().names(unmanaged)
-                            + ".\nOn Carousel 0.3.0 or later, adopt each with a token from \"carousel cluster "
-                            + "token\". Corosync daemons and older nodes cannot take part.\n"
+                            + ".\nAdopt each with a token from \"carousel cluster "
+                            + "token\". Corosync daemons cannot take part.\n"
                             + OtherManagers.MANUAL_STEPS);
         }
         // A node without a vote may be removed although it cannot be reached, because a firewall may have stopped its

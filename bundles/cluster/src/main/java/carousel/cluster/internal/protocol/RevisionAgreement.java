@@ -84,7 +84,7 @@ final class RevisionAgreement {
         RevisionHistory history = local.history();
         history.add(newest); // The commit may have failed to.
         long oldest = RevisionHistory.oldestSequence(newest);
-        for (int peer : status.where(reply -> reply.isOk() && !reply.isOlder() && !reply.conflictsWith(newest))) {
+        for (int peer : status.where(reply -> reply.isOk() && !reply.conflictsWith(newest))) {
             if (peer == local.nodeId() || newest.isWitness(peer)) {
                 continue; // A history has no signatures, and a rollback would apply its content.
             }

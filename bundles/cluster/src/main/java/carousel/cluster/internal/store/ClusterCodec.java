@@ -58,8 +58,8 @@ public final class ClusterCodec {
     }
 
     /**
-     * Returns whether fields follow those of release 0.3.0. That release ignores them, so both releases can read each
-     * other's messages and state files.
+     * Returns whether further fields follow. A release appends its new fields, which earlier ones neither write nor
+     * read, so they can all read each other's state files.
      */
     public static boolean hasExtension(DataInputStream in) throws IOException {
         return in.available() > 0;

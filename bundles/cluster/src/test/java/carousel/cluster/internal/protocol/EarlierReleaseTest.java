@@ -2,7 +2,7 @@ package carousel.cluster.internal.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.config.ChangeEffect;
@@ -77,6 +77,13 @@ class EarlierReleaseTest {
     }
 
     @Test
+    void rejectsTheResponseOfAnUnsupportedRelease() {
+        IOException failure =
+                assertThrows(IOException.class, () -> ClusterCodec.decode(recorded("reply"), MemberReply::read));
+        assertTrue(String.valueOf(failure.getMessage()).contains("release before 0.4.0"), failure::toString);
+    }
+
+    @Test
     void messagesKeepTheirExtensionsAfterTheOldFields() throws Exception {
         Revision revision = ClusterCodec.decode(recorded("request"), MemberRequest::read)
                 .requiredRevision()
@@ -89,16 +96,12 @@ class EarlierReleaseTest {
                         .requiredRevision()
                         .origin());
 
-        MemberReply old = ClusterCodec.decode(recorded("reply"), MemberReply::read);
-        assertTrue(old.isOlder());
-        assertEquals(revision, old.revision(), "a revision that has lost its origin is the same revision");
         Findings findings = new Findings(
                 List.of(ChangeEffect.disruptive("Web stops.")),
                 List.of(new Findings.Rejection("web", "no user", true)));
-        MemberReply reply = new MemberReply(old.result(), old.text(), old.progress(), revision, findings, false);
-        assertBeginsWithTheFieldsOf("reply", reply);
+        MemberReply.Progress progress = new MemberReply.Progress(1, 2, 3, 4, 5, true);
+        MemberReply reply = new MemberReply(MemberReply.Result.OK, "", progress, revision, findings, true);
         MemberReply read = ClusterCodec.decode(ClusterCodec.encode(reply), MemberReply::read);
-        assertFalse(read.isOlder());
         assertEquals(findings, read.findings());
         assertEquals(ORIGIN, Objects.requireNonNull(read.revision()).origin());
     }

@@ -183,12 +183,8 @@ class HistoryTest {
     }
 
     @Test
-    void newCommandsNeedAMajorityAndNoOlderNodes() throws ClusterException {
-        cluster.node(3).isOlder = true;
-        Change change = Change.of(setToken(1), ChangeOptions.NONE, "root", "edit");
-        Failures.expect("Upgrade n3", () -> first.change(change.with(Change.Condition.NO_OLDER_NODES)));
-        Failures.expect("Upgrade n3", () -> first.coordinator().newest(false, ""));
-        first.change(change);
+    void readingTheNewestRevisionNeedsAMajority() throws ClusterException {
+        first.change(Change.of(setToken(1), ChangeOptions.NONE, "root", "edit"));
         cluster.node(2).isUp = false;
         cluster.node(3).isUp = false;
         Failures.expect("no quorum", () -> first.coordinator().newest(false, ""));

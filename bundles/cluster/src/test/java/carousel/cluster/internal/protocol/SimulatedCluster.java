@@ -221,9 +221,6 @@ public final class SimulatedCluster {
         boolean isUp;
         int partition;
 
-        /** Whether the machine runs release 0.3.0, and therefore responds without findings. */
-        boolean isOlder;
-
         /** Alters the machine's responses, as another release or a faulty node would. */
         BiFunction<MemberRequest, MemberReply, MemberReply> replies = (request, reply) -> reply;
 
@@ -370,11 +367,6 @@ public final class SimulatedCluster {
             }
             try {
                 MemberReply reply = target.replies.apply(request, target.participant.handle(fingerprint, request));
-                if (target.isOlder) {
-                    assertNotEquals(MemberRequest.Kind.HISTORY, request.kind(), "release 0.3.0 cannot read this");
-                    reply = new MemberReply(
-                            reply.result(), reply.text(), reply.progress(), reply.revision(), Findings.NONE, true);
-                }
                 return target.partition == partition ? reply : MemberReply.unreachable("The reply was lost.");
             } catch (Killed e) {
                 return MemberReply.unreachable("Connection reset.");

@@ -55,7 +55,7 @@ class WitnessTest {
 
     private static MemberReply ofRelease040(MemberRequest request, MemberReply reply) {
         return new MemberReply(
-                reply.result(), reply.text(), reply.progress(), reply.revision(), reply.findings(), false, false);
+                reply.result(), reply.text(), reply.progress(), reply.revision(), reply.findings(), false);
     }
 
     @Test
