@@ -53,7 +53,7 @@ function summary(view, node, process) {
     ['State', [nodeState(view, node), standbyTag(view.health.maintenance, node), node.witness && tag('witness')]],
     ['Node id', node.id >>> 0],
     ['Addresses', node.addresses.join(', ')],
-    ['Version', node.report && (node.report.version || '0.2.0')],
+    ['Version', node.report?.version],
     ...process ? [
       ['Uptime', duration(process.uptimeMillis)],
       ['Resident memory', process.residentBytes && mebibytes(process.residentBytes)],

@@ -15,7 +15,6 @@ const entries = new Map();
 export function unavailable(node) {
   if (!node.member) return 'The node is not in the ring.';
   if (!node.console) return 'The node runs Corosync, or Carousel without the console bundle.';
-  if (node.report?.version === '') return 'The node runs release 0.2.0. Upgrade it to see this data.';
   return null;
 }
 

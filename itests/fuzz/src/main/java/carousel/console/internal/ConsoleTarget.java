@@ -72,7 +72,9 @@ public final class ConsoleTarget implements ConsolePeers.Handler {
                 "off",
                 List.of(new ConsoleReport.Link(1, 0, "udp", "10.0.0.1", "up", true, 80, 0, 1397)),
                 List.of(new ConsoleReport.Traffic(1, 2, 3)),
-                4);
+                4,
+                "1.0",
+                4711);
         return List.of(
                 seed('L', ""),
                 seed('R', report),

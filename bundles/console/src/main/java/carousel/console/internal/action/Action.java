@@ -25,7 +25,7 @@ public record Action(Kind kind, int node, String subject, String target) {
             throw new IllegalArgumentException(
                     "The action's subject must have at most 16 letters, digits or underscores.");
         }
-        target = Objects.requireNonNullElse(target, ""); // release 0.2.0 sends none
+        target = Objects.requireNonNullElse(target, ""); // JSON may omit it
         if (!TARGET.matcher(target).matches()) {
             throw new IllegalArgumentException("The action's target must have at most 512 printable characters.");
         }

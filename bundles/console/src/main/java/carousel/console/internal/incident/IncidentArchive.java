@@ -154,7 +154,7 @@ public final class IncidentArchive {
     }
 
     private void unpack(int nodeId, String nodeName, byte[] part) throws IOException {
-        SecretFilter secrets = new SecretFilter(); // nodes of version 0.2.0 send unfiltered secrets
+        SecretFilter secrets = new SecretFilter(); // does not rely on the other node's filter
         try (ZipInputStream files = new ZipInputStream(new ByteArrayInputStream(part))) {
             ZipEntry file;
             for (int count = 0; (file = files.getNextEntry()) != null; count++) {

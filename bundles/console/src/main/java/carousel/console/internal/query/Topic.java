@@ -38,13 +38,12 @@ public enum Topic {
     /**
      * Checks another node's response, and returns it with exactly the fields that the page expects.
      *
-     * @throws ConsoleException if it is malformed, or comes from a release without this topic
+     * @throws ConsoleException if it is malformed
      */
     public byte[] validate(byte[] response) {
         JsonElement data = JsonBytes.read(response, Response.class).data();
         if (data == null) {
-            // Release 0.2.0 ignores the topic and responds with its details.
-            throw new ConsoleException("The node runs release 0.2.0. Upgrade it to see this data.");
+            throw new ConsoleException("The node's response has no data.");
         }
         return encode(JsonBytes.readComplete(data, type));
     }

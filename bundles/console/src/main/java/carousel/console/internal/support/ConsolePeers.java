@@ -44,8 +44,7 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
         /** A broadcast that carries a {@link ConsoleReport}. */
         REPORT('R'),
         /**
-         * Requests a node's details if the body is empty, and otherwise the topic that the body names. Topics have no
-         * kind of their own, because release 0.2.0 does not respond to an unknown kind.
+         * Requests a node's details if the body is empty, and otherwise the topic that the body names.
          */
         DETAILS('D'),
         PREVIEW('F'),

@@ -1,7 +1,6 @@
 package carousel.console.internal.view;
 
 import java.util.List;
-import java.util.Objects;
 
 /**
  * The report that a node sends while a console page is open.
@@ -9,8 +8,7 @@ import java.util.Objects;
  * @param debug {@code logging.debug}
  * @param traffic the samples of the last few seconds, oldest first
  * @param revision changes whenever the node's {@link Details} should be fetched again
- * @param version empty if the node runs release 0.2.0, which does not report it
- * @param processId the id of the node's process, or 0 with release 0.2.0
+ * @param processId the id of the node's process
  */
 public record ConsoleReport(
         int id, String debug, List<Link> links, List<Traffic> traffic, long revision, String version, long processId) {
@@ -19,12 +17,6 @@ public record ConsoleReport(
             throw new IllegalArgumentException("The node has not sampled its traffic statistics yet.");
         }
         links = List.copyOf(links);
-        version = Objects.requireNonNullElse(version, "");
-    }
-
-    /** Creates a report as release 0.2.0 sends it. */
-    public ConsoleReport(int id, String debug, List<Link> links, List<Traffic> traffic, long revision) {
-        this(id, debug, links, traffic, revision, "", 0);
     }
 
     /** A link. Its state is {@code up}, {@code down}, or {@code out} if it is disabled or has no transport. */

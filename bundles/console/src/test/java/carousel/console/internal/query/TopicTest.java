@@ -43,16 +43,16 @@ class TopicTest {
     }
 
     @Test
-    void recognizesTheResponseOfAnEarlierRelease() {
+    void rejectsAResponseWithoutData() {
         assertTrue(
-                rejection(Topic.LOG, "{'bundles':[],'events':[],'traffic':[]}").contains("0.2.0"));
+                rejection(Topic.LOG, "{'bundles':[],'events':[],'traffic':[]}").contains("no data"));
     }
 
     @Test
-    void acceptsAnEarlierReportButNoIncompleteOne() {
-        String report = "{'id':2,'debug':'off','links':[],'traffic':[{'epochMillis':1}],'revision':4}";
+    void rejectsAnIncompleteReport() {
+        String report = "{'id':2,'debug':'off','links':[],'traffic':[{'epochMillis':1}],'revision':4,'version':'1'}";
         assertEquals(
-                "", JsonBytes.readComplete(json(report), ConsoleReport.class).version());
+                "1", JsonBytes.readComplete(json(report), ConsoleReport.class).version());
         for (String broken : List.of(report.replace("[]", "[{}]"), report.replace("}]", "},null]"))) {
             assertThrows(ConsoleException.class, () -> JsonBytes.readComplete(json(broken), ConsoleReport.class));
         }
