@@ -377,6 +377,30 @@
       </build>
     </profile>
     <profile>
+      <!-- "./carousel explore" runs tests without Maven. It needs their class paths, and JUnit's launcher. -->
+      <id>explore</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution><id>test-class-path</id><phase>package</phase><goals><goal>build-classpath</goal></goals>
+                <configuration><includeScope>test</includeScope><outputFile>${project.build.directory}/test-class-path</outputFile></configuration>
+              </execution>
+              <execution><id>junit-console</id><inherited>false</inherited><phase>package</phase><goals><goal>copy</goal></goals>
+                <configuration>
+                  <artifactItems><artifactItem><groupId>org.junit.platform</groupId><artifactId>junit-platform-console-standalone</artifactId><version>${junit.version}</version></artifactItem></artifactItems>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
+                  <stripVersion>true</stripVersion>
+                  <overWriteReleases>true</overWriteReleases>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <id>aarch64</id>
       <activation><os><arch>aarch64</arch></os></activation>
       <properties><netty.platform>linux-aarch_64</netty.platform></properties>

@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2154 # variables are those of ./carousel
-# The commands for work on Carousel itself: test, simulate, verify, fuzz and bench. Part of ./carousel.
+# The commands for work on Carousel itself: test, explore, simulate, verify, fuzz and bench. Part of ./carousel.
 
 help_test() {
     cat << 'END'
@@ -55,6 +55,21 @@ tell_skipped() {
     reasons=$(find "$root" -path '*/target/*-reports/TEST-*.xml' -newer "$1" -exec sed -n 's/.*<skipped.*\[CDATA\[[^:]*: //p' {} + |
         sed -e 's/^Assumption failed: //' -e 's/^skipped: //' | sort | uniq -c)
     [ -z "$reasons" ] || printf 'some tests were skipped for these reasons:\n%s\n' "$reasons"
+}
+
+explore() {
+    command -v python3 > /dev/null || fail 127 "explore needs Python 3.11 or newer (Debian: apt-get install python3)."
+    explorer=$root/itests/exploration/run
+    for argument in "$@"; do
+        case $argument in --help | -h) exec "$explorer" --help ;; esac
+    done
+    modules=$("$explorer" --print-modules "$@")
+    if [ -n "$modules" ]; then
+        lock_build
+        run_maven package -Pexplore -DskipTests -Dspotless.check.skip=true -Dcarousel.unchecked=true -pl "$modules" -am
+        unlock_build
+    fi
+    exec "$explorer" "$@"
 }
 
 simulate() {

@@ -64,6 +64,11 @@ class DriverTest(unittest.TestCase):
         self.assertEqual({"owner0", "spare0", "owner1"}, victims)
         self.assertEqual({"cut": 3, "freeze": 1}, driver.counts)
 
+    def test_begins_no_round_after_its_time(self):
+        driver = Driver(Tasks(is_quiet=True), Scenario())
+        driver.run(enumerate(listed_rounds(kinds(), "cut")), min_faults=1, seconds=0)
+        self.assertEqual({}, driver.counts)
+
     def test_failure_ends_the_other_faults_and_the_run(self):
         tasks, scenario = Tasks(is_quiet=True), Scenario()
 
