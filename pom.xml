@@ -110,6 +110,8 @@
     <carousel.optimising>-XX:CompileThresholdScaling=3 -XX:MaxInlineLevel=6 -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000</carousel.optimising>
     <!-- With only C1, the default code cache would be a fifth of this. Large pages save a virtual machine many page faults. -->
     <argLine>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages ${carousel.test.compilers} -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xshare:auto</argLine>
+    <!-- The limit for a unit test that has no @Timeout. -->
+    <carousel.test.timeout>5m</carousel.test.timeout>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- false in modules that were released as plain jars for users in 0.2.0, or in 0.3.0; see the profile baseline -->
     <japicmp2.skip>true</japicmp2.skip>
@@ -219,7 +221,19 @@
             </compilerArgs>
           </configuration>
         </plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version></plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
+          <configuration>
+            <properties>
+              <!-- An endless loop ignores an interrupt, so the test must run on a thread that JUnit can abandon. -->
+              <configurationParameters>
+                junit.jupiter.execution.timeout.default=${carousel.test.timeout}
+                junit.jupiter.execution.timeout.thread.mode.default=separate_thread
+                junit.jupiter.execution.timeout.mode=disabled_on_debug
+              </configurationParameters>
+            </properties>
+          </configuration>
+        </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version><configuration><skipIfEmpty>true</skipIfEmpty></configuration></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
