@@ -391,6 +391,31 @@
       </build>
     </profile>
     <profile>
+      <!-- "./carousel test MODULE" names one test source of that module. The modules that lack it skip their tests. -->
+      <id>dependency-of-tested-module</id>
+      <activation>
+        <property><name>carousel.tested.source</name></property>
+        <file><missing>${basedir}/${carousel.tested.source}</missing></file>
+      </activation>
+      <properties><maven.test.skip>true</maven.test.skip></properties>
+    </profile>
+    <profile>
+      <!-- Eclipse and its language server set this property. They have a compiler of their own, which rejects our options. -->
+      <id>eclipse</id>
+      <activation><property><name>m2e.version</name></property></activation>
+      <properties><spotless.check.skip>true</spotless.check.skip></properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
+              <configuration><compilerId>javac</compilerId><compilerArgs combine.self="override"/></configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
       <!-- "./carousel explore" runs tests without Maven. It needs their class paths, and JUnit's launcher. -->
       <id>explore</id>
       <build>

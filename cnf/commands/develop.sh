@@ -4,12 +4,20 @@
 help_test() {
     cat << 'END'
 ./carousel test [--all | --slice N | --soak]
+./carousel test MODULE [CLASS[#METHOD]]
+./carousel test --mutations [AREA...]
 Builds everything and runs the unit tests and the essential integration tests.
+
+MODULE is a directory such as bundles/totem, or its last part. The command then builds only that module and its
+dependencies, and runs only that module's tests. CLASS selects among them, and may contain the wildcard *.
 
   --all      also the other integration tests, such as mixed rings and packages on hosts with systemd
   --slice N  as --all, and also slice N (1 to 12) of the long tests; CI runs this
   --soak     as --all, and also all long tests: 1,000 satellites, 100 bundle swaps, and further variants of the
-             tests of rings, reloads, links and load balancers
+             tests of rings, reloads, links and load balancers; then "./carousel explore" for an hour
+  --mutations
+             checks with PIT that the tests of the safety rules notice changes to the code; the areas are lease,
+             singletons, raft and changes (default: all)
 
 A test is skipped if it needs root, Corosync daemons or another program that is missing. The last lines of the output
 give the reasons. Exit status: 0 all tests passed, 1 a test or the build failed, 2 usage error.
@@ -17,7 +25,16 @@ END
 }
 
 test_all() {
-    case $#,${1:-} in
+    scope=${1:-}
+    case $#,$scope in
+        *,--mutations)
+            shift
+            exec "$root/cnf/mutations/run" "$@"
+            ;;
+        [12],[!-]*)
+            test_module "$@"
+            return
+            ;;
         0,) set -- ;;
         1,--all) set -- -Pall ;;
         1,--soak) set -- -Pall,soak ;;
@@ -39,7 +56,41 @@ test_all() {
     done
     unlock_build
     tell_slowest "$tests_begin"
+    [ "$scope" != --soak ] || "$root/carousel" explore --minutes 60
     echo "all tests passed"
+    tell_skipped "$tests_begin"
+}
+
+# find_module NAME: sets module to the one module whose directory is NAME, or ends with it.
+find_module() {
+    name=$(printf %s "$1" | tr -d '[:space:]' | tr '[:upper:]' '[:lower:]')
+    name=${name#./}
+    name=${name%/}
+    module=$(sed -n 's#.*<module>\(.*\)</module>.*#\1#p' "$root/pom.xml" | while read -r each; do
+        case /$each in */"$name") echo "$each" ;; esac
+    done | paste -s -d ' ' -)
+    case $module in
+        "") misuse "no module is named \"$1\"; pom.xml lists the modules" ;;
+        *" "*) misuse "\"$1\" matches several modules: $module" ;;
+    esac
+}
+
+# test_module NAME [CLASS]
+test_module() {
+    find_module "$1"
+    source=$(cd "$root/$module" && find src/test/java -name '*Test.java' -o -name '*IT.java' 2> /dev/null | sort | tail -n 1)
+    [ -n "$source" ] || misuse "$module has no tests in src/test/java"
+    case $module,${2:-} in
+        *,) set -- ;;
+        itests,*IT | itests,*IT#*) set -- "-Dit.test=$2" ;;
+        *) set -- "-Dtest=$2" ;;
+    esac
+    lock_build
+    tests_begin=$instances/test.begin
+    echo "$root" > "$tests_begin"
+    run_maven verify -Dmaven.javadoc.skip=true "-Dcarousel.tested.source=$source" -pl "$module" -am "$@"
+    unlock_build
+    echo "the tests of $module passed"
     tell_skipped "$tests_begin"
 }
 
