@@ -34,8 +34,8 @@ public final class ClusterTarget {
     private static final int FILE = 4;
 
     private static final Revision BASE = oneNodeCluster();
-    private static final AdmissionRequest JOIN =
-            new AdmissionRequest(AdmissionRequest.Kind.JOIN, Bytes.of("secret"), "node2", "192.0.2.2", "", "root", false);
+    private static final AdmissionRequest JOIN = new AdmissionRequest(
+            AdmissionRequest.Kind.JOIN, Bytes.of("secret"), "node2", "192.0.2.2", "", "root", false);
 
     private ClusterTarget() {}
 

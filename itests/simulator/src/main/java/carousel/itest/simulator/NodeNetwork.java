@@ -3,8 +3,6 @@ package carousel.itest.simulator;
 import carousel.api.knet.Connectivity;
 import carousel.api.knet.Knet;
 import carousel.api.totem.TotemNetwork;
-import carousel.totem.internal.wire.Header;
-import carousel.totem.internal.wire.MessageType;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

@@ -19,7 +19,6 @@ public record AdmissionRequest(
         implements ClusterCodec.Writer {
     public static final int MAX_BYTES = 4096;
 
-
     public enum Kind {
         /** Returns the configuration that a join would produce, without the key, so that the new node can check it. */
         PREVIEW,

@@ -99,7 +99,6 @@ public record MemberReply(
         Findings findings = Findings.read(in);
         revision = Revision.readOrigin(in, revision);
         boolean knowsWitnesses = ClusterCodec.hasExtension(in);
-        return new MemberReply(
-                result, text, progress, Revision.readSignature(in, revision), findings, knowsWitnesses);
+        return new MemberReply(result, text, progress, Revision.readSignature(in, revision), findings, knowsWitnesses);
     }
 }

@@ -15,8 +15,7 @@ import java.util.function.Consumer;
 /** Checks that the right nodes are available for a change, and shows its effect. */
 record Preflight(MemberReplies status, Revision next, NodeRuntime.Ring ring, ChangeOptions options) {
     /** The advice for a host that is up but has nothing listening on the port. */
-    private static final String OTHER_SOFTWARE =
-            "\nCorosync daemons cannot take part. " + OtherManagers.MANUAL_STEPS;
+    private static final String OTHER_SOFTWARE = "\nCorosync daemons cannot take part. " + OtherManagers.MANUAL_STEPS;
 
     private Revision base() {
         return status.revision();

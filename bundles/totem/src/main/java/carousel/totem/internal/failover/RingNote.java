@@ -37,8 +37,8 @@ record RingNote(
         List<Integer> releases,
         List<QuarantinedNode> requests) {
     /** The placeholder for a node that has published no note. */
-    static final RingNote NONE = new RingNote(
-            false, false, false, false, false, MessageGap.Report.NONE, 0, 0, 0, List.of(), List.of());
+    static final RingNote NONE =
+            new RingNote(false, false, false, false, false, MessageGap.Report.NONE, 0, 0, 0, List.of(), List.of());
 
     static final int MAX_RELEASES = 6;
     static final int MAX_REQUESTS = 8;

@@ -8,7 +8,6 @@ import carousel.api.totem.QuarantinedNode;
 import carousel.api.totem.QuarantinedNode.Reason;
 import java.nio.ByteBuffer;
 import java.util.Collections;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RingNoteTest {

@@ -15,7 +15,8 @@ class CompetingRingTest {
      */
     @Test
     void nodeLeavesItsOldRingWhenAMajorityHasInstalledAnotherWithTheSameSequence() throws PlanFormatException {
-        LinkRun run = LinkRun.of("nodes 4; seconds 35; at 5 leave 4; at 20 start 4; at 20 when 1 gather pause 1 6500 ms");
+        LinkRun run =
+                LinkRun.of("nodes 4; seconds 35; at 5 leave 4; at 20 start 4; at 20 when 1 gather pause 1 6500 ms");
 
         assertTrue(run.ringMillis(0, 2, 3, 4) < RESUME_MILLIS, run::toString);
         assertTrue(run.ringMillis(0, 1) < RESUME_MILLIS + 2000, run::toString);

@@ -71,7 +71,8 @@ final class ParticipantView {
                 .map(member -> withReason(member, all.joined(), Reason.NODEUP))
                 .toList();
         announced = now;
-        InternalGroupChange change = new InternalGroupChange(new GroupChange(all.group(), now, left, joined), all, false);
+        InternalGroupChange change =
+                new InternalGroupChange(new GroupChange(all.group(), now, left, joined), all, false);
         if (change.changesParticipants()) {
             changes++;
         }

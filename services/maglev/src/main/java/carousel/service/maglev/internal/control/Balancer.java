@@ -295,8 +295,8 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
                 ? FloatingKeys.newerThan040(desired.keySet(), wanted.floating())
                 : Optional.empty();
         if (newerThan040.isPresent()) {
-            reportProblem("A balancer runs release 0.4.0, which would reject " + MapKeys.PREFIX
-                    + newerThan040.get() + ". The change will be applied when all balancers are upgraded.");
+            reportProblem("A balancer runs release 0.4.0, which would reject " + MapKeys.PREFIX + newerThan040.get()
+                    + ". The change will be applied when all balancers are upgraded.");
         } else if (isQuorate.getAsBoolean()) {
             current.propose(changes);
             problem = "";

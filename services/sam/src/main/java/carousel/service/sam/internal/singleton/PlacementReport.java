@@ -97,7 +97,9 @@ record PlacementReport(
         out.putShort(acknowledged.size());
         acknowledged.forEach(claim -> out.putInt(claim.nodeId()).putLong(claim.token()));
         maintenance.modes().write(out);
-        out.putBoolean(maintenance.isStored()).putBoolean(maintenance.isCurrent()).putBoolean(maintenance.isDelaying());
+        out.putBoolean(maintenance.isStored())
+                .putBoolean(maintenance.isCurrent())
+                .putBoolean(maintenance.isDelaying());
         if (progress != null) {
             out.putShort(progress.size());
             progress.forEach((name, each) -> each.write(out.putUtf(name)));
@@ -138,7 +140,8 @@ record PlacementReport(
         for (int left = in.getUnsignedShort(); left > 0; left--) {
             acknowledged.add(new Claim(in.getInt(), token(in, highestToken)));
         }
-        Modes maintenance = new Modes(MaintenanceModes.read(in, highestToken), in.getBoolean(), in.getBoolean(), in.getBoolean());
+        Modes maintenance =
+                new Modes(MaintenanceModes.read(in, highestToken), in.getBoolean(), in.getBoolean(), in.getBoolean());
         Map<String, Progress> progress = in.hasRemaining() ? readProgress(in) : null;
         Map<String, Resources> resources = in.hasRemaining() ? Resources.read(in) : Map.of();
         return new PlacementReport(highestToken, isLeaving, entries, acknowledged, maintenance, progress, resources);

@@ -510,7 +510,9 @@ class PlacementTest {
         start(3);
         long newer = 1L << 50;
         PlacementReport.Entry entry = new PlacementReport.Entry(Availability.BUSY, newer, true, newer, true, 0);
-        cluster.node(1).placement().delivered(2, new PlacementReport(newer, false, Map.of("web", entry), Set.of(), NO_MODES));
+        cluster.node(1)
+                .placement()
+                .delivered(2, new PlacementReport(newer, false, Map.of("web", entry), Set.of(), NO_MODES));
         cluster.advance(0);
         assertOwners();
     }

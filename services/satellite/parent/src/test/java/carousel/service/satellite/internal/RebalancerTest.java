@@ -61,8 +61,7 @@ class RebalancerTest implements Rebalancer.Owner {
     void pausesUntilEachParentHasReported() {
         requestAll(true);
         assertEquals(List.of(), released);
-        assertEquals(
-                "three is starting", rebalancer.status().reason());
+        assertEquals("three is starting", rebalancer.status().reason());
     }
 
     @Test
