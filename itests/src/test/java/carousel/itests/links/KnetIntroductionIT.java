@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Validates the example configuration with three links (config reference 10), and runs two of its nodes on
+ * Validates the example configuration with three links, and runs two of its nodes on
  * loopback addresses.
  */
 @Timeout(120)

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
-/** The 27 cases of the services reference 4.7, named after their rows. */
+/** Tests quorum decisions (services reference 4). The results are those of real daemons or of Corosync's simulator. */
 class VotequorumCasesTest {
     private static final long WINDOW_MILLIS = 10_000;
 
