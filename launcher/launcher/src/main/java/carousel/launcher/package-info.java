@@ -1,4 +1,7 @@
-/** Starts a node: parses the options, owns the state directory, and runs the OSGi framework of a distribution. */
+/**
+ * Starts a node: parses the options, owns the state directory, and runs the OSGi framework of a distribution.
+ * docs/protocol/osgi-properties.md lists what it offers to the bundles.
+ */
 @NullMarked
 package carousel.launcher;
 

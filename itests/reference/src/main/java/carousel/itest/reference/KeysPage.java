@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -30,14 +31,9 @@ final class KeysPage {
         List<DefinedKey> keys = DefinedKey.findAll(root);
         checkKnownToParser(keys);
         Map<String, String> sections = new HashMap<>();
-        for (DefinedKey key : keys) {
-            boolean isUnused = key.table() == UnusedKeys.TABLE;
-            sections.putIfAbsent(
-                    key.table().id(),
-                    isUnused ? header("Key", "Reason") : header("Key", "Type", "Default", "Reload", "Meaning"));
-            sections.merge(
-                    key.table().id(), isUnused ? row(code(key.name()), key.description()) : row(key), String::concat);
-        }
+        keys.stream()
+                .collect(Collectors.groupingBy(key -> key.table().id()))
+                .forEach((id, keysOfTable) -> sections.put(id, table(keysOfTable)));
         sections.put("quorum-device-program", names(Grammar.keysOfQuorumDevice()));
         sections.put("obsolete", names(Grammar.obsoleteKeys()));
         return Page.read(root, PATH).with(sections);
@@ -62,12 +58,34 @@ final class KeysPage {
         }
     }
 
-    static String row(DefinedKey key) {
-        Key.Reload reload = ReadOnlyKeys.contains(key.path())
+    /** Returns the table of one section's keys. It has the column "Reload" only if a reload does not apply them all. */
+    static String table(List<DefinedKey> keys) {
+        if (keys.get(0).table() == UnusedKeys.TABLE) {
+            return header("Key", "Reason") + rows(keys, key -> row(code(key.name()), key.description()));
+        }
+        if (keys.stream().allMatch(key -> reload(key) == Key.Reload.YES)) {
+            return header("Key", "Type", "Default", "Meaning")
+                    + rows(keys, key -> row(name(key), type(key), defaultValue(key), key.description()));
+        }
+        return header("Key", "Type", "Default", "Reload", "Meaning") + rows(keys, KeysPage::row);
+    }
+
+    private static String rows(List<DefinedKey> keys, Function<DefinedKey, String> format) {
+        return keys.stream().map(format).collect(Collectors.joining());
+    }
+
+    private static Key.Reload reload(DefinedKey key) {
+        return ReadOnlyKeys.contains(key.path())
                 ? Key.Reload.RESTART
                 : key.key().reload();
-        String name = key.path().startsWith(MAGLEV) ? key.path().substring(MAGLEV.length()) : key.name();
-        return row(code(name), type(key), defaultValue(key), Key.label(reload), key.description());
+    }
+
+    private static String name(DefinedKey key) {
+        return code(key.path().startsWith(MAGLEV) ? key.path().substring(MAGLEV.length()) : key.name());
+    }
+
+    static String row(DefinedKey key) {
+        return row(name(key), type(key), defaultValue(key), Key.label(reload(key)), key.description());
     }
 
     private static String type(DefinedKey key) {

@@ -46,6 +46,19 @@ class KeyRowsTest {
     }
 
     @Test
+    void hasTheColumnReloadOnlyIfAKeyNeedsIt() {
+        DefinedKey port = DefinedKey.of(Example.class.getName(), SOURCE).get(0);
+        DefinedKey version = new DefinedKey(TotemKeys.GENERAL, TotemKeys.VERSION, "Text.");
+
+        assertEquals("""
+                | Key | Type | Default | Meaning |
+                |---|---|---|---|
+                | `web.NAME.port` | 0 to 1000 | 80 | The port, or `0` for `*`. |
+                """, KeysPage.table(List.of(port)));
+        assertTrue(KeysPage.table(List.of(port, version)).contains("| 80 | yes |"));
+    }
+
+    @Test
     void rejectsAKeyWithoutAComment() {
         String source = SOURCE.replaceAll("(?s)/\\*\\*\n.*?\\*/", "");
         Exception e =

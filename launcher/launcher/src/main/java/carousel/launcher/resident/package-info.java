@@ -1,4 +1,7 @@
-/** Keeps the node's code in memory, so that a disk that stops responding does not stop the event loop. */
+/**
+ * Keeps the node's code in memory, so that a disk that stops responding does not stop the event loop. The rules are in
+ * docs/protocol/host-failures.md.
+ */
 @NullMarked
 package carousel.launcher.resident;
 

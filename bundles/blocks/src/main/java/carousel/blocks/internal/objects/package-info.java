@@ -11,6 +11,8 @@
  *   <li>The <i>clock</i> of the {@link carousel.blocks.internal.objects.Expiries} is part of the state.
  *   <li>A restore <i>stages</i> the entries of a backup next to the visible tables, and then <i>swaps</i> the two.
  * </ul>
+ *
+ * <p>The rules are in docs/protocol/coordinator-semantics.md.
  */
 @NullMarked
 package carousel.blocks.internal.objects;

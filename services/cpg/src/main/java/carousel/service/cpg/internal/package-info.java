@@ -1,4 +1,8 @@
-/** Closed process groups: sessions, groups, and the executive messages of service 2. */
+/**
+ * Closed process groups: sessions, groups, and the executive messages of service 2.
+ *
+ * <p>The rules for internal groups are in docs/protocol/trust.md.
+ */
 @NullMarked
 package carousel.service.cpg.internal;
 

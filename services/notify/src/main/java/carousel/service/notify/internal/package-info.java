@@ -1,4 +1,4 @@
-/** Notifies administrators and external programs of cluster events. */
+/** Notifies administrators and external programs of cluster events. The rules are in docs/protocol/notifications.md. */
 @NullMarked
 package carousel.service.notify.internal;
 

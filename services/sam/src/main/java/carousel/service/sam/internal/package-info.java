@@ -1,4 +1,4 @@
-/** The supervisor of applications (sam_overview(3)). */
+/** The supervisor of applications (sam_overview(3)). The rules are in docs/protocol/supervision.md. */
 @NullMarked
 package carousel.service.sam.internal;
 

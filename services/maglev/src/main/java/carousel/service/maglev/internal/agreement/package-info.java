@@ -1,4 +1,7 @@
-/** The messages of the balancer group, and the state that its members agree on. */
+/**
+ * The messages of the balancer group, and the state that its members agree on. The rules are in
+ * docs/protocol/agreement.md.
+ */
 @NullMarked
 package carousel.service.maglev.internal.agreement;
 

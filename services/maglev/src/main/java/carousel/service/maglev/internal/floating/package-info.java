@@ -1,4 +1,7 @@
-/** Elects the owners of floating addresses, and serves those that this node owns. */
+/**
+ * Elects the owners of floating addresses, and serves those that this node owns. The rules are in
+ * docs/protocol/floating-addresses.md.
+ */
 @NullMarked
 package carousel.service.maglev.internal.floating;
 

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the hook and the bird.conf of docs/protocol/load-balancer.md with a real BIRD, in namespaces of their own. */
+/** Runs the hook and the bird.conf of docs/features/load-balancer.md with a real BIRD, in namespaces of their own. */
 class BirdHookTest {
     private static final String SCENARIO = """
             PATH=$PATH:/usr/sbin
@@ -44,7 +44,7 @@ class BirdHookTest {
 
     /** Copies the page's code block that begins with this line into a file. */
     private void extract(String firstLine, String file) throws IOException {
-        String block = Files.readAllLines(Path.of("../../docs/protocol/load-balancer.md")).stream()
+        String block = Files.readAllLines(Path.of("../../docs/features/load-balancer.md")).stream()
                 .dropWhile(line -> !line.equals("    " + firstLine))
                 .takeWhile(line -> !line.isEmpty())
                 .collect(Collectors.joining("\n"));

@@ -1,4 +1,7 @@
-/** Decides, together with the other nodes, where each singleton application runs. */
+/**
+ * Decides, together with the other nodes, where each singleton application runs. The rules are in
+ * docs/protocol/singletons.md.
+ */
 @NullMarked
 package carousel.service.sam.internal.singleton;
 

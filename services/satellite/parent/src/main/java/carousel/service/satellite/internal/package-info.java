@@ -1,4 +1,7 @@
-/** The parent side of satellites: connects to them and represents them in the ring. */
+/**
+ * The parent side of satellites: connects to them and represents them in the ring. The rules are in
+ * docs/protocol/satellites.md.
+ */
 @NullMarked
 package carousel.service.satellite.internal;
 
