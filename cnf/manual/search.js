@@ -11,11 +11,23 @@ if (location.protocol === "file:") {
     // The theme uses this index instead of fetching one.
     window.__search.index = new Promise((resolve) => index.addEventListener("load", () => resolve(window.__index)));
     document.head.append(index);
+}
 
-    // The search is the theme's only worker.
-    window.Worker = class extends Worker {
-        constructor() {
-            super(URL.createObjectURL(new Blob([searchWorkerSource], { type: "text/javascript" })));
-        }
+// Runs in the worker. Its results are lists of sections, one list for each page, and begin with the best match.
+function rankUsersPagesFirst() {
+    // A match in a heading counts 1,000 times, so a specification's heading now equals the text of a user's page.
+    const score = ([best]) => best.score * (/^(protocol\/|CHANGELOG)/.test(best.location) ? 0.001 : 1);
+    const post = self.postMessage.bind(self);
+    self.postMessage = (message) => {
+        message.data?.items?.sort((first, second) => score(second) - score(first));
+        post(message);
     };
 }
+
+// The search is the theme's only worker.
+window.Worker = class extends Worker {
+    constructor() {
+        const source = [`(${rankUsersPagesFirst})();\n`, searchWorkerSource];
+        super(URL.createObjectURL(new Blob(source, { type: "text/javascript" })));
+    }
+};
