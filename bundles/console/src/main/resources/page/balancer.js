@@ -57,13 +57,16 @@ function serviceRow(reports) {
   return [name, address, `${port || 'any'}/${protocol}`, pool, readiness, amount(total(reports, 'packets'))];
 }
 
+// For people, "standby" is the maintenance mode.
+const ROLE_LABELS = { standby: 'idle', maintenance: 'in standby' };
+
 function floatingRow(reports) {
   const [{ name, addresses, ownerNodeId }] = reports;
   return [
     name,
     addresses.join(', '),
     ownerNodeId ? badge('good', nameOf(ownerNodeId)) : badge('bad', 'none'),
-    reports.filter(report => report.node.id !== ownerNodeId).map(({ node, role }) => tag(`${node.name}: ${role.replace('_', ' ')}`)),
+    reports.filter(report => report.node.id !== ownerNodeId).map(({ node, role }) => tag(`${node.name}: ${ROLE_LABELS[role] ?? role.replace('_', ' ')}`)),
   ];
 }
 

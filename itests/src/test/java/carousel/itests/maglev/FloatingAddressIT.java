@@ -139,7 +139,7 @@ class FloatingAddressIT {
 
     private static void awaitBothReady() throws InterruptedException {
         for (int node = 1; node <= 2; node++) {
-            awaitStatus(node, "web +192.0.2.10 +server\\d +100 +(owner|standby)");
+            awaitStatus(node, "web +192.0.2.10 +server\\d +100 +(owner|idle)");
             awaitStatus(node, "192.0.2.1 +up.*alive\\s+web +192.0.2.2 +up.*alive");
         }
     }
@@ -321,7 +321,7 @@ class FloatingAddressIT {
             lab.node(2).shell("carousel:cluster standby server1");
             awaitNoPlainAddress(1);
             awaitServedBy(PLAIN.get(0), 2);
-            awaitStatus(1, "web +192.0.2.10 +server2 +100 +maintenance");
+            awaitStatus(1, "web +192.0.2.10 +server2 +100 +in standby");
             awaitStatus(2, "192.0.2.1 +draining \\(standby\\)");
             String requests = "for i in $(seq 24); do curl -sS --noproxy '*' -m 30 http://" + WEB + "; done";
             await(
@@ -375,7 +375,7 @@ class FloatingAddressIT {
         }
 
         filterInSwitch("");
-        awaitStatus(2, "plain .* server1 +100 +standby");
+        awaitStatus(2, "plain .* server1 +100 +idle");
         awaitServedBy(PLAIN.get(0), 1);
     }
 

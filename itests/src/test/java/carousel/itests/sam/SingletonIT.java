@@ -172,7 +172,7 @@ class SingletonIT {
     void movesWithItsAddressAfterAPartitionACleanStopAndAStandby() throws Exception {
         start(3, "");
         int first = awaitNewOwner(0);
-        awaitOutput(after(first), "carousel:maglev", "standby");
+        awaitOutput(after(first), "carousel:maglev", "idle, not in standby");
         ring.node(first).shell("carousel:sam restart web");
         assertEquals(first, awaitNewOwner(0));
 

@@ -329,8 +329,8 @@ class SatelliteIT {
                 "the other parent stands by",
                 NamespaceRing.TIMEOUT,
                 () -> assertEquals(
-                        "standing by for 1 of 1 satellites",
-                        ring.node(5 - parent).shell("carousel:satellites standby")));
+                        "spare connections to 1 of 1 satellites",
+                        ring.node(5 - parent).shell("carousel:satellites spares")));
         String connections = tool(SATELLITE_SLOT, "ss", "-Htn", "state", "established");
         ring.kill(parent);
         awaitParent("" + (5 - parent));

@@ -186,7 +186,7 @@ public final class Usage {
 
             States:
               attached      The service is running in the node.
-              standing by   Another service has the same id. This one takes over when that one stops.
+              spare         Another service has the same id. This one takes over when that one stops.
               not attached  The configuration does not use the service, or it failed.
               no service    Its bundle is stopped, or one of its dependencies is missing.
 

@@ -25,7 +25,7 @@ final class ProvidersText {
     private enum Use {
         IN_USE("in use"),
         /** Another provider with the same name is in use. */
-        STANDING_BY("standing by"),
+        STANDING_BY("spare"),
         UNUSED("-"),
         NO_SERVICE("no service"),
         /** The configuration names a provider that is not installed. */

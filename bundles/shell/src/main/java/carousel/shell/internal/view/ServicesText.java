@@ -20,7 +20,7 @@ final class ServicesText {
         /** The service is running in the node. */
         ATTACHED("attached"),
         /** Another service has the same id. This one takes over when that one stops. */
-        STANDING_BY("standing by"),
+        STANDING_BY("spare"),
         /** The service is registered but not running: it is not configured, it failed, or no node is running. */
         NOT_ATTACHED("not attached"),
         /** The service is not registered, because its bundle is stopped or its OSGi component is unsatisfied. */

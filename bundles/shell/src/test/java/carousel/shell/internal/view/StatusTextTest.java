@@ -258,7 +258,7 @@ public class StatusTextTest {
                 compression  zlib     carousel.x  1.0.0    12  active    -
                 compression  zstd     carousel.x  1.0.0    12  resolved  no service
                 compression  lz4      -           -         -  -         configured, no provider
-                crypto       openssl  carousel.x  1.0.0    12  active    standing by
+                crypto       openssl  carousel.x  1.0.0    12  active    spare
                 crypto       openssl  carousel.y  1.0.0    13  active    in use
                 service      cpg      carousel.x  1.0.0    12  active    in use""", table.toString());
     }

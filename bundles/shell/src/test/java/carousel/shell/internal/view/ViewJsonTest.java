@@ -161,7 +161,7 @@ class ViewJsonTest {
                 ID  NAME  DESCRIPTION                     STATE         BUNDLE                VERSION  BUNDLE_ID
                  1  cfg   corosync configuration service  not attached  carousel.service.cfg  1.0.0            7
                  2  cpg   closed process groups           attached      carousel.service.cpg  1.0.0            8
-                 2  cpg   closed process groups           standing by   carousel.service.cpg  1.0.1            9
+                 2  cpg   closed process groups           spare         carousel.service.cpg  1.0.1            9
                  -  sam   -                               no service    carousel.service.sam  1.0.0           10""", ServicesText.of(SERVICES, STATUS).toString());
         assertTrue(ServicesText.of(SERVICES, null)
                 .toString()

@@ -39,9 +39,21 @@ final class FloatingView {
                     summary(addresses(status)),
                     status.owner().isEmpty() ? "none" : status.ownerName(),
                     status.priority(),
-                    StateView.text(status.role()).replace('_', ' '));
+                    label(status.role()));
         }
         return table;
+    }
+
+    /**
+     * Returns the role for people, to whom "standby" is the maintenance mode. Scripts for earlier releases recognise a
+     * node that could take over by the last word of its line, so that word stays.
+     */
+    private static String label(FloatingStatus.Role role) {
+        return switch (role) {
+            case STANDBY -> "idle, not in standby";
+            case MAINTENANCE -> "in standby";
+            default -> StateView.text(role).replace('_', ' ');
+        };
     }
 
     static Map<String, Object> json(FloatingStatus status) {

@@ -177,7 +177,7 @@ final class ParentAcceptor implements LinkChannel.Listener {
             channel.setStandingBy(true);
             standbys.add(channel);
             if (standbys.size() > MAX_STANDBYS) {
-                standbys.remove().reject("the satellite has too many standby connections");
+                standbys.remove().reject("the satellite has too many spare connections");
             }
         } else if (frame instanceof Frame.ParentHello hello
                 && (pending.contains(channel) || standbys.remove(channel))) {

@@ -24,7 +24,7 @@ public record FloatingStatus(
     /** This node's part in serving the addresses. */
     public enum Role {
         OWNER,
-        /** The node could take over. */
+        /** The node could take over. JSON has these names, so this one stays, although it is not the mode standby. */
         STANDBY,
         /** The node's first checks are running. */
         PENDING,

@@ -44,7 +44,7 @@ final class NotifyCommands {
     /** A command that runs when the node has begun to serve the addresses, and after another may have. */
     static final Key NOTIFY_MASTER = KEYS.add(Key.text("notify_master"));
 
-    /** A command that runs when the node is starting, is a standby, waits for another holder, or lacks quorum. */
+    /** A command that runs when the node is starting, could take over, waits for another holder, or lacks quorum. */
     static final Key NOTIFY_BACKUP = KEYS.add(Key.text("notify_backup"));
 
     /** A command that runs when a problem of this node keeps it from serving the addresses. */

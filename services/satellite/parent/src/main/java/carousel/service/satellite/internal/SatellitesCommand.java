@@ -28,17 +28,17 @@ public final class SatellitesCommand {
             Lists the satellites, or assigns them to parents.
 
             Usage:
-              satellites [list] [--json]        List each satellite's parent, or why it has none.
-              satellites status [--json]        Show the parents, rebalancing and certificates.
-              satellites standby [--json]       Count this node's connections for failover.
-              satellites move SATELLITE PARENT  Move a satellite to a parent, and pin it there.
-              satellites unpin SATELLITE        Let rebalancing move a satellite again.
-              satellites drain PARENT           Move all satellites off a parent, and give it no more.
-              satellites resume PARENT          Let a drained parent take satellites again.
-              satellites spread                 Remove all pins, and even out the satellites now.
+              satellites [list] [--json]          List each satellite's parent, or why it has none.
+              satellites status [--json]          Show the parents, rebalancing and certificates.
+              satellites spares|standby [--json]  Count this node's connections for failover.
+              satellites move SATELLITE PARENT    Move a satellite to a parent, and pin it there.
+              satellites unpin SATELLITE          Let rebalancing move a satellite again.
+              satellites drain PARENT             Move all satellites off a parent, and give it no more.
+              satellites resume PARENT            Let a drained parent take satellites again.
+              satellites spread                   Remove all pins, and even out the satellites now.
 
             SATELLITE and PARENT are node ids. When a satellite moves, its processes leave their groups
-            and join them again.
+            and join them again. "standby" is a deprecated alias of "spares".
 
             Options:
               --json  Print JSON.
@@ -63,7 +63,7 @@ public final class SatellitesCommand {
             return HELP;
         }
         return switch (line.subcommand()) {
-            case "standby" -> standby(line.isJson());
+            case "spares", "standby" -> spares(line.isJson());
             case "move" -> request(service.move(id(line, "SATELLITE", 0), id(line, "PARENT", 1)));
             case "unpin" -> request(service.unpin(id(line, "SATELLITE", 0)));
             case "drain" -> request(service.drain(id(line, "PARENT", 0)));
@@ -94,14 +94,14 @@ public final class SatellitesCommand {
         return line.subcommand().equals("status") ? text.status() : text.list();
     }
 
-    private String standby(boolean isJson) throws CommandFailure, InterruptedException {
+    private String spares(boolean isJson) throws CommandFailure, InterruptedException {
         Connections.StandbyCount count = await(service.standbyCount());
         return isJson
                 ? new JsonObject()
                         .with("ready", count.ready())
                         .with("wanted", count.wanted())
                         .text()
-                : "standing by for " + count.ready() + " of " + count.wanted() + " satellites";
+                : "spare connections to " + count.ready() + " of " + count.wanted() + " satellites";
     }
 
     private static int id(CommandLine line, String name, int index) throws CommandFailure {

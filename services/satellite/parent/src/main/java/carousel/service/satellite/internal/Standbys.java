@@ -54,7 +54,7 @@ final class Standbys {
         for (SatelliteConnection connection : List.copyOf(connections.values())) {
             if (!wanted.contains(connection.satellite())) {
                 connections.remove(connection.satellite().nodeId());
-                connection.close(Reason.LEAVE, "the standby connection is no longer needed");
+                connection.close(Reason.LEAVE, "the spare connection is no longer needed");
             }
         }
     }
