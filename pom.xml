@@ -17,7 +17,7 @@
     <module>bundles/api</module>
     <module>itests/doubles</module>
     <module>itests/recordings</module>
-    <module>bundles/shared/text</module>
+    <module>bundles/shared/common</module>
     <module>bundles/shared/tls</module>
     <module>bundles/shared/logging</module>
     <module>bundles/config</module>

@@ -32,7 +32,7 @@
               <macrodef name="drop-stale">
                 <attribute name="of"/><attribute name="package"/>
                 <sequential>
-                  <condition property="stale.@{of}" value="@{package}/**" else="nothing">
+                  <condition property="stale.@{package}" value="@{package}/**" else="nothing">
                     <resourcecount when="greater" count="0">
                       <fileset dir="${project.build.outputDirectory}" includes="@{package}/**" erroronmissingdir="false">
                         <different targetdir="${maven.multiModuleProjectDirectory}/@{of}/target/classes"/>
@@ -40,11 +40,12 @@
                     </resourcecount>
                   </condition>
                   <delete includeemptydirs="true">
-                    <fileset dir="${project.build.outputDirectory}" includes="${stale.@{of}}" erroronmissingdir="false"/>
+                    <fileset dir="${project.build.outputDirectory}" includes="${stale.@{package}}" erroronmissingdir="false"/>
                   </delete>
                 </sequential>
               </macrodef>
-              <drop-stale of="bundles/shared/text" package="carousel/text"/>
+              <drop-stale of="bundles/shared/common" package="carousel/text"/>
+              <drop-stale of="bundles/shared/common" package="carousel/common"/>
               <drop-stale of="bundles/shared/tls" package="carousel/tls"/>
               <drop-stale of="services/satellite/link" package="carousel/satellite/link"/>
               <drop-stale of="crypto-providers/packet" package="carousel/crypto/packet"/>

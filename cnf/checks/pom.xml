@@ -12,7 +12,7 @@
     <module>../../cnf</module>
     <module>../../bundles/api</module>
     <module>../../itests/doubles</module>
-    <module>../../bundles/shared/text</module>
+    <module>../../bundles/shared/common</module>
     <module>../../bundles/engine</module>
     <module>borders</module>
   </modules>

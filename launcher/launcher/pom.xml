@@ -24,7 +24,7 @@
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
         <executions><execution><id>copy-settings-reader</id><phase>prepare-package</phase><goals><goal>unpack-dependencies</goal></goals>
           <configuration>
-            <includeArtifactIds>carousel.text</includeArtifactIds><includes>carousel/text/**/*.class</includes>
+            <includeArtifactIds>carousel.text</includeArtifactIds><includes>carousel/common/**/*.class,carousel/text/**/*.class</includes>
             <outputDirectory>${project.build.outputDirectory}</outputDirectory>
             <overWriteReleases>true</overWriteReleases><overWriteSnapshots>true</overWriteSnapshots>
           </configuration>
@@ -37,8 +37,8 @@
           <configuration>
             <target>
               <delete>
-                <fileset dir="${project.build.outputDirectory}" includes="carousel/text/**" erroronmissingdir="false">
-                  <different targetdir="${maven.multiModuleProjectDirectory}/bundles/shared/text/target/classes"/>
+                <fileset dir="${project.build.outputDirectory}" includes="carousel/common/**,carousel/text/**" erroronmissingdir="false">
+                  <different targetdir="${maven.multiModuleProjectDirectory}/bundles/shared/common/target/classes"/>
                 </fileset>
               </delete>
             </target>

@@ -84,10 +84,10 @@
               <mkdir dir="${project.build.directory}/blocks"/>
               <unzip dest="${project.build.directory}/blocks">
                 <restrict><path refid="maven.runtime.classpath"/><name name="**/carousel.blocks*.jar" handledirsep="true"/></restrict>
-                <patternset includes="carousel/text/**"/>
+                <patternset includes="carousel/common/**,carousel/text/**"/>
               </unzip>
               <delete includeemptydirs="true">
-                <fileset dir="${project.build.outputDirectory}" includes="carousel/text/**"><present targetdir="${project.build.directory}/blocks"/></fileset>
+                <fileset dir="${project.build.outputDirectory}" includes="carousel/common/**,carousel/text/**"><present targetdir="${project.build.directory}/blocks"/></fileset>
               </delete>
               <concat destfile="${project.build.outputDirectory}/META-INF/NOTICE" binary="true">
                 <zipentry zipfile="${org.apache.felix:org.apache.felix.framework:jar}" name="META-INF/NOTICE"/>

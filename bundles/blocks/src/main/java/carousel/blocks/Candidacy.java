@@ -2,7 +2,7 @@ package carousel.blocks;
 
 import carousel.blocks.internal.callbacks.Callbacks;
 import carousel.blocks.internal.callbacks.HolderCall;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

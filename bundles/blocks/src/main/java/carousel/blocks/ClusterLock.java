@@ -8,7 +8,7 @@ import carousel.blocks.internal.objects.LockQueue;
 import carousel.blocks.internal.objects.ObjectCommands.LockAction;
 import carousel.blocks.internal.objects.Tree;
 import carousel.blocks.internal.replication.SystemEnvironment;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.slf4j.Logger;

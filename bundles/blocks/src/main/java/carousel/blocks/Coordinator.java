@@ -20,7 +20,7 @@ import carousel.blocks.internal.replication.Voters;
 import carousel.blocks.internal.replication.raft.GroupReplica;
 import carousel.blocks.internal.storage.DiskStore;
 import carousel.blocks.internal.storage.ReplicaStore;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;

@@ -3,7 +3,7 @@ package carousel.blocks;
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.blocks.internal.callbacks.Callbacks;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;

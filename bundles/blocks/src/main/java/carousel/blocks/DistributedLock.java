@@ -3,7 +3,7 @@ package carousel.blocks;
 import carousel.blocks.concurrent.FencedLock;
 import carousel.blocks.internal.objects.LockQueue;
 import carousel.blocks.internal.objects.ObjectNames;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import carousel.api.CorosyncStatus;
 import carousel.blocks.internal.replication.Replica;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.ReplicationException;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 
 /** Turns the failures of the replication engine into the public exception types. */
 final class Failures {

@@ -10,7 +10,7 @@ import carousel.api.cpg.PendingRequests;
 import carousel.blocks.internal.callbacks.Callbacks;
 import carousel.blocks.internal.requests.ResponseParts;
 import carousel.blocks.internal.requests.ThrottledSender;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -9,7 +9,7 @@ import carousel.blocks.internal.objects.LockQueue.Ticket;
 import carousel.blocks.internal.objects.ObjectCommands.LockAction;
 import carousel.blocks.internal.objects.Tree;
 import carousel.blocks.internal.replication.ReplicaMember;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -13,7 +13,7 @@ import carousel.blocks.internal.replication.ReplicaStatus;
 import carousel.blocks.internal.replication.SystemEnvironment;
 import carousel.blocks.internal.replication.Voters;
 import carousel.blocks.internal.replication.raft.GroupReplica;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -22,7 +22,7 @@ import carousel.blocks.internal.replication.Machine;
 import carousel.blocks.internal.replication.Replica;
 import carousel.blocks.internal.replication.ReplicaMember;
 import carousel.blocks.internal.replication.ReplicaStatus;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Objects;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.common.log.Futures;
 import carousel.itest.doubles.SimulatedGroup;
-import carousel.text.log.Futures;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

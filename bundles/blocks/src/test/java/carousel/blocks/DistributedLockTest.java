@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.CorosyncStatus;
+import carousel.common.log.Futures;
 import carousel.itest.doubles.Seeds;
-import carousel.text.log.Futures;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

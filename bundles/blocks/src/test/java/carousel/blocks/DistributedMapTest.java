@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.CorosyncStatus;
+import carousel.common.log.Futures;
 import carousel.itest.doubles.Seeds;
-import carousel.text.log.Futures;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

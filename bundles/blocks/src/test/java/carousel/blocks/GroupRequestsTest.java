@@ -12,7 +12,7 @@ import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.requests.ResponseParts;
 import carousel.blocks.internal.requests.ThrottledSender;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;

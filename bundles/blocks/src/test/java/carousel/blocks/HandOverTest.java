@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.CorosyncStatus;
 import carousel.blocks.internal.host.HostedCoordinator;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.blocks.internal.host.HostedCoordinator;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.blocks.internal.callbacks.Callbacks;
 import carousel.blocks.internal.machines.MapTable;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.blocks.SimulatedThreads.SimulatedProcess;
 import carousel.blocks.internal.admin.GroupAdministration;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;

@@ -1,6 +1,6 @@
 package carousel.embedded;
 
-import carousel.text.wire.AesGcm;
+import carousel.common.crypto.AesGcm;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;

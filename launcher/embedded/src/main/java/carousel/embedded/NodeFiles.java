@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import carousel.blocks.internal.replication.log.Lineage;
 import carousel.blocks.internal.replication.raft.GroupReplica;
+import carousel.common.file.AtomicFiles;
 import carousel.embedded.internal.Deadline;
 import carousel.framework.ConfigurationText;
-import carousel.text.file.AtomicFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

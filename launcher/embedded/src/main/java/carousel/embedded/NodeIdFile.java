@@ -2,8 +2,8 @@ package carousel.embedded;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import carousel.common.file.AtomicFiles;
 import carousel.embedded.NodeIds.Assignment;
-import carousel.text.file.AtomicFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

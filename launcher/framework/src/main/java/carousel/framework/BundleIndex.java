@@ -163,6 +163,7 @@ public final class BundleIndex {
                 .filter(name ->
                         name.endsWith(".class") && !name.startsWith("META-INF/") && !name.endsWith("-info.class"))
                 // Several bundles embed these packages.
+                .filter(name -> !name.startsWith("carousel/common/"))
                 .filter(name -> !name.startsWith("carousel/text/") && !name.startsWith("carousel/compression/message/"))
                 .sorted()
                 .findFirst()

@@ -1,7 +1,7 @@
 package carousel.launcher;
 
+import carousel.common.log.Futures;
 import carousel.logging.NodeLog;
-import carousel.text.log.Futures;
 import java.io.IOException;
 import org.osgi.framework.AllServiceListener;
 import org.osgi.framework.BundleContext;

@@ -1,12 +1,12 @@
 package carousel.launcher;
 
+import carousel.common.log.Futures;
 import carousel.launcher.archive.ClassArchive;
 import carousel.launcher.archive.SharedClasses;
 import carousel.launcher.archive.Training;
 import carousel.launcher.resident.NativeBindings;
 import carousel.launcher.resident.ResidentCode;
 import carousel.logging.NodeLog;
-import carousel.text.log.Futures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;

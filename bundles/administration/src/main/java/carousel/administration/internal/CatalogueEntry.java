@@ -1,7 +1,7 @@
 package carousel.administration.internal;
 
-import carousel.text.wire.Decoder;
-import carousel.text.wire.Encoder;
+import carousel.common.wire.Decoder;
+import carousel.common.wire.Encoder;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Locale;

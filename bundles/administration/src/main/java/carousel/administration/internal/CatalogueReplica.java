@@ -4,7 +4,7 @@ import carousel.administration.internal.CatalogueEntry.Deployed;
 import carousel.administration.internal.CatalogueEntry.Setting;
 import carousel.api.cpg.GroupMember;
 import carousel.api.process.ThreadPools;
-import carousel.text.wire.Encoder;
+import carousel.common.wire.Encoder;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package carousel.administration.internal;
 
 import carousel.administration.internal.CatalogueEntry.Deployed;
 import carousel.api.os.FileErrors;
-import carousel.text.file.AtomicFiles;
+import carousel.common.file.AtomicFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -3,7 +3,7 @@ package carousel.administration.internal;
 import carousel.api.cpg.GroupMember;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

@@ -2,7 +2,7 @@ package carousel.administration.internal;
 
 import carousel.api.cpg.GroupMember;
 import carousel.api.os.FileErrors;
-import carousel.text.wire.AesGcm;
+import carousel.common.crypto.AesGcm;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

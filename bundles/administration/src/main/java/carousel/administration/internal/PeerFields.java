@@ -1,8 +1,8 @@
 package carousel.administration.internal;
 
 import carousel.api.cpg.GroupMember;
-import carousel.text.wire.Decoder;
-import carousel.text.wire.Encoder;
+import carousel.common.wire.Decoder;
+import carousel.common.wire.Encoder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;

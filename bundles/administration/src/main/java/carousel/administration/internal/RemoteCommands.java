@@ -4,7 +4,7 @@ import carousel.api.cpg.GroupMember;
 import carousel.api.process.DaemonThreads;
 import carousel.api.process.ThreadPools;
 import carousel.api.process.ThreadStartException;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -3,8 +3,8 @@ package carousel.administration.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.cpg.GroupMember;
-import carousel.text.wire.Decoder;
-import carousel.text.wire.Encoder;
+import carousel.common.wire.Decoder;
+import carousel.common.wire.Encoder;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package carousel.cluster.internal;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.node.Node;
 import carousel.cluster.internal.store.ClusterException;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;

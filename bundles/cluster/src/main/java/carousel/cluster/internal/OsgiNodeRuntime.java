@@ -26,7 +26,7 @@ import carousel.cluster.internal.store.ListedNode;
 import carousel.cluster.internal.store.NodeStore;
 import carousel.cluster.internal.store.OtherManagers;
 import carousel.cluster.internal.store.Revision;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;

@@ -1,7 +1,7 @@
 package carousel.deployment.internal;
 
 import carousel.api.process.ThreadPools;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;

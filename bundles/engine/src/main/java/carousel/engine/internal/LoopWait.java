@@ -1,7 +1,7 @@
 package carousel.engine.internal;
 
 import carousel.api.loop.EventLoop;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;

@@ -1,6 +1,6 @@
 package carousel.metrics.internal;
 
-import carousel.text.log.LogLimiter;
+import carousel.common.log.LogLimiter;
 import com.sun.net.httpserver.Authenticator;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;

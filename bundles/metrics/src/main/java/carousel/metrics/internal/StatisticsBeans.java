@@ -4,7 +4,7 @@ import carousel.api.cmap.Cmap;
 import carousel.api.cmap.CmapEvent;
 import carousel.api.cmap.CmapMap;
 import carousel.api.cmap.CmapTrack;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,8 +2,8 @@ package carousel.recorder.internal;
 
 import carousel.api.log.FlightRecorder;
 import carousel.api.os.FileErrors;
+import carousel.common.log.Futures;
 import carousel.logging.NodeLog;
-import carousel.text.log.Futures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

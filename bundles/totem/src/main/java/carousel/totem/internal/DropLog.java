@@ -1,6 +1,6 @@
 package carousel.totem.internal;
 
-import carousel.text.log.LogLimiter;
+import carousel.common.log.LogLimiter;
 import carousel.totem.internal.wire.ValidationResult;
 import java.time.Duration;
 import java.util.EnumMap;

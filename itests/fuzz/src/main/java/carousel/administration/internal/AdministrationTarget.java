@@ -1,11 +1,11 @@
 package carousel.administration.internal;
 
 import carousel.api.cpg.GroupMember;
+import carousel.common.wire.Decoder;
+import carousel.common.wire.Encoder;
 import carousel.itest.fuzz.GroupInput;
 import carousel.itest.fuzz.LoopbackGroup;
 import carousel.itest.fuzz.Violation;
-import carousel.text.wire.Decoder;
-import carousel.text.wire.Encoder;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package carousel.itest.simulator;
 
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

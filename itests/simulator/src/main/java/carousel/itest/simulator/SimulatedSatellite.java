@@ -2,9 +2,9 @@ package carousel.itest.simulator;
 
 import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.JoinRequest;
+import carousel.common.log.Futures;
 import carousel.satellite.internal.AssembledSatellite;
 import carousel.service.cpg.internal.AssembledCpg;
-import carousel.text.log.Futures;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -7,7 +7,7 @@ import carousel.blocks.internal.objects.Expiries;
 import carousel.blocks.internal.objects.ObjectNames;
 import carousel.blocks.internal.objects.SharedState;
 import carousel.blocks.internal.objects.Utf8;
-import carousel.text.wire.Decoder;
+import carousel.common.wire.Decoder;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;

@@ -15,7 +15,7 @@ import carousel.blocks.internal.objects.ObjectCommands;
 import carousel.blocks.internal.objects.SharedState;
 import carousel.blocks.internal.replication.Replica;
 import carousel.blocks.internal.replication.ReplicaStatus;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import carousel.blocks.internal.admin.BackupReader.Summary;
 import carousel.blocks.internal.objects.NewerCommands;
 import carousel.blocks.internal.objects.ObjectCommands;
 import carousel.blocks.internal.objects.RestoreCommands;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

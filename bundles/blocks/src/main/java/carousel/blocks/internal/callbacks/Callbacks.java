@@ -2,8 +2,8 @@ package carousel.blocks.internal.callbacks;
 
 import carousel.api.process.ThreadPools;
 import carousel.blocks.internal.replication.CallbackExecutor;
-import carousel.text.concurrent.SerialExecutor;
-import carousel.text.log.Futures;
+import carousel.common.concurrent.SerialExecutor;
+import carousel.common.log.Futures;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

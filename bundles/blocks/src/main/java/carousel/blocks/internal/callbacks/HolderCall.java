@@ -1,6 +1,6 @@
 package carousel.blocks.internal.callbacks;
 
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;

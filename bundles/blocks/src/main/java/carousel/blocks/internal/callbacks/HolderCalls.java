@@ -1,6 +1,6 @@
 package carousel.blocks.internal.callbacks;
 
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package carousel.blocks.internal.jmx;
 
 import carousel.blocks.admin.Administration;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -5,7 +5,7 @@ import carousel.blocks.StateMachine;
 import carousel.blocks.internal.objects.LockQueue;
 import carousel.blocks.internal.objects.LockQueue.Ticket;
 import carousel.blocks.internal.replication.ReplicaMember;
-import carousel.text.wire.Encoder;
+import carousel.common.wire.Encoder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@ import carousel.blocks.internal.replication.Environment;
 import carousel.blocks.internal.replication.Replica;
 import carousel.blocks.internal.replication.ReplicaMember;
 import carousel.blocks.internal.replication.ReplicaStatus;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;

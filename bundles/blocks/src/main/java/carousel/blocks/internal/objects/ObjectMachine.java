@@ -6,7 +6,7 @@ import carousel.blocks.internal.objects.SharedState.Ephemeral;
 import carousel.blocks.internal.objects.SharedState.Staging;
 import carousel.blocks.internal.replication.Machine;
 import carousel.blocks.internal.replication.ReplicaMember;
-import carousel.text.wire.Decoder;
+import carousel.common.wire.Decoder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

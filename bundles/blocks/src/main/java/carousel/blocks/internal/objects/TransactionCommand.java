@@ -1,8 +1,8 @@
 package carousel.blocks.internal.objects;
 
 import carousel.blocks.internal.objects.Expiries.Expiry;
-import carousel.text.wire.Decoder;
-import carousel.text.wire.Encoder;
+import carousel.common.wire.Decoder;
+import carousel.common.wire.Encoder;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.BiConsumer;

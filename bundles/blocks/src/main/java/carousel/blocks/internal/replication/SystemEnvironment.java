@@ -2,7 +2,7 @@ package carousel.blocks.internal.replication;
 
 import carousel.api.os.SuspendClock;
 import carousel.api.process.ThreadPools;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.Executor;

@@ -1,7 +1,7 @@
 package carousel.blocks.internal.requests;
 
 import carousel.api.cpg.GroupMember;
-import carousel.text.log.LogLimiter;
+import carousel.common.log.LogLimiter;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;

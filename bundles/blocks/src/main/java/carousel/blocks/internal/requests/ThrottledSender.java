@@ -4,7 +4,7 @@ import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.CpgSession;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.objects.LockQueue.Ticket;
 import carousel.blocks.internal.replication.ReplicaMember;
-import carousel.text.wire.Decoder;
+import carousel.common.wire.Decoder;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

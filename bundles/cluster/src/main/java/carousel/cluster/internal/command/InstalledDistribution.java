@@ -1,7 +1,7 @@
 package carousel.cluster.internal.command;
 
 import carousel.cluster.internal.store.ClusterException;
-import carousel.text.process.Program;
+import carousel.common.process.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

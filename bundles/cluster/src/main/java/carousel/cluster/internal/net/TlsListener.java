@@ -2,8 +2,8 @@ package carousel.cluster.internal.net;
 
 import carousel.api.config.AddressText;
 import carousel.api.process.ThreadPools;
+import carousel.common.log.LogLimiter;
 import carousel.text.Printable;
-import carousel.text.log.LogLimiter;
 import carousel.tls.NodeIdentity;
 import java.io.FilterInputStream;
 import java.io.IOException;

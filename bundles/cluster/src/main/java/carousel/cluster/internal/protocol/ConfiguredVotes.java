@@ -2,7 +2,7 @@ package carousel.cluster.internal.protocol;
 
 import carousel.cluster.internal.store.ConfigText;
 import carousel.cluster.internal.store.ListedNode;
-import carousel.text.quorum.QuorumPrediction;
+import carousel.common.quorum.QuorumPrediction;
 import carousel.text.value.Booleans;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package carousel.cluster.internal.store;
 
-import carousel.text.file.AtomicFiles;
+import carousel.common.file.AtomicFiles;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package carousel.cluster.internal.store;
 
 import carousel.api.os.FileErrors;
-import carousel.text.file.AtomicFiles;
+import carousel.common.file.AtomicFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package carousel.console.internal.action;
 
+import carousel.common.log.Futures;
 import carousel.console.internal.support.ConsoleException;
-import carousel.text.log.Futures;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;

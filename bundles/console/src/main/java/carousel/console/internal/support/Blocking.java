@@ -1,6 +1,6 @@
 package carousel.console.internal.support;
 
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.time.Duration;
 import java.util.concurrent.Future;
 

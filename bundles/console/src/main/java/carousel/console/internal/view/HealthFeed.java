@@ -3,7 +3,7 @@ package carousel.console.internal.view;
 import carousel.api.diagnosis.Diagnosis;
 import carousel.api.diagnosis.HealthReport;
 import carousel.api.diagnosis.Problem;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

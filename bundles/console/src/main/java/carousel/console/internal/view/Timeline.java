@@ -7,7 +7,7 @@ import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.CmapValue;
 import carousel.api.quorum.QuorumListener;
 import carousel.api.quorum.QuorumState;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,7 +1,7 @@
 package carousel.console.internal.web;
 
 import carousel.api.process.ThreadPools;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

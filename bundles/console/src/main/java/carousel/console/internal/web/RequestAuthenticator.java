@@ -1,7 +1,7 @@
 package carousel.console.internal.web;
 
+import carousel.common.log.LogLimiter;
 import carousel.console.internal.support.ConsoleException;
-import carousel.text.log.LogLimiter;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.time.Duration;

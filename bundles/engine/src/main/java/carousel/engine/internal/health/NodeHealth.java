@@ -2,8 +2,8 @@ package carousel.engine.internal.health;
 
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.Problem.Severity;
-import carousel.text.wire.Decoder;
-import carousel.text.wire.Encoder;
+import carousel.common.wire.Decoder;
+import carousel.common.wire.Encoder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -8,7 +8,7 @@ import carousel.api.diagnosis.ProblemChange;
 import carousel.api.diagnosis.ProblemListener;
 import carousel.api.node.Node;
 import carousel.api.process.ThreadPools;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.ProblemSource;
 import carousel.api.process.DaemonThreads;
 import carousel.api.process.ThreadPools;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -10,7 +10,7 @@ import carousel.api.log.Priority;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.service.ClusterService;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.HashSet;

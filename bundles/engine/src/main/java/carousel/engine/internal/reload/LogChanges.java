@@ -1,7 +1,7 @@
 package carousel.engine.internal.reload;
 
 import carousel.api.config.LoggingConfiguration;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

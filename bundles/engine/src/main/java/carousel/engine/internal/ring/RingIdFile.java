@@ -3,7 +3,7 @@ package carousel.engine.internal.ring;
 import carousel.api.os.FileErrors;
 import carousel.api.process.ThreadPools;
 import carousel.api.totem.RingStore;
-import carousel.text.file.AtomicFiles;
+import carousel.common.file.AtomicFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -2,7 +2,7 @@ package carousel.ipc.internal.message;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;

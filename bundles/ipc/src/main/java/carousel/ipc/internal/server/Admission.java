@@ -4,7 +4,7 @@ import carousel.api.cmap.Cmap;
 import carousel.api.cmap.CmapMap;
 import carousel.api.cmap.CmapValue;
 import carousel.api.config.AccessRules;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

@@ -1,8 +1,8 @@
 package carousel.ipc.internal.server;
 
 import carousel.api.ipc.IpcService;
+import carousel.common.log.Futures;
 import carousel.ipc.internal.server.ServiceAddresses.Listening;
-import carousel.text.log.Futures;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

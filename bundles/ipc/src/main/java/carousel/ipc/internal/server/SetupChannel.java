@@ -2,7 +2,7 @@ package carousel.ipc.internal.server;
 
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import io.netty.channel.epoll.EpollDomainSocketChannel;
 import java.io.IOException;
 import java.nio.ByteBuffer;

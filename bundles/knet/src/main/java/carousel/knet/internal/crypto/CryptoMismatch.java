@@ -1,14 +1,14 @@
 package carousel.knet.internal.crypto;
 
 import carousel.api.loop.EventLoop;
+import carousel.common.log.LogLimiter;
+import carousel.common.log.LogLimiters;
 import carousel.knet.internal.link.HostTable;
 import carousel.knet.internal.link.Link;
 import carousel.knet.internal.link.PeerHost;
 import carousel.knet.internal.wire.Header;
 import carousel.knet.internal.wire.PacketCheck;
 import carousel.knet.internal.wire.Ping;
-import carousel.text.log.LogLimiter;
-import carousel.text.log.LogLimiters;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

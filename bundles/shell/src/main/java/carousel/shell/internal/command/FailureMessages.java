@@ -1,8 +1,8 @@
 package carousel.shell.internal.command;
 
 import carousel.api.os.FileErrors;
+import carousel.common.log.Futures;
 import carousel.text.command.CommandFailure;
-import carousel.text.log.Futures;
 import java.nio.file.FileSystemException;
 
 /** Converts failures to error messages. */

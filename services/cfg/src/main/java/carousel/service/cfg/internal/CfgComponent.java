@@ -15,7 +15,7 @@ import carousel.api.cmap.Icmap;
 import carousel.api.log.LogTargets;
 import carousel.api.process.ThreadPools;
 import carousel.api.service.ClusterService;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

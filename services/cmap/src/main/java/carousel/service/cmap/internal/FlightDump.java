@@ -1,7 +1,7 @@
 package carousel.service.cmap.internal;
 
 import carousel.api.log.FlightRecorder;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

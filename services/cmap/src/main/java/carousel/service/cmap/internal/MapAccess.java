@@ -10,7 +10,7 @@ import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
 import carousel.api.config.ConfigurationException;
-import carousel.text.concurrent.SerialExecutor;
+import carousel.common.concurrent.SerialExecutor;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;

@@ -4,7 +4,7 @@ import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.service.NodeControl;
 import carousel.api.service.ServiceContext;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

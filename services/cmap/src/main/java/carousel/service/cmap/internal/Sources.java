@@ -6,7 +6,7 @@ import carousel.api.cmap.CmapMap;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.StatisticsSource;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;

@@ -9,7 +9,7 @@ import carousel.api.cmap.CmapValue;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.QuorumState;
 import carousel.api.quorum.QuorumTrack;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package carousel.service.notify.internal;
 
+import carousel.common.process.Program;
 import carousel.service.notify.internal.DeliveryException.Kind;
-import carousel.text.process.Program;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

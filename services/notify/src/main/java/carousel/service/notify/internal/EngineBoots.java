@@ -1,7 +1,7 @@
 package carousel.service.notify.internal;
 
 import carousel.api.os.FileErrors;
-import carousel.text.file.AtomicFiles;
+import carousel.common.file.AtomicFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -7,7 +7,7 @@ import carousel.api.node.Node;
 import carousel.api.process.DaemonThreads;
 import carousel.api.process.ThreadPools;
 import carousel.api.quorum.Quorum;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

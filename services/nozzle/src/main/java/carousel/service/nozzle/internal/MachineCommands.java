@@ -1,6 +1,6 @@
 package carousel.service.nozzle.internal;
 
-import carousel.text.process.Program;
+import carousel.common.process.Program;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

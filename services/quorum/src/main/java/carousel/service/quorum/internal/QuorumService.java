@@ -17,7 +17,7 @@ import carousel.api.totem.Lease;
 import carousel.api.totem.LeaseListener;
 import carousel.api.totem.MessageGroup;
 import carousel.api.totem.RingId;
-import carousel.text.listeners.OrderedListeners;
+import carousel.common.listeners.OrderedListeners;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package carousel.service.quorum.internal;
 
 import carousel.api.process.ThreadPools;
-import carousel.text.concurrent.SerialExecutor;
-import carousel.text.file.AtomicFiles;
+import carousel.common.concurrent.SerialExecutor;
+import carousel.common.file.AtomicFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -11,7 +11,7 @@ import carousel.api.service.LoopCalls;
 import carousel.api.service.NodeControl;
 import carousel.api.service.ServiceContext;
 import carousel.api.totem.RingId;
-import carousel.text.listeners.OrderedListeners;
+import carousel.common.listeners.OrderedListeners;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

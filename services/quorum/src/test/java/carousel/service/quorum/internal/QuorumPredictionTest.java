@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.config.QuorumConfiguration;
 import carousel.api.totem.RingId;
-import carousel.text.quorum.QuorumPrediction;
+import carousel.common.quorum.QuorumPrediction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

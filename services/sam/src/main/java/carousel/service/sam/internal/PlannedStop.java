@@ -2,7 +2,7 @@ package carousel.service.sam.internal;
 
 import carousel.api.loop.EventLoop;
 import carousel.api.quorum.Votequorum;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;

@@ -3,7 +3,7 @@ package carousel.service.sam.internal;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.loop.EventLoop;
 import carousel.api.node.Node;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -4,7 +4,7 @@ import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.maglev.BalancerStatus;
 import carousel.api.maglev.LoadBalancer;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -2,8 +2,8 @@ package carousel.service.sam.internal;
 
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.Problem.Severity;
+import carousel.common.file.AtomicFiles;
 import carousel.text.Printable;
-import carousel.text.file.AtomicFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package carousel.satellite.link;
 
 import carousel.api.totem.Totem;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;

@@ -1,13 +1,13 @@
 package carousel.satellite.internal;
 
 import carousel.api.loop.EventLoop;
+import carousel.common.log.Futures;
 import carousel.loop.NettyEventLoop;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.LinkChannel;
 import carousel.satellite.link.LinkSecurity;
 import carousel.satellite.link.LinkSockets;
 import carousel.satellite.link.PeerText;
-import carousel.text.log.Futures;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;

@@ -1,7 +1,7 @@
 package carousel.satellite.internal;
 
-import carousel.text.log.LogLimiter;
-import carousel.text.log.LogLimiters;
+import carousel.common.log.LogLimiter;
+import carousel.common.log.LogLimiters;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.function.Consumer;

@@ -1,8 +1,8 @@
 package carousel.transport.tcp.internal;
 
 import carousel.api.loop.EventLoop;
-import carousel.text.log.LogLimiter;
-import carousel.text.log.LogLimiters;
+import carousel.common.log.LogLimiter;
+import carousel.common.log.LogLimiters;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

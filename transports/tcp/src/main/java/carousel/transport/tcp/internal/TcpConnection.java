@@ -2,7 +2,7 @@ package carousel.transport.tcp.internal;
 
 import carousel.api.loop.LoopTimer;
 import carousel.api.transport.LinkKeys;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import carousel.transport.tcp.internal.RejectionLog.Cause;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

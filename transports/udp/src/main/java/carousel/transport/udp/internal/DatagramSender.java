@@ -1,7 +1,7 @@
 package carousel.transport.udp.internal;
 
 import carousel.api.loop.EventLoop;
-import carousel.text.log.LogLimiter;
+import carousel.common.log.LogLimiter;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.socket.DatagramPacket;

@@ -1,8 +1,8 @@
 package carousel.blocks.internal.replication.log;
 
 import carousel.api.cpg.GroupMember;
-import carousel.text.wire.Decoder;
-import carousel.text.wire.Encoder;
+import carousel.common.wire.Decoder;
+import carousel.common.wire.Encoder;
 
 /** Encodes a member of a process group as its node id and its process id, each an i32. */
 public final class Addresses {

@@ -1,7 +1,7 @@
 package carousel.blocks.internal.replication.log;
 
-import carousel.text.wire.Decoder;
-import carousel.text.wire.Encoder;
+import carousel.common.wire.Decoder;
+import carousel.common.wire.Encoder;
 
 /**
  * Identifies one history of a group. Terms and log indexes are comparable only within a lineage.

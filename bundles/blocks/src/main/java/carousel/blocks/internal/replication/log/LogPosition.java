@@ -1,7 +1,7 @@
 package carousel.blocks.internal.replication.log;
 
-import carousel.text.wire.Decoder;
-import carousel.text.wire.Encoder;
+import carousel.common.wire.Decoder;
+import carousel.common.wire.Encoder;
 
 /** The end of a log. The greater position belongs to the more up-to-date log (Z-3). */
 public record LogPosition(long term, long index) implements Comparable<LogPosition> {

@@ -2,8 +2,8 @@ package carousel.blocks.internal.replication.log;
 
 import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.replication.NodeAddresses;
-import carousel.text.wire.Decoder;
-import carousel.text.wire.Encoder;
+import carousel.common.wire.Decoder;
+import carousel.common.wire.Encoder;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;

@@ -1,8 +1,8 @@
 package carousel.blocks.internal.replication.log;
 
 import carousel.blocks.internal.replication.log.Payload.Command;
-import carousel.text.wire.Decoder;
-import carousel.text.wire.Encoder;
+import carousel.common.wire.Decoder;
+import carousel.common.wire.Encoder;
 import java.util.zip.CRC32C;
 
 /** An entry of the log, with the term of the leader that created it. */

@@ -1,8 +1,8 @@
 package carousel.blocks.internal.replication.log;
 
 import carousel.blocks.internal.replication.Voters;
-import carousel.text.wire.Decoder;
-import carousel.text.wire.Encoder;
+import carousel.common.wire.Decoder;
+import carousel.common.wire.Encoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package carousel.blocks.internal.replication.message;
 
 import carousel.blocks.internal.replication.log.Lineage;
-import carousel.text.wire.Decoder;
-import carousel.text.wire.Encoder;
+import carousel.common.wire.Decoder;
+import carousel.common.wire.Encoder;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;

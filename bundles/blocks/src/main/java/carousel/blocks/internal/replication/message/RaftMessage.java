@@ -7,8 +7,8 @@ import carousel.blocks.internal.replication.log.Payload;
 import carousel.blocks.internal.replication.log.Payload.Command;
 import carousel.blocks.internal.replication.log.RaftEntry;
 import carousel.blocks.internal.replication.log.VoterConfiguration;
-import carousel.text.wire.Decoder;
-import carousel.text.wire.Encoder;
+import carousel.common.wire.Decoder;
+import carousel.common.wire.Encoder;
 import java.util.List;
 
 /** The body of a message between members. {@link Envelope} adds the header. */

@@ -1,8 +1,8 @@
 package carousel.blocks.internal.replication.message;
 
 import carousel.blocks.internal.replication.log.TermHistory;
-import carousel.text.wire.Decoder;
-import carousel.text.wire.Encoder;
+import carousel.common.wire.Decoder;
+import carousel.common.wire.Encoder;
 
 /**
  * The fields at the end of a report. A new release adds its fields here, because the previous one ignores the rest.

@@ -5,7 +5,7 @@ import carousel.blocks.internal.replication.ChunkedSnapshots;
 import carousel.blocks.internal.replication.Machine;
 import carousel.blocks.internal.replication.ReplicaHost;
 import carousel.blocks.internal.replication.ReplicaMember;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -27,7 +27,7 @@ import carousel.blocks.internal.replication.log.Lineage;
 import carousel.blocks.internal.replication.message.Envelope;
 import carousel.blocks.internal.replication.message.RaftMessage;
 import carousel.blocks.internal.storage.DiskStore;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

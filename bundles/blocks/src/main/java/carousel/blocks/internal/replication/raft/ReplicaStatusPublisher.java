@@ -6,7 +6,7 @@ import carousel.blocks.internal.replication.ReplicaStatus;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.log.Lineage;
 import carousel.blocks.internal.replication.log.VoterConfiguration;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -19,7 +19,7 @@ import carousel.blocks.internal.replication.message.RaftMessage.Heartbeat;
 import carousel.blocks.internal.replication.message.RaftMessage.Pull;
 import carousel.blocks.internal.replication.message.RaftMessage.Requests;
 import carousel.blocks.internal.replication.message.RaftMessage.TooOld;
-import carousel.text.wire.Encoder;
+import carousel.common.wire.Encoder;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;

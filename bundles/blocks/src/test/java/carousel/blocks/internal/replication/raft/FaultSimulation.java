@@ -13,7 +13,7 @@ import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.ReplicationException;
 import carousel.blocks.internal.replication.ReplicationException.Kind;
 import carousel.blocks.internal.replication.Voters;
-import carousel.text.wire.Decoder;
+import carousel.common.wire.Decoder;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -11,7 +11,7 @@ import carousel.blocks.internal.replication.ReplicaSettings;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.ReplicationException;
 import carousel.blocks.internal.replication.Voters;
-import carousel.text.wire.Encoder;
+import carousel.common.wire.Encoder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package carousel.service.maglev.internal.agreement;
 
+import carousel.common.wire.Decoder;
+import carousel.common.wire.Encoder;
 import carousel.service.maglev.internal.config.MapKeys;
-import carousel.text.wire.Decoder;
-import carousel.text.wire.Encoder;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,12 +1,12 @@
 package carousel.service.maglev.internal.agreement;
 
+import carousel.common.wire.Decoder;
+import carousel.common.wire.Encoder;
 import carousel.service.maglev.internal.agreement.LinkReport.Link;
 import carousel.service.maglev.internal.agreement.LinkReport.Reach;
 import carousel.service.maglev.internal.agreement.OwnerCandidacy.Bid;
 import carousel.service.maglev.internal.agreement.OwnerCandidacy.Presence;
 import carousel.service.maglev.internal.agreement.OwnerCandidacy.Tenure;
-import carousel.text.wire.Decoder;
-import carousel.text.wire.Encoder;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Collection;

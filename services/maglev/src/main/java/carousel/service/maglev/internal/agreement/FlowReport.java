@@ -1,9 +1,9 @@
 package carousel.service.maglev.internal.agreement;
 
 import carousel.api.maglev.SharedFlows.Phase;
+import carousel.common.wire.Decoder;
+import carousel.common.wire.Encoder;
 import carousel.service.maglev.internal.packet.selection.KnownFlow;
-import carousel.text.wire.Decoder;
-import carousel.text.wire.Encoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package carousel.service.maglev.internal.floating;
 
 import carousel.api.process.ThreadPools;
+import carousel.common.process.CommandArguments;
+import carousel.common.process.Program;
 import carousel.service.maglev.internal.config.MapKeys;
 import carousel.service.maglev.internal.reconcile.Problem;
 import carousel.text.Printable;
-import carousel.text.process.CommandArguments;
-import carousel.text.process.Program;
 import carousel.text.value.Key;
 import carousel.text.value.KeyTable;
 import java.io.IOException;

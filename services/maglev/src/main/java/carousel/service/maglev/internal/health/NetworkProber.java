@@ -2,10 +2,10 @@ package carousel.service.maglev.internal.health;
 
 import carousel.api.config.AddressText;
 import carousel.api.process.ThreadPools;
+import carousel.common.process.CommandArguments;
+import carousel.common.process.Program;
+import carousel.common.process.Shortages;
 import carousel.service.maglev.internal.host.HostAddresses;
-import carousel.text.process.CommandArguments;
-import carousel.text.process.Program;
-import carousel.text.process.Shortages;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package carousel.service.maglev.internal.host;
 
-import carousel.text.process.Program;
+import carousel.common.process.Program;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

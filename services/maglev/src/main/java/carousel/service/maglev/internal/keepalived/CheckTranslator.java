@@ -3,7 +3,7 @@ package carousel.service.maglev.internal.keepalived;
 import static carousel.service.maglev.internal.keepalived.Translation.MAX_INTERVAL_MILLIS;
 import static carousel.service.maglev.internal.keepalived.Translation.MAX_PORT;
 
-import carousel.text.process.CommandArguments;
+import carousel.common.process.CommandArguments;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package carousel.service.maglev.internal.keepalived;
 
-import carousel.text.process.CommandArguments;
+import carousel.common.process.CommandArguments;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

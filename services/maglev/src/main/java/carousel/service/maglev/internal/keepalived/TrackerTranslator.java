@@ -1,7 +1,7 @@
 package carousel.service.maglev.internal.keepalived;
 
+import carousel.common.process.CommandArguments;
 import carousel.service.maglev.internal.keepalived.CheckTranslator.Check;
-import carousel.text.process.CommandArguments;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

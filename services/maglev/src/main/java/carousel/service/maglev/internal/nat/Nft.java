@@ -1,6 +1,6 @@
 package carousel.service.maglev.internal.nat;
 
-import carousel.text.process.Program;
+import carousel.common.process.Program;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package carousel.service.maglev.internal.plane;
 
 import carousel.api.os.FileErrors;
-import carousel.text.file.AtomicFiles;
+import carousel.common.file.AtomicFiles;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;

@@ -1,10 +1,10 @@
 package carousel.service.maglev.internal.reconcile;
 
 import carousel.api.config.AddressText;
+import carousel.common.log.Futures;
 import carousel.service.maglev.internal.firewall.Evidence;
 import carousel.service.maglev.internal.host.Programs;
 import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
-import carousel.text.log.Futures;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Comparator;

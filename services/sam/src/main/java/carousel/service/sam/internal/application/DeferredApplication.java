@@ -3,7 +3,7 @@ package carousel.service.sam.internal.application;
 import carousel.api.loop.LoopTimer;
 import carousel.api.sam.Application;
 import carousel.api.sam.RestartRules;
-import carousel.text.log.Futures;
+import carousel.common.log.Futures;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,7 +1,7 @@
 package carousel.service.sam.internal.application;
 
+import carousel.common.log.Futures;
 import carousel.service.sam.internal.host.ReapedProcess;
-import carousel.text.log.Futures;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

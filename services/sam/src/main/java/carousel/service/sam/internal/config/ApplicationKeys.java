@@ -4,7 +4,7 @@ import carousel.api.sam.Application;
 import carousel.api.sam.Health;
 import carousel.api.sam.Recovery;
 import carousel.api.sam.RestartRules;
-import carousel.text.process.CommandArguments;
+import carousel.common.process.CommandArguments;
 import carousel.text.value.Key;
 import carousel.text.value.ValueReader;
 import java.net.URI;

@@ -2,7 +2,7 @@ package carousel.service.sam.internal.host;
 
 import carousel.api.sam.Application;
 import carousel.api.sam.ResourceLimits;
-import carousel.text.process.Program;
+import carousel.common.process.Program;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package carousel.service.sam.internal.host;
 
+import carousel.common.process.Shortages;
 import carousel.text.net.UrlCredentials;
-import carousel.text.process.Shortages;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;

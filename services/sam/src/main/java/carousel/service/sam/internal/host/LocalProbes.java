@@ -3,7 +3,7 @@ package carousel.service.sam.internal.host;
 import carousel.api.process.ThreadPools;
 import carousel.api.sam.Application;
 import carousel.api.sam.Health;
-import carousel.text.process.Program;
+import carousel.common.process.Program;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

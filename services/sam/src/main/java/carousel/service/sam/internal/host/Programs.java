@@ -1,6 +1,6 @@
 package carousel.service.sam.internal.host;
 
-import carousel.text.process.Program;
+import carousel.common.process.Program;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package carousel.service.sam.internal.host;
 
-import carousel.text.file.AtomicFiles;
+import carousel.common.file.AtomicFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

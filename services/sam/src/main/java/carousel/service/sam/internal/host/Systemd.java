@@ -1,6 +1,6 @@
 package carousel.service.sam.internal.host;
 
-import carousel.text.process.Program;
+import carousel.common.process.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

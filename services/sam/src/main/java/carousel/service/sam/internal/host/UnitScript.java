@@ -1,7 +1,7 @@
 package carousel.service.sam.internal.host;
 
 import carousel.api.sam.Application;
-import carousel.text.process.Program;
+import carousel.common.process.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

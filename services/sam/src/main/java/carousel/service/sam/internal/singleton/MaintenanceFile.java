@@ -1,9 +1,9 @@
 package carousel.service.sam.internal.singleton;
 
 import carousel.api.process.ThreadPools;
-import carousel.text.file.AtomicFiles;
-import carousel.text.wire.Decoder;
-import carousel.text.wire.Encoder;
+import carousel.common.file.AtomicFiles;
+import carousel.common.wire.Decoder;
+import carousel.common.wire.Encoder;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

@@ -1,9 +1,9 @@
 package carousel.service.sam.internal.singleton;
 
 import carousel.api.maintenance.MaintenanceState;
+import carousel.common.wire.Decoder;
+import carousel.common.wire.Encoder;
 import carousel.service.sam.internal.config.ApplicationKeys;
-import carousel.text.wire.Decoder;
-import carousel.text.wire.Encoder;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -8,7 +8,7 @@ import carousel.api.cpg.InternalGroup;
 import carousel.api.cpg.InternalGroupListener;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
-import carousel.text.group.RejoiningSession;
+import carousel.common.group.RejoiningSession;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;

@@ -1,9 +1,9 @@
 package carousel.service.sam.internal.singleton;
 
 import carousel.api.sam.SingletonStatus.Phase;
+import carousel.common.wire.Decoder;
+import carousel.common.wire.Encoder;
 import carousel.text.Printable;
-import carousel.text.wire.Decoder;
-import carousel.text.wire.Encoder;
 import java.util.stream.Stream;
 
 /**

@@ -1,7 +1,7 @@
 package carousel.service.sam.internal.singleton;
 
 import carousel.api.process.ThreadPools;
-import carousel.text.file.AtomicFiles;
+import carousel.common.file.AtomicFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package carousel.service.satellite.internal;
 
+import carousel.common.log.LogLimiter;
 import carousel.satellite.link.CertificateExpiry;
 import carousel.service.satellite.internal.config.Satellite;
-import carousel.text.log.LogLimiter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;

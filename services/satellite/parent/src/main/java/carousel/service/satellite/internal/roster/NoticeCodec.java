@@ -1,9 +1,9 @@
 package carousel.service.satellite.internal.roster;
 
 import carousel.api.satellite.SatelliteStatus.State;
+import carousel.common.wire.Decoder;
+import carousel.common.wire.Encoder;
 import carousel.satellite.link.PeerText;
-import carousel.text.wire.Decoder;
-import carousel.text.wire.Encoder;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.time.Instant;

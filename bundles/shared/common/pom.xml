@@ -1,0 +1,12 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>carousel</groupId><artifactId>carousel.cnf</artifactId><version>0.5.0</version><relativePath>../../../cnf</relativePath></parent>
+  <!-- Each bundle gets a private copy of the packages that it uses. The artifact keeps its released name. -->
+  <artifactId>carousel.text</artifactId>
+  <name>Carousel Text</name>
+  <dependencies>
+    <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
+  </dependencies>
+</project>

@@ -1,5 +1,0 @@
-/** Keeps a service in its process group when the cpg service ends a session. */
-@NullMarked
-package carousel.text.group;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Helpers that limit the rate of log lines, and await or log futures. The build copies them into each bundle. */
-@NullMarked
-package carousel.text.log;
-
-import org.jspecify.annotations.NullMarked;
