@@ -322,7 +322,9 @@ public final class LeaseKeeper implements HeartbeatUser {
     private void publish(FailoverTimes times) {
         long nowNanos = context.loop.nanoTime();
         long endNanos = hasGivenUp ? given.startNanos() : held.leaseEndNanos();
-        if (endNanos - nowNanos > longestLeaseNanos && !context.votes.isMajority(context.votes.of(context.nodeId))) {
+        if (isRequired
+                && endNanos - nowNanos > longestLeaseNanos
+                && !context.votes.isMajority(context.votes.of(context.nodeId))) {
             // The other nodes could form a quorate ring while this one still reports quorum.
             context.fail(new IllegalStateException("The quorum lease would last " + toMillis(endNanos - nowNanos)
                     + " ms, expected at most " + toMillis(longestLeaseNanos) + " ms. The monotonic clock has gone back,"
