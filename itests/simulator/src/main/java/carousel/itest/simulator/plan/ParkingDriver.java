@@ -69,8 +69,11 @@ final class ParkingDriver {
         FAST_NETWORK.apply(simulation);
         simulation.runMillis(DRAIN_MILLIS);
         long rotationMillis = 1 + (size + 1) * FAST_NETWORK.maxNanos() / 1_000_000;
+        // A node that was still leaving when the faults were repaired has not been restarted.
+        List<SimulatedNode> senders =
+                capableNodes.stream().filter(SimulatedNode::isRunning).toList();
         for (int i = 0; i < MESSAGES; i++) {
-            SimulatedNode sender = randomNode();
+            SimulatedNode sender = senders.get(random.nextInt(senders.size()));
             sender.send(SimulatedNode.MIN_MESSAGE_BYTES);
             simulation.runUntil(
                     "E-26: node " + Integer.toUnsignedString(sender.id()) + " gets the token for its message",
