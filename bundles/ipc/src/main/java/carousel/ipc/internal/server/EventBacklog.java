@@ -20,9 +20,9 @@ import java.util.concurrent.TimeUnit;
  * <p>A sender waits only for readers in its own flow group (for cpg, its process group), and never indefinitely,
  * because a client may send a large state before it reads anything. Senders wait for a stalled reader until its timeout
  * expires. The timeout is a few milliseconds until a limit is near and then grows, so that a slow reader slows its
- * local senders instead of being disconnected. A client that is waiting to send, and that read after its last message,
- * always has the short timeout, or several such clients would wait for each other. When no member of a group reads, one
- * waiting sender at a time may send, the one with the largest backlog first.
+ * local senders instead of being disconnected. When no member of a group reads, one waiting sender at a time may send,
+ * the one with the largest backlog first. A sender that read after its last message gets that turn after the short
+ * timeout, because it reads again only when it has sent. The other senders still wait for it near a limit.
  */
 final class EventBacklog {
     private static final long MIN_POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(30);
@@ -136,9 +136,6 @@ final class EventBacklog {
     }
 
     private long timeoutNanos(ClientConnection client) {
-        if (client.wouldSendAndRead()) {
-            return MIN_TIMEOUT_NANOS;
-        }
         double clientPressure = 4.0 * client.queuedPayloadBytes() / limits.clientBytes() - 3;
         double pressure = Math.min(1, Math.max(clientPressure, totalPressure()));
         return Math.max(MIN_TIMEOUT_NANOS, (long) (pressure * MAX_TIMEOUT_NANOS));
@@ -282,7 +279,7 @@ final class EventBacklog {
         for (Reader reader : group.readers) {
             ClientConnection client = reader.client;
             if (client.wouldSend()
-                    && idleNanos >= timeoutNanos(client)
+                    && (client.wouldSendAndRead() || idleNanos >= timeoutNanos(client))
                     && (next == null || client.queuedBytes() > next.queuedBytes())) {
                 next = client;
             }

@@ -242,6 +242,26 @@ class ClientEventsTest extends ConnectionFixture {
         }
     }
 
+    /** The client cannot read before its message is accepted, so further messages of others would disconnect it. */
+    @Test
+    void sendersWaitForAClientNearItsLimitThatIsItselfWaitingToSend() {
+        EventBacklog shared = backlog(64 << 20, 512 << 20);
+        ClientConnection waiting = connect(shared);
+        ClientConnection other = connect(shared, new FakeChannels());
+        channels.eventCapacity = 0;
+        for (int i = 0; i < 55; i++) {
+            waiting.send(event(1 << 20));
+        }
+        service.echoBytes = 1;
+        channels.requests.add(request(1, 16));
+        waiting.requestsAvailable();
+        // The ring's send queue stays full, so the message is not accepted even in its turn.
+        service.isSendQueueFull = true;
+        loop.advanceMillis(100);
+        assertEquals(1, channels.requests.size());
+        assertTrue(other.isCongested());
+    }
+
     /** A leaving member interrupts fragmented messages. Clients that resend them must not wait for each other. */
     @Test
     void quicklyAdmitsSenderAfterInterruptedMessage() {

@@ -108,6 +108,7 @@ abstract class ConnectionFixture {
         /** Each request sends a message of this size back to the client, unless the client is congested. */
         int echoBytes;
 
+        boolean isSendQueueFull;
         boolean failing;
         boolean closing;
         boolean channelsWereClosed;
@@ -139,7 +140,7 @@ abstract class ConnectionFixture {
                             client.respond(response(requestId, CorosyncStatus.INTERRUPT.number()));
                             return Progress.DONE;
                         }
-                        if (client.isCongested()) {
+                        if (client.isCongested() || isSendQueueFull) {
                             return Progress.NO_CAPACITY;
                         }
                         client.send(event(echoBytes), event(0));
