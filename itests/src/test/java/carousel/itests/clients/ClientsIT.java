@@ -371,6 +371,8 @@ class ClientsIT {
 
     /**
      * Runs the loop of Corosync's cpgverify with each way of sending: three clients on the node and one on a daemon.
+     * Together they send about 48 MiB, which is less than a client's backlog limit. More could disconnect a client,
+     * because the node cannot delay the daemon's client, and the scheduler decides how much a client reads at a time.
      */
     @Test
     @Order(9)
@@ -381,7 +383,7 @@ class ClientsIT {
         List<BackgroundRun> all = new ArrayList<>();
         try {
             for (int i = 0; i < 4; i++) {
-                all.add(beginMisuse(i == 0 ? DAEMON : NODE, "stubborn", "40", Integer.toString(i)));
+                all.add(beginMisuse(i == 0 ? DAEMON : NODE, "stubborn", "24", Integer.toString(i)));
             }
             for (BackgroundRun one : all) {
                 one.awaitText("got all 1\n");
