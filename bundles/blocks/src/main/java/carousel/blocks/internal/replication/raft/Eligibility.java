@@ -98,9 +98,13 @@ final class Eligibility {
         return next == null ? null : Plan.unanimous(next);
     }
 
+    /** Returns whether a holder of a seat whose log has this configuration could win an election or take over. */
+    boolean canElect(VoterConfiguration latest, boolean isCommitted) {
+        return peers.hasMajority(latest, latest.lineage()) || afterTakeover(latest, isCommitted) != null;
+    }
+
     /** Returns the configuration in which restarted members replace their predecessors, if that loses nothing. */
-    @Nullable
-    VoterConfiguration afterTakeover(VoterConfiguration latest, boolean isCommitted) {
+    private @Nullable VoterConfiguration afterTakeover(VoterConfiguration latest, boolean isCommitted) {
         Lineage lineage = latest.lineage();
         List<Integer> replaced = peers.replacedSeats(latest, lineage);
         int present = peers.presentSeats(latest, lineage).size();
@@ -133,8 +137,7 @@ final class Eligibility {
 
     /** Returns whether all configured voters are present. No other member can then have a state that matters. */
     boolean areAllVotersPresent() {
-        Voters configured = consensus.founders;
-        return configured.count() > 0 && peers.countNodes(configured) >= configured.count();
+        return peers.areAllPresent(consensus.founders);
     }
 
     /**

@@ -58,12 +58,22 @@ final class Lineages {
         if (consensus.lineage().isNone() || !isAbandoned() || !candidacy.isGroupEmpty()) {
             return false;
         }
-        boolean canContinue = !consensus
-                .peers
-                .matching(peer -> peer.lineage().equals(consensus.lineage())
-                        && consensus.peers.hasMajority(peer.report().configuration(), peer.lineage()))
-                .isEmpty();
-        return !canContinue && !consensus.hasMajority() && (candidacy.areAllVotersPresent() || isLossAccepted);
+        // Only the holder of a seat can campaign with the founding entry.
+        boolean isSeated = consensus.isSeatedIn(consensus.configuration());
+        boolean canContinue = (isSeated && consensus.hasMajority())
+                || !consensus
+                        .peers
+                        .matching(peer -> peer.lineage().equals(consensus.lineage())
+                                && peer.report().configuration().isSeated(peer.node(), peer.identity())
+                                && consensus.peers.hasMajority(peer.report().configuration(), peer.lineage()))
+                        .isEmpty();
+        return !canContinue && (candidacy.areAllVotersPresent() || isLossAccepted || (!isSeated && blocksFounding()));
+    }
+
+    /** Returns whether a member has all of its voters present. This one may be configured with none, or with more. */
+    private boolean blocksFounding() {
+        return consensus.peers.all().stream()
+                .anyMatch(peer -> consensus.peers.areAllPresent(peer.report().configured()));
     }
 
     /**

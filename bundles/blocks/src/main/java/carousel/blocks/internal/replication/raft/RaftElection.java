@@ -1,5 +1,6 @@
 package carousel.blocks.internal.replication.raft;
 
+import carousel.blocks.internal.replication.message.RaftMessage.Report;
 import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.replication.log.Lineage;
 import carousel.blocks.internal.replication.log.VoterConfiguration;
@@ -170,9 +171,15 @@ final class RaftElection {
         if (plan == null) {
             plan = candidacy.takeover();
         }
-        boolean isElectable =
-                consensus.hasMajority() && consensus.configuration().lineage().equals(consensus.lineage());
-        return plan == null && isLossAccepted() && !isElectable ? candidacy.continuation(isForced) : plan;
+        return plan == null && isLossAccepted() && !isElectable() ? candidacy.continuation(isForced) : plan;
+    }
+
+    private boolean isElectable() {
+        VoterConfiguration latest = consensus.configuration();
+        Report holder = consensus.peers.newestHolder(latest);
+        return consensus.hasMajority()
+                && latest.lineage().equals(consensus.lineage())
+                && (holder == null || candidacy.canElect(holder.configuration(), holder.isConfigurationCommitted()));
     }
 
     /** Returns whether a missing report may come from a leader, or another voter is a better candidate. */
@@ -204,20 +211,22 @@ final class RaftElection {
      */
     void voteRequested(GroupMember candidate, Lineage candidateLineage, VoteRequest request) {
         Lineage own = consensus.lineage();
+        // Every committed entry is in a majority of the logs, and a winner needs a vote from one of those. Refusing a
+        // candidate with an older log thus gives every leader all committed entries (thesis 3.6.1).
+        boolean isUpToDate = !consensus.log.last().isAfter(request.last());
         // A member without a lineage has no log to protect, so it can vote in a founding or as a successor in a
-        // takeover. After an accepted loss, the members of all generations of one origin vote together.
+        // takeover. After an accepted loss, the members of all generations of one origin vote together. A new
+        // generation can lose its first leader before its voters have joined it, so they also vote for the next one.
         boolean isRelated = own.isNone()
                 || own.equals(candidateLineage)
-                || (request.isAfterLoss() && own.origin() == candidateLineage.origin());
+                || (request.isAfterLoss() && own.origin() == candidateLineage.origin())
+                || (candidateLineage.supersedes(own) && isUpToDate);
         // One vote per member and term allows only one leader per term, because any two majorities overlap. The member
         // may be in the term already, if the candidate's report has overtaken its request.
         if (!isRelated || !consensus.mayVoteIn(request.term())) {
             return;
         }
         boolean isOwn = request.process() == consensus.process();
-        // Every committed entry is in a majority of the logs, and a winner needs a vote from one of those. Refusing a
-        // candidate with an older log thus gives every leader all committed entries (thesis 3.6.1).
-        boolean isUpToDate = !consensus.log.last().isAfter(request.last());
         // The plan of a campaign is void if the candidate's log has changed since it sent the request.
         boolean isGranted = isOwn ? consensus.log.last().equals(request.last()) : isUpToDate;
         boolean isRunning = isOwn && isGranted && campaign != null && campaign.term() == request.term();

@@ -1,5 +1,6 @@
 package carousel.blocks.internal.replication.raft;
 
+import java.util.Comparator;
 import carousel.api.cpg.GroupChange;
 import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.replication.Voters;
@@ -214,6 +215,24 @@ final class RaftPeers {
                         && haveReported(node::equals)
                         && !matching(peer -> peer.node() == node).isEmpty())
                 .toList();
+    }
+
+    /**
+     * Returns the report with the newest log among the holders of a configuration's seats, or null if none has a log of
+     * its lineage. Only holders campaign, and they can know less than a member without a seat.
+     */
+    @Nullable
+    Report newestHolder(VoterConfiguration configuration) {
+        return matching(peer -> configuration.isSeated(peer.node(), peer.identity())
+                        && peer.report().configuration().lineage().equals(configuration.lineage()))
+                .stream()
+                .map(Peer::report)
+                .max(Comparator.comparing(Report::last).thenComparing(Report::isConfigurationCommitted))
+                .orElse(null);
+    }
+
+    boolean areAllPresent(Voters voters) {
+        return voters.count() > 0 && countNodes(voters) >= voters.count();
     }
 
     /** Returns the number of nodes that run a member and may vote. */

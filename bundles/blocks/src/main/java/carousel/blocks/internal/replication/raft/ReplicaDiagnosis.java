@@ -73,10 +73,16 @@ record ReplicaDiagnosis(State state, String reason) {
             return notFounded(consensus, candidacy);
         }
         boolean isCommitted = newer == null ? consensus.isConfigurationCommitted() : newer.isConfigurationCommitted();
-        List<Integer> present = peers.presentSeats(latest, latest.lineage());
-        if (present.size() >= latest.majority() || candidacy.afterTakeover(latest, isCommitted) != null) {
-            return ELECTING;
+        if (candidacy.canElect(latest, isCommitted)) {
+            boolean isCandidate = isOwnNewest && consensus.isSeatedIn(latest);
+            Report holder = isCandidate ? null : peers.newestHolder(latest);
+            if (holder == null || candidacy.canElect(holder.configuration(), holder.isConfigurationCommitted())) {
+                return ELECTING;
+            }
+            latest = holder.configuration();
+            voters = latest.voters();
         }
+        List<Integer> present = peers.presentSeats(latest, latest.lineage());
         List<Integer> replaced = peers.replacedSeats(latest, latest.lineage());
         if (latest.seats().size() - replaced.size() < latest.majority()) {
             return new ReplicaDiagnosis(

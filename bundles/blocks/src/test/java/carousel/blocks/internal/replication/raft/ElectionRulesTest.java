@@ -167,6 +167,16 @@ class ElectionRulesTest {
         assertEquals(isGranted, candidate.hasReceived(Vote.class));
     }
 
+    @ParameterizedTest
+    @CsvSource({"3, true, 3", "2, false, 2"})
+    void Z11_votesInANewGenerationThatItHasYetToJoinUnlessItsLogIsNewer(long lastIndex, boolean isGranted, long term) {
+        ScriptedMember member = voter();
+        member.peer(2).lineage = new Lineage(LINEAGE.origin(), 2000);
+
+        assertEquals(isGranted, getsVote(member.peer(2), 3, new LogPosition(2, lastIndex)));
+        assertEquals(term, member.term());
+    }
+
     @Test
     void Z3_candidateNeedsAMajorityOfDifferentVoters() {
         ScriptedMember member = candidateOfFive();

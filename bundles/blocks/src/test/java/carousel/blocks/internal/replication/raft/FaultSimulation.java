@@ -1,5 +1,6 @@
 package carousel.blocks.internal.replication.raft;
 
+import java.util.function.BooleanSupplier;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -115,6 +116,72 @@ final class FaultSimulation {
         }
         repairEverything();
         checkEnd();
+    }
+
+    /**
+     * Interrupts the founding, and then the continuation after a loss. Each takes only a few messages, so the faults of
+     * {@link #run} seldom hit them. The group must not stay without a leader unless it reports the loss.
+     */
+    void runWithInterruptions() {
+        for (int node = 1; node <= nodes; node++) {
+            if (cluster.disk(node) == null) {
+                cluster.newDisk(node);
+            }
+            start(node);
+        }
+        interruptAndHeal();
+        assertAllAvailable();
+        CompletableFuture<byte[]> write = cluster.submit(1, cluster.nextCommand());
+        runUntil(write::isDone);
+        assertEquals("done", cluster.outcome(write), cluster::describe);
+        for (int node = 1; node <= founders.majority() && node < nodes; node++) {
+            cluster.kill(node);
+            cluster.newDisk(node);
+        }
+        heal();
+        cluster.group.settle();
+        cluster.replica(1).continueAfterLoss();
+        interruptAndHeal();
+        runUntil(() -> cluster.state(1) == State.AVAILABLE);
+        if (cluster.state(1) == State.STATE_LOST) {
+            cluster.replica(1).continueAfterLoss();
+        }
+        assertAllAvailable();
+    }
+
+    private void interruptAndHeal() {
+        for (int round = random.nextInt(3); round >= 0; round--) {
+            runUntil(() -> leader() != 0);
+            int node = Math.max(1, leader());
+            steps(15 * nodes);
+            switch (random.nextInt(3)) {
+                case 0 -> cluster.group.change(randomSides());
+                case 1 -> cluster.kill(node);
+                default -> cluster.running().forEach(cluster::kill);
+            }
+            steps(40);
+            heal();
+        }
+    }
+
+    private int leader() {
+        return cluster.running().stream()
+                .filter(node -> cluster.replica(node).status().leader() == node)
+                .findFirst()
+                .orElse(0);
+    }
+
+    /** Runs single steps until a condition holds, for at most 20 s. */
+    private void runUntil(BooleanSupplier condition) {
+        long endMillis = cluster.group.clockMillis() + 20_000;
+        while (!condition.getAsBoolean()
+                && (cluster.group.step() || cluster.group.threads().runNextTimer(endMillis))) {}
+    }
+
+    private void assertAllAvailable() {
+        runUntil(() -> cluster.running().stream().allMatch(node -> cluster.state(node) == State.AVAILABLE));
+        cluster.running().forEach(node -> assertEquals(State.AVAILABLE, cluster.state(node), cluster::describe));
+        assertEquals(List.of(), cluster.violations);
     }
 
     private void count(String event) {

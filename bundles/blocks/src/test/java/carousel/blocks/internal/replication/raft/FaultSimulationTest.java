@@ -1,5 +1,6 @@
 package carousel.blocks.internal.replication.raft;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.itest.doubles.Seeds;
@@ -13,7 +14,7 @@ class FaultSimulationTest {
     @Test
     void keepsInvariantsUnderCombinedFaults() {
         Map<String, Integer> counts = new TreeMap<>();
-        for (int seed : Seeds.range(1, 100)) {
+        for (int seed : Seeds.range(1, 100, 1954204485, 1954204835)) {
             FaultSimulation simulation = new FaultSimulation(seed);
             try {
                 simulation.run();
@@ -38,5 +39,12 @@ class FaultSimulationTest {
                 "voter removed",
                 "continued after a loss");
         assertTrue(Seeds.isExploring() || counts.keySet().containsAll(expected), counts::toString);
+    }
+
+    @Test
+    void recoversFromAnInterruptedFoundingOrContinuation() {
+        for (int seed : Seeds.range(1, 10, 36, 66)) {
+            assertDoesNotThrow(new FaultSimulation(seed)::runWithInterruptions, "Seed " + seed);
+        }
     }
 }

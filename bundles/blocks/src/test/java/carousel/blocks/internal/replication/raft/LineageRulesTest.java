@@ -2,6 +2,7 @@ package carousel.blocks.internal.replication.raft;
 
 import static carousel.blocks.internal.replication.raft.ScriptedMember.LINEAGE;
 import static carousel.blocks.internal.replication.raft.ScriptedMember.STAMP_BASE;
+import static carousel.blocks.internal.replication.raft.ScriptedMember.campaigns;
 import static carousel.blocks.internal.replication.raft.ScriptedMember.empty;
 import static carousel.blocks.internal.replication.raft.ScriptedMember.entry;
 import static carousel.blocks.internal.replication.raft.ScriptedMember.first;
@@ -26,10 +27,9 @@ import carousel.blocks.internal.replication.log.Payload.Members;
 import carousel.blocks.internal.replication.log.RaftEntry;
 import carousel.blocks.internal.replication.log.Stamps;
 import carousel.blocks.internal.replication.log.TermHistory;
+import carousel.blocks.internal.replication.log.VoterConfiguration;
 import carousel.blocks.internal.replication.message.RaftMessage.Commit;
 import carousel.blocks.internal.replication.message.RaftMessage.Continue;
-import carousel.blocks.internal.replication.message.RaftMessage.Requests;
-import carousel.blocks.internal.replication.message.RaftMessage.VoteRequest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -41,160 +41,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests each rule for founding a group, for lost data and for contradicting logs on its own. */
+/** Tests each rule for lost data and for contradicting logs on its own. */
 class LineageRulesTest {
     private static final Lineage NEXT_GENERATION = new Lineage(LINEAGE.origin(), 2000);
-
-    private static boolean campaigns(ScriptedMember member) {
-        member.offerElection();
-        return member.peer(2).hasReceived(VoteRequest.class);
-    }
 
     /** Returns a voter with a committed log, of whose peers the given ones have restarted without their data. */
     private static ScriptedMember survivor(int voters, int... replaced) {
         ScriptedMember member = stored(1, 2, first(voters), entry(1));
         IntStream.of(replaced).forEach(node -> member.peer(node).loseData());
         return member;
-    }
-
-    @Test
-    void Z9_foundingNeedsAllVotersPresent() {
-        ScriptedMember member = empty(seats(3).voters()).start(2, 4);
-        member.advance(6000);
-        assertFalse(campaigns(member));
-
-        member.setPeers(2, 3, 4);
-
-        assertTrue(campaigns(member));
-    }
-
-    @Test
-    void Z9_foundingNeedsTheVoteOfEveryFounder() {
-        ScriptedMember member = empty(seats(3).voters()).start(2, 3);
-        member.offerElection();
-
-        member.peer(2).vote();
-        assertFalse(member.isLeader());
-        member.peer(3).vote();
-
-        assertEquals(
-                List.of(member.lastReport().identity(), 102L, 103L),
-                List.copyOf(member.configuration().seats().values()));
-        assertEquals(member.configuration().lineage(), member.start().lineage());
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void Z9_foundingWaitsUntilEveryMemberHasReadItsDiskAndReported(boolean isLoading) {
-        ScriptedMember member = empty(seats(3).voters()).start(2, 3);
-        member.setGroup(List.of(), 2, 3, 4);
-        member.peer(4).identity = 0;
-        if (isLoading) {
-            member.peer(4).report();
-        }
-
-        for (int node : List.of(2, 3)) {
-            member.peer(node).hasLeader = false;
-            member.peer(node).report();
-        }
-
-        assertFalse(member.peer(2).hasReceived(VoteRequest.class));
-    }
-
-    @Test
-    void Z9_foundingIsAbandonedIfAMemberWithALineageAppears() {
-        ScriptedMember member = empty(seats(3).voters()).start(2, 3, 4);
-        member.offerElection();
-        member.peer(2).vote();
-
-        member.peer(4).lineage = LINEAGE;
-        member.peer(4).report();
-        member.peer(3).vote();
-
-        assertEquals(Lineage.NONE, member.lineage());
-    }
-
-    @ParameterizedTest
-    @CsvSource({"1, true", "2, false"})
-    void Z9_foundingNeedsAMajorityWithTheSameVoters(int dissenters, boolean isFounded) {
-        ScriptedMember member = empty(seats(3).voters());
-        IntStream.range(4 - dissenters, 4).forEach(node -> member.peer(node).founders = seats(5).voters());
-
-        member.start(2, 3).offerElection();
-
-        assertEquals(isFounded, member.term() > 0);
-    }
-
-    @Test
-    void Z9_memberThatIsNoVoterFoundsNothing() {
-        assertFalse(campaigns(empty(Voters.of(List.of(2, 3))).start(2, 3)));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"1, false", "2, true", "3, true", "0, true"})
-    void Z9_smallerSizeWithAMajorityGoesFirst(int otherSize, boolean isFounded) {
-        ScriptedMember member = empty(Voters.anyNodes(3));
-        member.peer(3).founders = Voters.anyNodes(otherSize);
-
-        assertEquals(isFounded, campaigns(member.start(2, 3)));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"false, 3, true", "true, 3, false", "false, 4, false"})
-    void Z9_absentVoterIsSkippedOnlyIfItsNodeRunsNoMemberAndCanHaveNoDisk(
-            boolean hasDisk, int ringNode, boolean isFounded) {
-        ScriptedMember member = empty(seats(3).voters());
-        member.hasDisk = hasDisk;
-        member.start(2).setRing(2, ringNode);
-        assertFalse(campaigns(member));
-
-        member.advance(5200);
-
-        assertEquals(isFounded, campaigns(member));
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void Z9_majorityFoundsOnlyIfItHasNeverMetAState(boolean hasMetState) {
-        ScriptedMember member = empty(seats(3).voters());
-        member.peer(3).last = new LogPosition(1, hasMetState ? 2 : 1);
-        member.start(2, 3).replica().allowFoundingByMajority();
-        member.setPeers(2);
-        assertFalse(campaigns(member));
-
-        member.advance(5200);
-
-        assertEquals(!hasMetState, campaigns(member));
-    }
-
-    @Test
-    void Z9_nothingFollowsTheFoundingEntryBeforeItsCommit() {
-        ScriptedMember member = empty(seats(3).voters()).start(2, 3).elect();
-
-        member.peer(2).send(new Requests(List.of((Command) entry(1).payload())));
-        assertEquals("1", member.terms());
-        member.peer(2).acknowledge(1);
-        assertEquals(1, member.logged(Command.class).size());
-    }
-
-    @ParameterizedTest
-    @CsvSource({"1, 3, true", "1, 4, false", "2, 3, false"})
-    void Z9_onlyAFoundingWithoutStateIsForgottenAndOnlyAmongAllVoters(int entries, int otherNode, boolean isForgotten) {
-        ScriptedMember member = entries == 1 ? stored(1, 0, first(3)) : stored(1, 0, first(3), entry(1));
-        IntStream.of(2, otherNode).forEach(node -> member.peer(node).loseData());
-
-        member.start(2, otherNode);
-
-        assertEquals(isForgotten, member.log().isEmpty());
-    }
-
-    @Test
-    void Z9_foundingIsKeptIfAPeerHasMoreOfItsLineage() {
-        ScriptedMember member = stored(1, 0, first(5));
-        IntStream.of(2, 3, 4).forEach(node -> member.peer(node).loseData());
-        member.peer(5).last = new LogPosition(1, 2);
-
-        assertEquals("1", member.start(2, 3, 4, 5).terms());
     }
 
     @Test
@@ -257,6 +112,33 @@ class LineageRulesTest {
         member.peer(2).lineage = new Lineage(8, 1000);
 
         assertFalse(campaigns(member.start(2)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, JOINING", "false, STATE_LOST"})
+    void Z10_removedVoterExpectsATakeoverOnlyIfTheSurvivorKnowsOfTheCommit(boolean isKnown, State state) {
+        ScriptedMember member = stored(1, 2, first(3), new RaftEntry(1, seats(3).withoutVoter(1)));
+        member.peer(2).isConfigurationCommitted = isKnown;
+        member.peer(3).loseData();
+
+        assertEquals(state, member.start(2, 3).status().state());
+    }
+
+    @Test
+    void Z11_majorityThatOnlyAMemberWithoutASeatKnowsOfDoesNotHideALoss() {
+        VoterConfiguration filled = seats(4).withoutVoter(1);
+        VoterConfiguration vacant = filled.withVacantSeat(4).withChanging(true);
+        ScriptedMember member = stored(1, 1, new RaftEntry(1, vacant), new RaftEntry(1, filled));
+        for (int node : List.of(2, 4)) {
+            member.peer(node).configuration = vacant;
+            member.peer(node).last = new LogPosition(1, 1);
+        }
+        member.peer(3).loseData();
+        assertEquals(State.STATE_LOST, member.start(2, 3, 4).status().state());
+
+        member.peer(2).send(new Continue());
+
+        assertEquals(filled.withSeat(3, 1103).seats(), member.elect().configuration().seats());
     }
 
     @Test

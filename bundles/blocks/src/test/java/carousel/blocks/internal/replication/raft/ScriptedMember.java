@@ -1,5 +1,6 @@
 package carousel.blocks.internal.replication.raft;
 
+import carousel.blocks.internal.replication.message.RaftMessage.VoteRequest;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cpg.Cpg;
@@ -259,6 +260,12 @@ final class ScriptedMember {
     void offerElection() {
         nodes.forEach(node -> peer(node).hasLeader = false);
         nodes.forEach(node -> peer(node).report());
+    }
+
+    /** Offers an election, and returns whether the member requests the vote of node 2. */
+    static boolean campaigns(ScriptedMember member) {
+        member.offerElection();
+        return member.peer(2).hasReceived(VoteRequest.class);
     }
 
     /** Makes the member the leader with the votes of its peers. Nothing of its term is committed yet. */

@@ -50,6 +50,7 @@ final class ScriptedPeer {
     long clockMillis;
     long leaseMillis = LEASE_MILLIS;
     long reportSequence;
+    boolean isConfigurationCommitted = true;
     boolean isLeader;
     boolean isCaughtUp = true;
     boolean isOverloaded;
@@ -81,7 +82,7 @@ final class ScriptedPeer {
                 identity,
                 founders,
                 configuration,
-                true,
+                isConfigurationCommitted,
                 last,
                 commitIndex,
                 isLeader,
@@ -107,8 +108,13 @@ final class ScriptedPeer {
     ScriptedPeer loseData() {
         identity += 1000;
         process += 1000;
-        lineage = Lineage.NONE;
         term = 0;
+        return forgetLineage();
+    }
+
+    /** Discards the log, but keeps the identity. It has yet to report. */
+    ScriptedPeer forgetLineage() {
+        lineage = Lineage.NONE;
         configuration = VoterConfiguration.NONE;
         last = LogPosition.NONE;
         isCaughtUp = false;
