@@ -20,19 +20,19 @@ class LockRulesTest {
     private static final Ticket THIRD = ticket(3, 10);
 
     /** The first ticket holds this lock with the token 100. */
-    private static final LockQueue QUEUE =
+    private final LockQueue queue =
             LockQueue.FREE.with(FIRST, 100).with(SECOND, 101).with(THIRD, 102);
 
     private static Ticket ticket(int node, long incarnation) {
         return new Ticket(5, new ReplicaMember(new GroupMember(node, 1), incarnation));
     }
 
-    private static boolean isWrittenIfHeld(LockQueue queue, long token) {
+    private static boolean isWrittenIfHeld(LockQueue lock, long token) {
         TransactionCommand command = new TransactionCommand(Long.MAX_VALUE);
         command.set("table", "key", new byte[1]);
         command.ifHeld("lock", token);
         Decoder steps = new Decoder(command.toBuffer().position(1 + Long.BYTES));
-        return TransactionCommand.evaluate(SharedState.EMPTY.withLock("lock", queue), 200, steps, (table, key) -> {})
+        return TransactionCommand.evaluate(SharedState.EMPTY.withLock("lock", lock), 200, steps, (table, key) -> {})
                 != null;
     }
 
@@ -40,13 +40,13 @@ class LockRulesTest {
     void requestsWaitInTheirOrderAndOnlyOnce() {
         assertEquals(
                 List.of(FIRST, SECOND, THIRD),
-                QUEUE.with(SECOND, 103).with(FIRST, 104).tickets());
-        assertEquals(100, QUEUE.token());
+                queue.with(SECOND, 103).with(FIRST, 104).tickets());
+        assertEquals(100, queue.token());
     }
 
     @Test
     void nextHolderGetsTheStampOfTheReleaseAsItsToken() {
-        LockQueue next = QUEUE.without(FIRST, 103);
+        LockQueue next = queue.without(FIRST, 103);
 
         assertEquals(List.of(SECOND, THIRD), next.tickets());
         assertEquals(103, next.token());
@@ -54,7 +54,7 @@ class LockRulesTest {
 
     @Test
     void releaseOfAWaiterOrOfAnotherSessionLeavesTheGrant() {
-        LockQueue next = QUEUE.without(SECOND, 103).without(ticket(1, 9), 104).without(ticket(3, 9), 105);
+        LockQueue next = queue.without(SECOND, 103).without(ticket(1, 9), 104).without(ticket(3, 9), 105);
 
         assertEquals(List.of(FIRST, THIRD), next.tickets());
         assertEquals(100, next.token());
@@ -64,14 +64,14 @@ class LockRulesTest {
     void departureRemovesHoldersAndWaitersAlike() {
         assertEquals(
                 List.of(THIRD),
-                QUEUE.withoutAll(ticket -> !ticket.equals(THIRD), 103).tickets());
-        assertNull(QUEUE.withoutAll(ticket -> true, 103).holder());
+                queue.withoutAll(ticket -> !ticket.equals(THIRD), 103).tickets());
+        assertNull(queue.withoutAll(ticket -> true, 103).holder());
     }
 
     @ParameterizedTest
     @CsvSource({"99, false", "100, true", "101, false"})
     void ifHeldAcceptsOnlyTheTokenOfTheCurrentGrant(long token, boolean isWritten) {
-        assertEquals(isWritten, isWrittenIfHeld(QUEUE, token));
+        assertEquals(isWritten, isWrittenIfHeld(queue, token));
     }
 
     @Test

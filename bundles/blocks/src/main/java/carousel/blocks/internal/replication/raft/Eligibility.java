@@ -87,7 +87,7 @@ final class Eligibility {
                 || consensus.configuration().lineage().supersedes(previous.lineage());
     }
 
-    /** Returns the plan of a takeover by this member (Z-10), or null. */
+    /** Returns the plan of a takeover (Z-10), or null. Call this only if there is no {@link #election}. */
     @Nullable
     Plan takeover() {
         VoterConfiguration latest = consensus.configuration();
@@ -113,7 +113,6 @@ final class Eligibility {
         // The argument needs this configuration to be the only one in use: it is committed, and no change follows it.
         if (!isCommitted
                 || latest.isChanging()
-                || present >= latest.majority()
                 || replaced.size() >= latest.majority()
                 || present + replaced.size() < latest.seats().size()) {
             return null;

@@ -99,12 +99,10 @@ final class RaftLeader {
         beginsWithConfiguration = first != null;
         // If all members have restarted, their directories may be copies from a backup, and the stamps that follow
         // their logs may have been issued already. No member can tell, so the stamps continue from the clock (Z-15).
-        VoterConfiguration latest = consensus.configuration();
-        boolean isNewLineage = first != null && !first.lineage().equals(latest.lineage());
-        minStampBase =
-                consensus.hasBeenAvailable || isNewLineage ? 0 : Math.min(latest.stampBase(), Stamps.MAX_REQUESTED);
+        // The first entry of a new lineage has a higher base already.
+        long storedBase = consensus.configuration().stampBase();
+        minStampBase = consensus.hasBeenAvailable ? 0 : Math.min(storedBase, Stamps.MAX_REQUESTED);
         planner.raiseStamps(minStampBase);
-        consensus.matched(sentIndex);
         if (first != null) {
             append(first);
         }

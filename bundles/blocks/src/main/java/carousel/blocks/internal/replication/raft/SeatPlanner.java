@@ -78,8 +78,7 @@ final class SeatPlanner {
                 && peer.term() == consensus.term()
                 && peer.report().isCaughtUp());
         for (Peer peer : caughtUp) {
-            if ((current.voters().nodes().isEmpty() || current.voters().allows(peer.node()))
-                    && offersSeat(consensus, current, peer.node(), peer.report().configured())
+            if (offersSeat(consensus, current, peer.node(), peer.report().configured())
                     && consensus.peers.haveReported(current.seats()::containsKey)) {
                 return seat(current, peer);
             }

@@ -8,12 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.replication.ReplicaMember;
+import carousel.blocks.internal.replication.Voters;
 import carousel.blocks.internal.replication.log.Payload.Command;
 import carousel.blocks.internal.replication.log.Payload.CommandReference;
 import carousel.blocks.internal.replication.log.Payload.Members;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,6 +84,40 @@ class LedgerRulesTest {
         assertFalse(history.contradicts(otherLeader, 1));
         assertFalse(history.contradicts(TermHistory.EMPTY.with(entry(2, 1, 1, 1), 2), 2));
         assertTrue(history.contradicts(TermHistory.EMPTY.with(entry(2, 2, 1, 1), 2), 2));
+    }
+
+    @Test
+    void Z20_historyKnowsTheTermOfEachIndexInItsLast32Terms() {
+        TermHistory history = after(LongStream.rangeClosed(1, 33).mapToObj(term -> entry(term, 1, 1, 1)).toArray(RaftEntry[]::new)).history();
+
+        assertFalse(history.contradicts(new LogPosition(9, 1)));
+        assertTrue(history.contradicts(new LogPosition(9, 2)));
+        assertFalse(history.contradicts(new LogPosition(9, 9)));
+    }
+
+    @Test
+    void Z11_newGenerationEndsAndForgetsAllSessions() {
+        RaftLedger ledger = after(entry(1, 1, 1, 1));
+        ledger.setMembers(MEMBER);
+        ledger.setMembers(new Members(new TreeMap<>(Map.of(new GroupMember(2, 1), 8L))));
+        assertFalse(ledger.setConfiguration(VoterConfiguration.NONE.withChanging(true)));
+
+        assertTrue(ledger.setConfiguration(new VoterConfiguration(new Lineage(1, 2), 0, Voters.NONE, new TreeMap<>(), false, 0)));
+
+        assertNull(ledger.latestSession(7));
+        assertNull(ledger.latestSession(8));
+    }
+
+    @Test
+    void Z13_ledgerRemembersTheLast1024DepartedSessions() {
+        RaftLedger ledger = after(entry(1, 1, 1, 1));
+
+        for (long process = 1; process <= 1026; process++) {
+            ledger.setMembers(new Members(new TreeMap<>(Map.of(new GroupMember(1, 1), process))));
+        }
+
+        assertNull(ledger.latestSession(1));
+        assertNotNull(ledger.latestSession(2));
     }
 
     @Test

@@ -10,9 +10,12 @@ import static carousel.blocks.internal.replication.raft.ScriptedMember.stored;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import carousel.blocks.internal.replication.MemoryLimits;
+import carousel.blocks.internal.replication.ReplicaSettings;
 import carousel.blocks.internal.replication.log.Payload.Command;
 import carousel.blocks.internal.replication.log.Payload.CommandReference;
 import carousel.blocks.internal.replication.log.Payload.Members;
+import carousel.blocks.internal.replication.log.Payload;
 import carousel.blocks.internal.replication.log.RaftLedger;
 import carousel.blocks.internal.replication.message.RaftMessage.Chunk;
 import carousel.blocks.internal.replication.message.RaftMessage.Heartbeat;
@@ -20,7 +23,9 @@ import carousel.blocks.internal.replication.message.RaftMessage.Pull;
 import carousel.blocks.internal.replication.message.RaftMessage.Requests;
 import carousel.blocks.internal.replication.message.RaftMessage.TooOld;
 import carousel.common.wire.Encoder;
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
@@ -57,6 +62,13 @@ class CommandRulesTest {
         return peer.take(Requests.class).stream()
                 .flatMap(sent -> sent.commands().stream())
                 .map(Command::id)
+                .toList();
+    }
+
+    private List<Long> valuesSentToLeader() {
+        return leader.take(Requests.class).stream()
+                .flatMap(sent -> sent.commands().stream())
+                .map(command -> ByteBuffer.wrap(command.bytes()).getLong())
                 .toList();
     }
 
@@ -180,6 +192,67 @@ class CommandRulesTest {
         assertEquals(List.of(own(2, true)), sentTo(leader));
         leader.appendAndCommit(sent);
         assertEquals(List.of("OUTCOME_UNKNOWN", "pending"), List.of(outcome(first), outcome(second)));
+    }
+
+    @Test
+    void Z13_commandInFlightOutlastsTicksAndTheDepartureOfAnotherMember() {
+        CompletableFuture<byte[]> result = submit(7);
+        Command sent = leader.takeLast(Requests.class).commands().get(0);
+        member.advance(200);
+
+        leader.appendAndCommit(new Members(new TreeMap<>(Map.of(member.replica().address(), member.process()))));
+        leader.appendAndCommit(sent);
+
+        assertEquals("done", outcome(result));
+    }
+
+    @Test
+    void Z13_commandThatTimedOutBeforeItWasSentIsNeverSent() {
+        endSessions();
+        CompletableFuture<byte[]> expired = submit(7);
+        member.advance(ReplicaSettings.DEFAULT_TIMEOUT.toMillis() - 200);
+        var unused = submit(8);
+        member.advance(200);
+
+        member.admit().activate();
+
+        assertEquals("NOT_APPLIED", outcome(expired));
+        assertEquals(List.of(8L), valuesSentToLeader());
+    }
+
+    @Test
+    void thirdMessageWaitsForACommitAndCarriesAllWaitingCommands() {
+        var unused = submit(1);
+        Command first = leader.takeLast(Requests.class).commands().get(0);
+        var later = List.of(submit(2), submit(3), submit(4));
+        assertEquals(List.of(2L), valuesSentToLeader());
+
+        leader.appendAndCommit(first);
+
+        assertEquals(List.of(3L, 4L), valuesSentToLeader());
+    }
+
+    @Test
+    void commandWaitsWhileAWindowIsInFlight() {
+        int windowBytes = (int) new MemoryLimits(member.heapBytes).windowBytes();
+        ByteBuffer large = ByteBuffer.allocate(windowBytes - Payload.OVERHEAD_BYTES);
+        var unused = List.of(member.call(replica -> replica.submit(large)), submit(2));
+        assertEquals(List.of(own(1, true)), sentTo(leader));
+
+        leader.appendAndCommit(new Command(own(1, true), new byte[8]));
+
+        assertEquals(List.of(own(2, true)), sentTo(leader));
+    }
+
+    @Test
+    void Z13_leadersOwnCommandCompletesOnlyWithItsCommit() {
+        leader.isLeader = false;
+        member.elect().commitAll();
+
+        CompletableFuture<byte[]> result = submit(7);
+        assertEquals("pending", outcome(result));
+        member.commitAll();
+        assertEquals("done", outcome(result));
     }
 
     @ParameterizedTest

@@ -99,7 +99,9 @@ class ElectionRulesTest {
         ScriptedMember member = empty(seats(3).voters()).start(2, 3);
         member.peer(3).send(new VoteRequest(1, 3, LAST, false, List.of()));
         member.peer(2).lineage = LINEAGE;
+        member.peer(2).configuration = seats(3);
         member.peer(2).lead(3);
+        assertEquals(LINEAGE, member.lineage());
         member.setPeers(3);
 
         ScriptedPeer late = member.peer(3);
@@ -255,6 +257,33 @@ class ElectionRulesTest {
     }
 
     @Test
+    void Z3_termIsNotUsedAgainEvenIfTheOwnRequestHasNotArrived() {
+        ScriptedMember member = stored(2, 1, first(3), entry(1), entry(2));
+        member.hasDatagrams = false;
+        member.open();
+        member.setGroup(List.of(), 2, 3);
+        member.isRingStalled = true;
+        member.offerElection();
+        assertEquals(3, member.peer(2).takeLast(VoteRequest.class).term());
+
+        member.setRing(2, 3);
+        member.settle();
+
+        assertEquals(4, member.peer(2).takeLast(VoteRequest.class).term());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 3", "2, 4"})
+    void Z19_waitsOnlyForACandidateThatItHasVotedFor(long lastIndex, long termAfterwards) {
+        ScriptedMember member = voter();
+        getsVote(member.peer(2), 3, new LogPosition(2, lastIndex));
+
+        member.offerElection();
+
+        assertEquals(termAfterwards, member.term());
+    }
+
+    @Test
     void Z3_memberWithoutASeatDoesNotCampaign() {
         RaftEntry removal = new RaftEntry(1, seats(4).withoutVoter(1));
         RaftEntry later = new RaftEntry(1, seats(4).withoutVoter(1).withChanging(true));
@@ -321,6 +350,18 @@ class ElectionRulesTest {
     }
 
     @Test
+    void Z19_onTheRingMissesALeaderThatAnswersNoRequestForFiveSeconds() {
+        ScriptedMember member = stored(2, 1, first(3), entry(2));
+        member.hasDatagrams = false;
+        member.start(2, 3).peer(2).lead(member.term() + 1);
+
+        member.advance(4800);
+        assertTrue(member.lastReport().extension().hasLeader());
+        member.advance(200);
+        assertFalse(member.lastReport().extension().hasLeader());
+    }
+
+    @Test
     void leaderStepsDownInAHigherTermOfItsLineage() {
         ScriptedMember member = voter().elect();
         member.peer(3).inTerm(9).lineage = new Lineage(8, 1000);
@@ -363,5 +404,15 @@ class ElectionRulesTest {
         peer.lead(2);
 
         assertEquals(0, member.status().leader());
+    }
+
+    @Test
+    void ignoresTheReportOfAMemberThatHasLeft() {
+        ScriptedMember member = voter();
+        member.setPeers(2);
+
+        member.peer(3).lead(9);
+
+        assertEquals(List.of(2L, 0), List.of(member.term(), member.status().leader()));
     }
 }

@@ -11,14 +11,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.Voters;
 import carousel.blocks.internal.replication.log.Lineage;
 import carousel.blocks.internal.replication.log.LogPosition;
 import carousel.blocks.internal.replication.log.Payload.Command;
 import carousel.blocks.internal.replication.log.RaftEntry;
+import carousel.blocks.internal.replication.log.Stamps;
 import carousel.blocks.internal.replication.message.RaftMessage.Requests;
 import carousel.blocks.internal.replication.message.RaftMessage.VoteRequest;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -131,6 +134,7 @@ class FoundingRulesTest {
         member.start(2, 3).replica().allowFoundingByMajority();
         member.setPeers(2);
         assertFalse(campaigns(member));
+        assertEquals(hasMetState ? State.STATE_LOST : State.NO_MAJORITY, member.status().state());
 
         member.advance(5200);
 
@@ -207,5 +211,53 @@ class FoundingRulesTest {
         IntStream.of(2, 3).forEach(node -> member.peer(node).forgetLineage());
 
         assertEquals("", member.start(2, 3).terms());
+    }
+
+    @Test
+    void Z9_groupWithOnlyASizeHasNoMoreSeatsThanThat() {
+        ScriptedMember member = empty(Voters.anyNodes(2)).start(2, 3).elect();
+
+        assertEquals(Set.of(1, 2), member.configuration().seats().keySet());
+    }
+
+    @Test
+    void Z15_firstStampsFollowTheLatestClockAmongTheMembers() {
+        ScriptedMember member = empty(seats(3).voters());
+        member.peer(3).clockMillis = member.clockMillis() + 5000;
+
+        member.start(2, 3).elect();
+
+        assertEquals(Stamps.newBase(member.peer(3).clockMillis, 0, 0), member.configuration().stampBase());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"7, 1001, true", "7, 999, false", "8, 999, true", "8, 1001, false"})
+    void Z12_ofTwoLeadersJoinsTheNewerGenerationOrTheOlderOrigin(long origin, long generation, boolean isJoined) {
+        ScriptedMember member = empty(Voters.NONE);
+        member.peer(2).lineage = LINEAGE;
+        member.peer(3).lineage = new Lineage(origin, generation);
+        IntStream.of(2, 3).forEach(node -> member.peer(node).isLeader = true);
+        member.open();
+        member.stall("machine");
+        member.setPeers(2, 3);
+
+        member.resume();
+
+        assertEquals(member.peer(isJoined ? 3 : 2).lineage, member.lineage());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 2, true", "1, 1, false", "2, 2, false"})
+    void Z12_leavesAFoundingForAnotherOriginOnlyIfThatAloneHasState(long ownSide, long otherSide, boolean isJoined) {
+        ScriptedMember member = stored(1, 0, first(3));
+        member.peer(2).last = new LogPosition(1, ownSide);
+        ScriptedPeer other = member.peer(4);
+        other.lineage = new Lineage(8, 2000);
+        other.last = new LogPosition(1, otherSide);
+        member.start(2, 4);
+
+        other.lead(1);
+
+        assertEquals(isJoined ? other.lineage : LINEAGE, member.lineage());
     }
 }

@@ -18,6 +18,7 @@ import carousel.blocks.internal.replication.log.RaftEntry;
 import carousel.blocks.internal.replication.message.RaftMessage.Heartbeat;
 import carousel.blocks.internal.replication.message.RaftMessage.HeartbeatReply;
 import carousel.blocks.internal.replication.message.RaftMessage.Read;
+import carousel.blocks.internal.replication.message.RaftMessage.TooOld;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -116,6 +117,28 @@ class LeaseRulesTest {
         member.stall("replication");
 
         assertAvailableFor(LEASE_MILLIS, member);
+    }
+
+    @Test
+    void Z18_renewalReachesTheApplicationWithoutAFurtherTask() {
+        ScriptedMember member = follower(3);
+        member.peer(2).answer(heartbeatAfterASecond(member));
+
+        member.stall("replication");
+
+        assertAvailableFor(LEASE_MILLIS, member);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void Z18_onlyALeaseKeepsAMemberAvailableWhileItNeedsASnapshot(boolean hasLease) {
+        ScriptedMember member = follower(3).activate();
+        member.peer(3).hasDatagrams = hasLease;
+        member.peer(3).report();
+
+        member.peer(2).send(new TooOld(member.process(), 9));
+
+        assertEquals(hasLease, member.isAvailable());
     }
 
     @Test
@@ -378,6 +401,18 @@ class LeaseRulesTest {
         leader.advance(WAIT_MILLIS);
 
         assertTrue(keepsSession(leader));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"203, true", "999, false"})
+    void Z18_processThatIsPresentKeepsItsSessionWhateverLineageItReports(long process, boolean isKept) {
+        ScriptedMember leader = leader();
+        leader.peer(3).process = process;
+        leader.peer(3).forgetLineage().report();
+
+        leader.advance(WAIT_MILLIS);
+
+        assertEquals(isKept, keepsSession(leader));
     }
 
     @ParameterizedTest

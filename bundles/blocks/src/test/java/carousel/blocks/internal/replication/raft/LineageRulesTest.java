@@ -18,6 +18,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.replication.Replica;
 import carousel.blocks.internal.replication.ReplicaMember;
+import carousel.blocks.internal.replication.ReplicaSettings;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.Voters;
 import carousel.blocks.internal.replication.log.Lineage;
@@ -30,11 +31,13 @@ import carousel.blocks.internal.replication.log.TermHistory;
 import carousel.blocks.internal.replication.log.VoterConfiguration;
 import carousel.blocks.internal.replication.message.RaftMessage.Commit;
 import carousel.blocks.internal.replication.message.RaftMessage.Continue;
+import carousel.blocks.internal.replication.message.RaftMessage.VoteRequest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -142,6 +145,13 @@ class LineageRulesTest {
     }
 
     @Test
+    void Z15_takeoverAfterARestartRaisesTheStamps() {
+        ScriptedMember member = survivor(2, 2).start(2).elect().commitAll();
+
+        assertTrue(member.configuration().stampBase() > STAMP_BASE);
+    }
+
+    @Test
     void Z11_acceptedLossBeginsAGenerationWithHigherStampsAndWithoutSessions() {
         Members sessions = new Members(new TreeMap<>(Map.of(new GroupMember(2, 1), 202L)));
         ScriptedMember member = stored(1, 2, first(3), new RaftEntry(1, sessions));
@@ -163,21 +173,52 @@ class LineageRulesTest {
         ScriptedPeer ahead = member.peer(3);
         ahead.lineage = new Lineage(LINEAGE.origin(), 2 * member.clockMillis());
         ahead.configuration = seats(3).withStampBase(Stamps.MAX_REQUESTED);
+        ahead.last = new LogPosition(0, 1 << 30);
         member.start(2, 3).peer(2).send(new Continue());
 
         member.elect();
 
         assertEquals(2 * member.clockMillis() + 1, member.lineage().generation());
-        assertTrue(member.configuration().stampBase() > Stamps.MAX_REQUESTED);
+        assertTrue(member.configuration().stampBase() > Stamps.MAX_REQUESTED + (1 << 30));
     }
 
-    @Test
-    void Z11_onlyTheNewestLogContinues() {
+    @ParameterizedTest
+    @CsvSource({"7, false", "8, true"})
+    void Z11_onlyTheNewestLogOfAnOriginContinues(long originOfNewerLog, boolean continues) {
         ScriptedMember member = survivor(3, 2, 3);
+        member.peer(4).lineage = new Lineage(originOfNewerLog, 1000);
         member.peer(4).last = new LogPosition(1, 3);
         member.start(2, 3, 4).peer(2).send(new Continue());
 
-        assertFalse(campaigns(member));
+        assertEquals(continues, campaigns(member));
+    }
+
+    @Test
+    void Z11_onlyAnElectionAfterALossAsksOtherGenerationsAndItKeepsTheVoters() {
+        ScriptedMember healthy = survivor(3).start(2, 3);
+        ScriptedMember lost = survivor(3, 2, 3).start(2, 3);
+        lost.peer(2).send(new Continue());
+        lost.advance(200);
+
+        for (ScriptedMember member : List.of(healthy, lost)) {
+            member.offerElection();
+            VoteRequest request = member.peer(2).takeLast(VoteRequest.class);
+
+            assertEquals(List.of(member.equals(lost), 3), List.of(request.isAfterLoss(), request.voters().size()));
+        }
+    }
+
+    @Test
+    void Z11_acknowledgementOfTheEarlierGenerationCommitsNothingInTheNext() {
+        ScriptedMember member = survivor(3, 2, 3);
+        member.peer(2).lineage = LINEAGE;
+        member.start(2, 3).peer(2).send(new Continue());
+        member.offerElection();
+
+        member.peer(2).inTerm(2).acknowledge(9);
+        IntStream.of(2, 3).forEach(node -> member.peer(node).vote());
+
+        assertEquals(List.of("1 1 2", 2L), List.of(member.terms(), member.commitIndex()));
     }
 
     @Test
@@ -186,6 +227,30 @@ class LineageRulesTest {
 
         assertEquals("INVALID", outcome(member.call(Replica::continueAfterLoss)));
         member.peer(2).send(new Continue());
+        assertFalse(campaigns(member));
+        assertEquals("INVALID", outcome(empty(seats(3).voters()).start().call(Replica::continueAfterLoss)));
+        assertEquals("pending", outcome(survivor(3, 2).start(2).call(Replica::continueAfterLoss)));
+        assertEquals("pending", outcome(empty(Voters.NONE).start().call(Replica::continueAfterLoss)));
+    }
+
+    @Test
+    void Z11_callThatHasTimedOutAcceptsNoLaterLoss() {
+        ScriptedMember member = survivor(3, 2, 3).start(2, 3);
+        CompletableFuture<Void> call = member.call(Replica::continueAfterLoss);
+
+        member.advance(ReplicaSettings.DEFAULT_TIMEOUT.toMillis() + 2000);
+
+        assertEquals("OUTCOME_UNKNOWN", outcome(call));
+        assertFalse(campaigns(member));
+    }
+
+    @Test
+    void Z11_lossThatIsAcceptedUnderALeaderHasNoEffect() {
+        ScriptedMember member = survivor(3).start(2, 3);
+        member.peer(2).lead(1).send(new Continue());
+        member.peer(2).isLeader = false;
+        IntStream.of(2, 3).forEach(node -> member.peer(node).loseData());
+
         assertFalse(campaigns(member));
     }
 
@@ -264,6 +329,7 @@ class LineageRulesTest {
 
         assertEquals(List.of(NEXT_GENERATION, 5L, 0L), List.of(member.lineage(), member.term(), member.commitIndex()));
         assertEquals(List.of(), member.log());
+        assertEquals(LogPosition.NONE, member.lastReport().last());
         assertEquals(2, member.disk.keptCopy().entryCount());
     }
 
@@ -304,6 +370,18 @@ class LineageRulesTest {
         assertTrue(member.isAvailable());
         member.peer(4).lead(1);
         assertFalse(member.isAvailable());
+    }
+
+    @Test
+    void Z12_leaderOfAYoungerLineageResignsAndAcceptsNoLoss() {
+        ScriptedMember member = survivor(3).start(2, 3, 4).elect();
+        member.peer(4).lineage = new Lineage(8, 999);
+
+        member.peer(4).lead(1);
+
+        member.offerElection();
+        assertEquals(List.of(2L, false), List.of(member.term(), member.isLeader()));
+        assertEquals("NOT_APPLIED", outcome(member.call(Replica::continueAfterLoss)));
     }
 
     @ParameterizedTest

@@ -20,7 +20,10 @@ import carousel.blocks.internal.replication.message.RaftMessage.Append;
 import carousel.blocks.internal.replication.message.RaftMessage.Commit;
 import carousel.blocks.internal.replication.message.RaftMessage.Fetch;
 import carousel.blocks.internal.replication.message.RaftMessage.Heartbeat;
+import carousel.blocks.internal.storage.ReplicaStore;
+import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -139,6 +142,47 @@ class LogRulesTest {
         Append answer = follower.takeLast(Append.class);
         assertEquals(new LogPosition(term, index), answer.previous());
         assertEquals(List.of(count, 1L, true), List.of(answer.entries().size(), answer.commitIndex(), answer.isLast()));
+    }
+
+    @Test
+    void Z4_leaderAnswersWithFourWindowsOfConsecutiveEntries() {
+        RaftEntry[] log = IntStream.range(0, 12).mapToObj(index -> index == 0 ? first(3) : entry(1)).toArray(RaftEntry[]::new);
+        ScriptedMember member = stored(1, 1, log);
+        member.heapBytes = 512L * 2 * entry(1).payload().sizeBytes(); // A window has two entries.
+        ScriptedPeer follower = member.start(2, 3).elect().peer(2);
+        follower.inbox.clear();
+
+        follower.send(new Fetch(follower.process, 1));
+        member.advance(200);
+
+        assertEquals(
+                List.of("1+2", "3+2", "5+2", "7+2 last"),
+                follower.take(Append.class).stream()
+                        .map(part -> part.previous().index() + "+" + part.entries().size() + (part.isLast() ? " last" : ""))
+                        .toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true, true", "0, false, false", "1, true, false"})
+    void Z4_followerRequestsMoreOnlyAfterTheLastPartOfItsOwnAnswer(long processOffset, boolean isLast, boolean requests) {
+        ScriptedMember member = follower();
+
+        member.peer(2).send(new Append(new LogPosition(2, 4), List.of(entry(3)), 0, 9, member.process() + processOffset, isLast));
+
+        assertEquals(requests, member.peer(2).hasReceived(Fetch.class));
+    }
+
+    @Test
+    void leadersReportMakesUpForALostAcknowledgementAndALostCommit() {
+        ScriptedMember member = follower();
+        ScriptedPeer leader = member.peer(2);
+        leader.append(2, 4, 0, entry(3));
+        leader.inbox.clear();
+
+        leader.commitIndex = 4;
+        leader.report();
+
+        assertEquals(List.of(4L, 5L), List.of(member.commitIndex(), leader.takeLast(Ack.class).index()));
     }
 
     @Test
@@ -340,6 +384,16 @@ class LogRulesTest {
     }
 
     @Test
+    void Z2_followerReportsAConfigurationBeforeItsCommit() {
+        ScriptedMember member = follower();
+        member.peer(2).append(2, 4, 0);
+
+        member.peer(2).append(2, 4, 0, new RaftEntry(3, seats(3).withChanging(true)));
+
+        assertTrue(member.configuration().isChanging());
+    }
+
+    @Test
     void Z2_truncatedConfigurationIsNoLongerInEffect() {
         ScriptedMember member = stored(2, 1, first(3), new RaftEntry(2, seats(3).withoutVoter(3)))
                 .start(2, 3);
@@ -364,5 +418,21 @@ class LogRulesTest {
 
         assertEquals(2, leader.takeLast(Ack.class).index());
         assertEquals(2, leader.takeLast(Fetch.class).afterIndex());
+    }
+
+    @Test
+    void dataOfAnotherFormatStopsTheMemberAndStaysUnchanged() throws IOException {
+        ScriptedMember member = stored(1, 1, first(3));
+        try (ReplicaStore store = member.disk.newStore()) {
+            byte[] metadata = Objects.requireNonNull(store.open().metadata());
+            metadata[0] = 2;
+            store.writeMetadata(metadata);
+        }
+
+        member.open();
+        member.settle();
+
+        assertTrue(member.status().reason().contains("has format 2, expected 1"), member.status()::toString);
+        assertEquals("1", member.terms());
     }
 }

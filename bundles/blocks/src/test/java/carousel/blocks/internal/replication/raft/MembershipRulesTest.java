@@ -92,6 +92,7 @@ class MembershipRulesTest {
         leader.peer(2).send(ADD_FOUR);
 
         assertEquals(List.of("[101, 102, 103] of 3 changing", "[101, 102] of 2"), changes(leader.commitAll()));
+        assertEquals(1, leader.configuration().version());
     }
 
     @Test
@@ -130,7 +131,12 @@ class MembershipRulesTest {
         IntStream.of(2, 3, 4).forEach(node -> leader.peer(node).inTerm(2).report());
         assertEquals(List.of(), changes(leader.commitAll()));
 
+        leader.peer(4).founders = Voters.NONE;
+        leader.peer(4).report();
         leader.setPeers(3, 4);
+        assertEquals(List.of(), changes(leader.commitAll()));
+        leader.peer(4).founders = anyThree.voters();
+        leader.peer(4).report();
 
         assertEquals(List.of("[101, 103] of 3 changing", "[101, 103, 104] of 3"), changes(leader.commitAll()));
     }
@@ -200,6 +206,21 @@ class MembershipRulesTest {
         assertTrue(leader.isLeader());
         leader.peer(3).acknowledge(removal);
         assertFalse(leader.isLeader());
+    }
+
+    @Test
+    void Z8_configuredVotersMustAgreeWithTheGroupsUntilTheFirstChange() {
+        VoterConfiguration anyThree =
+                new VoterConfiguration(LINEAGE, STAMP_BASE, Voters.anyNodes(3), seats(3).seats(), false, 0);
+
+        assertTrue(seats(3).conflictsWith(Voters.of(List.of(1, 2, 4))));
+        assertTrue(seats(3).conflictsWith(Voters.anyNodes(4)));
+        assertTrue(anyThree.conflictsWith(seats(4).voters()));
+        assertFalse(anyThree.conflictsWith(seats(3).voters()));
+        assertFalse(seats(3).conflictsWith(Voters.anyNodes(3)));
+        assertFalse(seats(3).conflictsWith(seats(4).voters()));
+        assertFalse(seats(3).conflictsWith(Voters.NONE));
+        assertFalse(seats(3).withoutVoter(3).conflictsWith(Voters.anyNodes(5)));
     }
 
     @Test

@@ -15,6 +15,7 @@ import carousel.blocks.internal.replication.Replica;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.log.LogPosition;
 import carousel.blocks.internal.replication.log.Payload.Command;
+import carousel.blocks.internal.replication.log.RaftEntry;
 import carousel.blocks.internal.replication.log.VoterConfiguration;
 import carousel.blocks.internal.replication.message.RaftMessage.Commit;
 import carousel.blocks.internal.replication.message.RaftMessage.Read;
@@ -24,6 +25,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests each rule for linearizable reads on its own. */
 class ReadRulesTest {
@@ -184,5 +187,17 @@ class ReadRulesTest {
 
         assertEquals(State.FAILED, member.status().state());
         assertEquals("NOT_APPLIED", outcome(barrier));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "4, true"})
+    void Z14_onTheRingOnlyVotersAnswer(int nodeWithoutSeat, boolean answers) {
+        ScriptedMember other = stored(1, 1, new RaftEntry(1, seats(4).withoutVoter(nodeWithoutSeat)));
+        other.hasDatagrams = false;
+        ScriptedPeer reader = other.start(2, 3).peer(2).lead(other.term() + 1);
+
+        reader.send(new Read(reader.process, 1));
+
+        assertEquals(answers, reader.hasReceived(ReadReply.class));
     }
 }

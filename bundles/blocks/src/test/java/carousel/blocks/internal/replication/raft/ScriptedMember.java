@@ -1,5 +1,6 @@
 package carousel.blocks.internal.replication.raft;
 
+import static org.junit.jupiter.api.Assertions.assertNull;
 import carousel.blocks.internal.replication.message.RaftMessage.VoteRequest;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -248,6 +249,7 @@ final class ScriptedMember {
             } else if (!ring.isEmpty() && !isRingStalled) {
                 listener().delivered(ADDRESS, ring.remove());
             } else {
+                assertNull(disk.violation());
                 return;
             }
         }

@@ -9,7 +9,10 @@ import static carousel.blocks.internal.replication.raft.ScriptedMember.seats;
 import static carousel.blocks.internal.replication.raft.ScriptedMember.stored;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.blocks.internal.replication.MemoryLimits;
+import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.log.Lineage;
 import carousel.blocks.internal.replication.log.LogPosition;
 import carousel.blocks.internal.replication.log.Payload.Command;
@@ -22,10 +25,13 @@ import carousel.blocks.internal.replication.message.RaftMessage.Chunk;
 import carousel.blocks.internal.replication.message.RaftMessage.Fetch;
 import carousel.blocks.internal.replication.message.RaftMessage.Pull;
 import carousel.blocks.internal.replication.message.RaftMessage.TooOld;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests each rule for receiving, sending and storing snapshots on its own. */
 class SnapshotRulesTest {
@@ -85,6 +91,8 @@ class SnapshotRulesTest {
 
         assertEquals(List.of("1 1 2 2 2", 4L), List.of(member.terms(), member.commitIndex()));
         assertEquals(0, member.journal().restoreCount);
+        member.peer(2).append(2, 5, 0, entry(3));
+        assertEquals("1 1 2 2 2 3", member.terms());
     }
 
     @Test
@@ -179,6 +187,47 @@ class SnapshotRulesTest {
     }
 
     @Test
+    void Z20_followerStopsIfTheLeaderHasAnotherTermAtTheEndOfTheSnapshot() {
+        ScriptedMember member = receiver(first(3));
+        send(member, 0, 1, 2);
+
+        member.peer(2).append(3, 4, 0, entry(3));
+
+        assertEquals(State.FAILED, member.status().state());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"machine", "disk"})
+    void donorMaySendMoreOnlyWhenTheStateMachineAndTheDiskHaveConsumedAChunk(String slowThread) {
+        ScriptedMember member = receiver(first(3));
+        member.stall(slowThread);
+
+        send(member, 0);
+        assertFalse(member.peer(3).hasReceived(Pull.class));
+        member.resume();
+
+        Pull next = member.peer(3).takeLast(Pull.class);
+        assertFalse(next.isStart());
+        assertTrue(next.creditBytes() > 2 * new MemoryLimits(member.heapBytes).windowBytes());
+    }
+
+    @Test
+    void donorsTakeTurnsWithFollowersThatVoteFirst() {
+        ScriptedMember member = stored(2, 1, new RaftEntry(1, seats(4).withoutVoter(3))).start(2, 3, 4);
+        ScriptedPeer leader = member.peer(2).lead(3);
+        List<Long> donors = new ArrayList<>();
+
+        for (int attempt = 0; attempt < 3; attempt++) {
+            leader.send(new TooOld(member.process(), 2));
+            Pull pull = leader.takeLast(Pull.class);
+            donors.add(pull.donor());
+            leader.send(new Chunk(pull.transfer(), 1, false, new byte[0]));
+        }
+
+        assertEquals(List.of(204L, 202L, 203L), donors);
+    }
+
+    @Test
     void donorSendsOnlyCommittedStateThatIsNewEnough() {
         ScriptedMember member = stored(2, 2, first(3), entry(1), entry(2)).start(2, 3);
         ScriptedPeer receiver = member.peer(3);
@@ -208,20 +257,50 @@ class SnapshotRulesTest {
         assertEquals(List.of(new TooOld(follower.process, 4)), follower.take(TooOld.class));
     }
 
-    @Test
-    void compactionKeepsTheStateAndTheUncommittedEntries() {
+    /** Returns a follower that has begun to write a snapshot at index 3, and finishes it when it is resumed. */
+    private static ScriptedMember compacting() {
         ScriptedMember member = stored(1, 1, first(3));
         member.heapBytes = 128 << 10;
         ScriptedPeer leader = member.start(2, 3).peer(2).lead(1);
-        member.admit();
+        member.admit().stall("snapshot");
         Command large = new Command(new CommandReference(leader.process, STAMP_BASE + 2, 1, true), new byte[5000]);
-        large.bytes()[7] = 42;
-
+        large.bytes()[7] = 7;
         leader.append(1, 2, 3, new RaftEntry(1, large), entry(1));
+        return member;
+    }
+
+    @Test
+    void compactionNeverBringsBackTheStateOfAnEarlierGeneration() {
+        ScriptedMember member = compacting();
+        member.peer(2).lineage = new Lineage(LINEAGE.origin(), 2000);
+        member.peer(2).lead(2);
+
+        member.resume();
+
+        assertEquals(0, member.start().commitIndex());
+    }
+
+    @Test
+    void compactionNeverReplacesANewerSnapshot() {
+        ScriptedMember member = compacting();
+        member.peer(2).lead(3).send(new TooOld(member.process(), 4));
+        transfer = member.peer(3).takeLast(Pull.class).transfer();
+        send(member, 0, 1, 2);
+
+        member.resume();
+
+        assertEquals(List.of(42L), member.start().journal().commands());
+    }
+
+    @Test
+    void compactionKeepsTheStateAndTheUncommittedEntries() {
+        ScriptedMember member = compacting();
+
+        member.resume();
         member.start();
 
         assertEquals(
-                List.of(List.of(42L), 3L, "1"),
+                List.of(List.of(7L), 3L, "1"),
                 List.of(member.journal().commands(), member.commitIndex(), member.terms()));
     }
 }
