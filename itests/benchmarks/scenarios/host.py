@@ -78,7 +78,7 @@ vrrp_instance service {{
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
-    options.add_duration(parser, run_seconds=20, warm_up_seconds=300)
+    options.add_duration(parser, run_seconds=20, warm_up_seconds=120)
     parser.add_argument("--hosts", type=int, choices=(2, 3), help="measures only the clusters of this size")
     parser.add_argument("--java", type=options.directory, metavar="HOME", help="the nodes' JDK (default: JAVA_HOME)")
     parser.add_argument("--sched-rr", choices=("yes", "no"), default="no", help="real-time scheduling (default: no)")
