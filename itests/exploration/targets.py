@@ -95,7 +95,10 @@ SIMULATORS: tuple[Simulator, ...] = (
     SeededTests(
         "raft", "Raft with crashes, disk faults and membership changes", 4, 20,
         "bundles/blocks", "carousel.blocks.internal.replication.raft",
-        ("FaultSimulationTest#keepsInvariantsUnderCombinedFaults",),
+        (
+            "FaultSimulationTest#keepsInvariantsUnderCombinedFaults",
+            "FaultSimulationTest#recoversFromAnInterruptedFoundingOrContinuation",
+        ),
     ),
     SeededTests(
         "locks", "locks, maps, transactions and restores", 2, 3,
