@@ -11,6 +11,7 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Leads a change through its steps, and finishes the changes that other nodes left. Use it from one thread at a time.
@@ -49,7 +50,7 @@ public final class ChangeCoordinator {
         Revision pending = local.state().vote().accepted();
         OptionalInt newcomer = newcomer(status);
         if (pending != null && pending.sequence() == base.sequence() + 1) {
-            finish(status, agreement.decide(status, pending, false, guard(base, ChangeOptions.NONE)));
+            finish(status, agreement.decide(status, pending, false, guard(base, null, ChangeOptions.NONE)));
         } else if (newcomer.isPresent()
                 && base.voterIds().stream()
                                 .filter(host.ring().members()::contains)
@@ -121,10 +122,11 @@ public final class ChangeCoordinator {
         return base;
     }
 
-    private RevisionAgreement.Guard guard(Revision base, ChangeOptions options) {
+    /** @param own the new proposal of this node, if any. Every other proposal is that of an interrupted change */
+    private RevisionAgreement.Guard guard(Revision base, @Nullable Revision own, ChangeOptions options) {
         return (value, reachable) -> {
             if (!options.isForced()) {
-                new VoteChange(base, value).check(reachable, host::hasQuorum);
+                new VoteChange(base, value, !value.equals(own)).check(reachable, host::hasQuorum);
             }
         };
     }
@@ -211,7 +213,7 @@ public final class ChangeCoordinator {
             return new ChangeResult(ChangeResult.State.UNCONFIRMED, base, next, effects);
         }
         evacuate(preflight, output);
-        Revision decided = agreement.decide(status, next, !Preflight.hasMajority(status), guard(base, options));
+        Revision decided = agreement.decide(status, next, !Preflight.hasMajority(status), guard(base, next, options));
         if (!decided.equals(next)) {
             finish(status, decided);
             throw new ClusterException(

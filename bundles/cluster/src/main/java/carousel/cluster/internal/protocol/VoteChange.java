@@ -24,10 +24,17 @@ final class VoteChange {
 
     private final Revision base;
     private final Revision next;
+    private final boolean isInterrupted;
 
     VoteChange(Revision base, Revision next) {
+        this(base, next, false);
+    }
+
+    /** @param isInterrupted whether the change may be decided already, so that absent nodes may have the new votes */
+    VoteChange(Revision base, Revision next, boolean isInterrupted) {
         this.base = base;
         this.next = next;
+        this.isInterrupted = isInterrupted;
     }
 
     /**
@@ -60,9 +67,15 @@ final class VoteChange {
         List<Integer> outdated = absent.stream()
                 .filter(id -> votesOf(base, id) > 0 && next.nodeIds().contains(id))
                 .toList();
-        if (!outdated.isEmpty() && allowsTwoQuorums()) {
+        // If the absent nodes may be quorate with the new votes, this partition must not wait with the old ones.
+        boolean mustFinish = isInterrupted && votes(next, absent, true).isQuorate();
+        if (!outdated.isEmpty() && !mustFinish && allowsTwoQuorums(Set.of())) {
             return Optional.of("The old and the new votes could each make a partition quorate, and these nodes would"
                     + " keep the old ones because they do not respond: " + base.names(outdated) + ".");
+        }
+        if (!isInterrupted && canStrandOldQuorum(reachable)) {
+            return Optional.of("A network failure during this change could leave two partitions quorate. Change the"
+                    + " votes in smaller steps.");
         }
         if (expectsTooFewVotes(next) && !expectsTooFewVotes(base)) {
             return Optional.of("quorum.expected_votes would be so far below the sum of all votes that two partitions"
@@ -105,13 +118,19 @@ final class VoteChange {
      */
     List<Integer> firstToLearn(Collection<Integer> reachable) {
         List<Integer> first = new ArrayList<>();
-        if (!countsVotes(base) || !changesVotes() || ConfiguredVotes.isTwoNode(base.text()) || !allowsTwoQuorums()) {
+        if (!countsVotes(base) || !changesVotes() || ConfiguredVotes.isTwoNode(base.text()) || !allowsTwoQuorums(Set.of())) {
             return first;
         }
-        // Nodes with many votes come first, because they can be quorate while too few to finish the change themselves.
+        // A node passes the decision on within its partition. The best one to begin with is therefore part of every old
+        // quorum that could exist next to a new one. Nodes with many votes follow, because they can be quorate while
+        // too few to finish the change themselves.
+        Set<Integer> safe = base.nodeIds().stream()
+                .filter(id -> !allowsTwoQuorums(Set.of(id)))
+                .collect(Collectors.toSet());
         List<Integer> order = base.nodeIds().stream()
                 .filter(reachable::contains)
-                .sorted(Comparator.<Integer>comparingLong(id -> -votesOf(base, id))
+                .sorted(Comparator.<Integer, Boolean>comparing(id -> !safe.contains(id))
+                        .thenComparingLong(id -> -votesOf(base, id))
                         .thenComparingLong(id -> votesOf(next, id)))
                 .toList();
         Set<Integer> rest = new HashSet<>(base.nodeIds());
@@ -124,13 +143,29 @@ final class VoteChange {
         return first;
     }
 
+    /** Returns whether an old quorum can miss the decision, and have too few nodes to finish the change itself. */
+    private boolean canStrandOldQuorum(Collection<Integer> reachable) {
+        List<Integer> first = firstToLearn(reachable);
+        if (first.isEmpty() || !allowsTwoQuorums(Set.of(first.get(0)))) {
+            return false;
+        }
+        List<Integer> minority = base.nodeIds().stream()
+                .filter(id -> !id.equals(first.get(0)))
+                .sorted(Comparator.comparingLong(id -> -votesOf(base, id)))
+                .limit(RevisionAgreement.majority(base) - 1L)
+                .toList();
+        return votes(base, minority, false).isQuorate();
+    }
+
     /**
      * Returns whether the nodes can be split into a partition with the old quorum and one with the new. It lets a node's
      * votes be divided between the two, which makes the search linear and can only err towards true.
+     *
+     * @param informed the nodes that know the decision, and so cannot be in the partition with the old quorum
      */
-    private boolean allowsTwoQuorums() {
+    private boolean allowsTwoQuorums(Set<Integer> informed) {
         List<Share> shares = new ArrayList<>();
-        base.nodeIds().forEach(id -> shares.add(new Share(votesOf(base, id), votesOf(next, id))));
+        base.nodeIds().forEach(id -> shares.add(new Share(informed.contains(id) ? 0 : votesOf(base, id), votesOf(next, id))));
         long oldDevice = votes(base, List.of(), true).present();
         long newDevice = votes(next, List.of(), true).present();
         shares.addAll(

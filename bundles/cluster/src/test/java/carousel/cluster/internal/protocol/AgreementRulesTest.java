@@ -27,20 +27,20 @@ class AgreementRulesTest {
     private static final long LOW = (1 << 16) + 2;
 
     private static final long HIGH = (2 << 16) + 3;
-    private static final Revision BASE = threeNodes();
+    private static final Revision BASE = nodes(3);
     private static final Revision FIRST = BASE.numbered(BASE.sequence() + 1, 1);
     private static final Revision SECOND = BASE.numbered(BASE.sequence() + 1, 2);
     private static final Revision OWN = BASE.numbered(BASE.sequence() + 1, 3);
 
-    private final SimulatedCluster cluster = new SimulatedCluster(1, 1);
+    private final SimulatedCluster cluster;
 
     AgreementRulesTest() throws ClusterException {
-        BASE.memberIds().forEach(id -> cluster.install(id, BASE));
+        cluster = SimulatedCluster.of(BASE);
     }
 
-    static Revision threeNodes() {
+    static Revision nodes(int count) {
         try {
-            return new SimulatedCluster(3, 1).newest();
+            return new SimulatedCluster(count, 1).newest();
         } catch (ClusterException e) {
             throw new AssertionError(e);
         }

@@ -29,7 +29,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests on its own each rule that keeps a change from making two partitions quorate, or from undoing another change. */
 class ChangeRulesTest {
-    private static final Revision BASE = AgreementRulesTest.threeNodes();
+    private static final Revision BASE = AgreementRulesTest.nodes(3);
+    private static final Revision FIVE = AgreementRulesTest.nodes(5);
 
     private static List<Integer> numbers(@Nullable String list) {
         return list == null
@@ -39,19 +40,23 @@ class ChangeRulesTest {
 
     /** Returns a revision of three nodes with these votes, followed by settings of the section quorum as KEY=VALUE. */
     private static Revision votes(String description) throws Exception {
+        return withVotes(BASE, description);
+    }
+
+    private static Revision withVotes(Revision base, String description) throws Exception {
         List<String> words = List.of(description.split(" ", -1));
-        ConfigText text = BASE.text();
-        for (int id = 1; id <= 3; id++) {
+        ConfigText text = base.text();
+        for (int id : base.nodeIds()) {
             text = text.with(ListedNode.find(text, id).orElseThrow().section(), "quorum_votes", words.get(id - 1));
         }
-        for (String setting : words.subList(3, words.size())) {
+        for (String setting : words.subList(base.nodeIds().size(), words.size())) {
             String[] parts = setting.split("=", -1);
             text = parts[0].equals("device")
                     ? ConfigText.parse(Bytes.of(new String(text.bytes().array(), UTF_8)
                             .replace("quorum {", "quorum {\ndevice {\nmodel: net\nvotes: " + parts[1] + "\n}")))
                     : text.with("quorum", parts[0], parts[1]);
         }
-        return BASE.with(text);
+        return base.with(text);
     }
 
     private static void assertBegins(@Nullable String expected, Optional<String> actual) {
@@ -104,11 +109,39 @@ class ChangeRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1 1 1, 3 1 1, 2 3", "1 1 3, 1 1 1, 3", "1 1 1, 2 1 1, ", "1 1 1, 1 1 1, ", "1 1 1, 1 1 1 device=4, 1 2"
+    @CsvSource({
+        "1 1 1, 3 1 1, 2 3",
+        "3 2 2, 9 2 2, 2 3",
+        "1 1 3, 1 1 1, 3",
+        "1 1 1, 2 1 1, ",
+        "1 1 1, 1 1 1, ",
+        "1 1 1, 1 1 1 device=4, 1 2"
     })
     void nodesThatCouldKeepTheOldQuorumLearnFirst(String before, String after, @Nullable String first)
             throws Exception {
         assertEquals(numbers(first), new VoteChange(votes(before), votes(after)).firstToLearn(List.of(1, 2, 3)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1 1 3, true, ", "1 1 3, false, The old and the new votes", "3 1 1, true, The old and the new votes"})
+    void partitionFinishesAnInterruptedChangeThatMayHaveMadeTheAbsentNodesQuorate(
+            String after, boolean isInterrupted, @Nullable String risk) throws Exception {
+        assertBegins(risk, new VoteChange(votes("1 1 1"), votes(after), isInterrupted).risk(List.of(1, 2), () -> true));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "3 3 3 1 1, 1 1 1 1 1, false, A network failure during this change",
+        "3 3 3 1 1, 1 1 1 1 1, true, ",
+        "3 3 3 1 1, 1 3 3 1 1, false, ",
+        "5 3 1 1 1, 1 1 1 1 1, false, ",
+        "1 1 1 1 1, 6 1 1 1 1, false, "
+    })
+    void changeDoesNotBeginIfAnOldQuorumCouldNeitherLearnOfItNorFinishIt(
+            String before, String after, boolean isInterrupted, @Nullable String risk) throws Exception {
+        VoteChange change = new VoteChange(withVotes(FIVE, before), withVotes(FIVE, after), isInterrupted);
+
+        assertBegins(risk, change.risk(FIVE.nodeIds(), () -> true));
     }
 
     private static Revision withNewMachine(Revision base, int id) {
@@ -225,10 +258,7 @@ class ChangeRulesTest {
 
     /** Returns a cluster of three in which node 3 is a witness. */
     private static SimulatedCluster withWitness() throws Exception {
-        SimulatedCluster cluster = new SimulatedCluster(1, 1);
-        Revision base = Edits.withRole(BASE, "n3", true);
-        base.memberIds().forEach(id -> cluster.install(id, base));
-        return cluster;
+        return SimulatedCluster.of(Edits.withRole(BASE, "n3", true));
     }
 
     @Test

@@ -145,10 +145,30 @@ class CrashSimulationTest {
         }
     }
 
+    /** Splits five nodes in every way after the first node has learned of the decision. */
+    @ParameterizedTest
+    @CsvSource({"1,1,6", "2,1,6", "3,1,5", "4,2,4", "6,1,1"})
+    void leavesAtMostOneQuorateSideIfSeveralNodesAreCutOffFromADecision(int votes, int target, int newVotes)
+            throws ClusterException {
+        Revision base = new SimulatedCluster(5, 1).node(1).change(SimulatedCluster.setVotes(1, votes));
+        for (int split = 1; split < 16; split++) {
+            int sides = split;
+            SimulatedCluster cluster = SimulatedCluster.of(base);
+            cluster.atStep = () -> {
+                if (cluster.newest().sequence() > base.sequence()) {
+                    cluster.machines.values().forEach(machine -> machine.partition = (sides >> (machine.id - 1)) & 1);
+                }
+            };
+            SimulatedCluster.attempt(() -> cluster.node(5).change(SimulatedCluster.setVotes(target, newVotes)));
+            cluster.assertAtMostOneQuorateSide("after split " + split);
+            assertEquals(newVotes, cluster.healAndCheck().node(target).votes());
+        }
+    }
+
     @Test
     void leavesAtMostOneQuorateSideInRandomHistoriesWithUnequalVotes() throws ClusterException {
         int applied = 0;
-        for (int seed : Seeds.range(0, SEEDS)) {
+        for (int seed : Seeds.range(0, SEEDS, 1954204067, 1954204448)) {
             SimulatedCluster cluster = new SimulatedCluster(3 + seed % 3, seed);
             Random random = cluster.random;
             List<Machine> founders = List.copyOf(cluster.machines.values());
@@ -158,9 +178,16 @@ class CrashSimulationTest {
                 cluster.machines.values().forEach(machine -> machine.partition = isWhole ? 0 : random.nextInt(2));
                 cluster.assertAtMostOneQuorateSide("with seed " + seed);
                 Machine initiator = founders.get(random.nextInt(founders.size()));
-                Machine other = founders.get(random.nextInt(founders.size()));
+                Set<Machine> moved = new HashSet<>();
+                for (int count = seed % 5 < 2 ? 2 : 1; count > 0; count--) {
+                    moved.add(founders.get(random.nextInt(founders.size())));
+                }
                 AtomicInteger left = new AtomicInteger(random.nextInt(120));
-                cluster.atStep = () -> other.partition ^= left.getAndDecrement() == 0 ? 1 : 0;
+                cluster.atStep = () -> {
+                    if (left.getAndDecrement() == 0) {
+                        moved.forEach(machine -> machine.partition ^= 1);
+                    }
+                };
                 if (initiator.isRunning() && SimulatedCluster.attempt(() -> changeVotes(cluster, initiator))) {
                     applied++;
                 }

@@ -78,6 +78,13 @@ public final class SimulatedCluster {
         output.clear();
     }
 
+    /** Returns a cluster whose nodes all start with this revision, which is quicker than joining them. */
+    static SimulatedCluster of(Revision revision) throws ClusterException {
+        SimulatedCluster cluster = new SimulatedCluster(1, 1);
+        revision.memberIds().forEach(id -> cluster.install(id, revision));
+        return cluster;
+    }
+
     static List<String> addresses(String name) {
         return List.of(name + "-a", name + "-b");
     }
