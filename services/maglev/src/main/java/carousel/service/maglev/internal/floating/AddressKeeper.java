@@ -40,9 +40,6 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
     /** The interval while the node probes or announces. */
     private static final long BUSY_INTERVAL_MILLIS = 250;
 
-    /** How often the node reads the states of its applications and the quorum. A change causes a pass. */
-    private static final long APPLICATION_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-
     /** The interval while the node only probes the other nodes. */
     private static final long PROBING_INTERVAL_MILLIS = 500;
 
@@ -171,38 +168,26 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
     }
 
     private void run() {
+        PassTimer timer = new PassTimer(wakeups, System::nanoTime, isQuorate, requirements);
         try {
             while (!isStopped) {
                 wakeups.drainPermits();
                 boolean wasQuorate = isQuorate.getAsBoolean();
-                long passMillis = pass();
+                long passMillis = pass(wasQuorate);
                 long intervalMillis =
                         Math.max(MIN_INTERVAL_MILLIS, memory.leases.millisUntilRenewal(System.nanoTime(), passMillis));
-                awaitNextPass(TimeUnit.MILLISECONDS.toNanos(intervalMillis), wasQuorate);
+                if (!isStopped) {
+                    timer.await(TimeUnit.MILLISECONDS.toNanos(intervalMillis), hasApplication, wasQuorate);
+                }
             }
         } catch (InterruptedException e) {
             LOG.debug("The service is stopping", e);
         }
-        pass();
-    }
-
-    /** Polls while it waits, because the end of a lease changes a singleton's state and the quorum without an event. */
-    private void awaitNextPass(long intervalNanos, boolean wasQuorate) throws InterruptedException {
-        long endNanos = System.nanoTime() + intervalNanos;
-        while (!isStopped) {
-            long leftNanos = endNanos - System.nanoTime();
-            boolean isPollDue = hasApplication && leftNanos > APPLICATION_POLL_NANOS;
-            if (wakeups.tryAcquire(isPollDue ? APPLICATION_POLL_NANOS : leftNanos, TimeUnit.NANOSECONDS)
-                    || !isPollDue
-                    || isQuorate.getAsBoolean() != wasQuorate) {
-                return;
-            }
-            requirements.poll();
-        }
+        pass(isQuorate.getAsBoolean());
     }
 
     /** Runs a pass, and returns the milliseconds until the next one is needed. */
-    private long pass() {
+    private long pass(boolean hasQuorum) {
         AddressReadiness now = readiness;
         if (now == null) {
             return IDLE_INTERVAL_MILLIS;
@@ -215,7 +200,7 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
         if (hasApplication) {
             requirements.poll();
         }
-        Assignment valid = validAssignment(wanted);
+        Assignment valid = validAssignment(wanted, hasQuorum);
         try (FloatingNetwork network = FloatingNetwork.open()) {
             FloatingPass pass = new FloatingPass(nodeId, names, memory, network, now, valid);
             if (!owned.containsAll(valid.owned())) {
@@ -264,12 +249,12 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
      * Returns the assignment without the sets that another node may have taken, because this node's event loop hangs or
      * its process was paused. After a pause, the event loop can repeat an assignment before it learns of the eviction.
      */
-    private Assignment validAssignment(List<FloatingSettings> wanted) {
+    private Assignment validAssignment(List<FloatingSettings> wanted, boolean hasQuorum) {
         long nowNanos = System.nanoTime();
         long silentNanos = Math.max(nowNanos - assignedNanos, nowNanos - passedNanos);
         passedNanos = nowNanos;
         Assignment last = assignment;
-        if (!last.owned().isEmpty() && !isQuorate.getAsBoolean()) {
+        if (!last.owned().isEmpty() && !hasQuorum) {
             // The address of a singleton needs quorum even if its key was set without "carousel check".
             last = last.only(name -> wanted.stream()
                     .anyMatch(floating -> floating.name().equals(name)

@@ -1,0 +1,34 @@
+package carousel.service.maglev.internal.floating;
+
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/**
+ * Waits for the next {@link FloatingPass}. It polls meanwhile, because the end of a lease changes a singleton's state and
+ * the quorum without an event.
+ *
+ * @param wakeups ends the wait with a permit, which {@code requirements} must also release when it changes
+ */
+record PassTimer(
+        Semaphore wakeups, LongSupplier clockNanos, BooleanSupplier isQuorate, OwnerRequirements requirements) {
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /**
+     * Returns after the interval, or earlier if something has changed.
+     *
+     * @param hasApplication whether an address depends on an application. Otherwise nothing is polled
+     * @param wasQuorate the quorum on which the last pass has acted
+     */
+    void await(long intervalNanos, boolean hasApplication, boolean wasQuorate) throws InterruptedException {
+        long endNanos = clockNanos.getAsLong() + intervalNanos;
+        while (hasApplication && endNanos - clockNanos.getAsLong() > POLL_NANOS) {
+            if (wakeups.tryAcquire(POLL_NANOS, TimeUnit.NANOSECONDS) || isQuorate.getAsBoolean() != wasQuorate) {
+                return;
+            }
+            requirements.poll();
+        }
+        var unused = wakeups.tryAcquire(endNanos - clockNanos.getAsLong(), TimeUnit.NANOSECONDS);
+    }
+}

@@ -1,0 +1,97 @@
+package carousel.service.maglev.internal.floating;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import carousel.api.sam.ApplicationStatus;
+import carousel.api.sam.ApplicationStatus.State;
+import carousel.api.sam.Sam;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Waits in simulated time, after a pass that has seen quorum and a running application. */
+class PassTimerTest {
+    private static final long INTERVAL_MILLIS = 1400;
+
+    private final OwnerRequirements requirements = new OwnerRequirements();
+    private long nowMillis;
+    private long stopMillis = Long.MAX_VALUE;
+    private long quorumLossMillis = Long.MAX_VALUE;
+    private int polls;
+
+    private final Semaphore wakeups = new Semaphore(0) {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public boolean tryAcquire(long timeout, TimeUnit unit) {
+            boolean isAcquired = tryAcquire();
+            nowMillis += isAcquired ? 0 : unit.toMillis(timeout);
+            return isAcquired;
+        }
+    };
+
+    PassTimerTest() {
+        requirements.setApplications(applications());
+        requirements.onChange(wakeups::release);
+        requirements.bind((Sam) Proxy.newProxyInstance(
+                Sam.class.getClassLoader(), new Class<?>[] {Sam.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("equals")) {
+                        return true;
+                    }
+                    polls++;
+                    return CompletableFuture.completedFuture(applications());
+                }));
+    }
+
+    private List<ApplicationStatus> applications() {
+        State state = nowMillis < stopMillis ? State.RUNNING : State.STOPPED;
+        return List.of(new ApplicationStatus("db", state, 1, 0, 0, 0, "", "", null));
+    }
+
+    private long nextPassMillis(boolean hasApplication) throws InterruptedException {
+        new PassTimer(
+                        wakeups,
+                        () -> TimeUnit.MILLISECONDS.toNanos(nowMillis),
+                        () -> nowMillis < quorumLossMillis,
+                        requirements)
+                .await(TimeUnit.MILLISECONDS.toNanos(INTERVAL_MILLIS), hasApplication, true);
+        return nowMillis;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 250", "251, 500", "1250, 1250", "1251, 1400"})
+    void passFollowsAStoppedApplicationWithinOnePoll(long eventMillis, long passMillis) throws InterruptedException {
+        stopMillis = eventMillis;
+
+        assertEquals(passMillis, nextPassMillis(true));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 250", "251, 500", "1250, 1250", "1251, 1400"})
+    void passFollowsALossOfQuorumWithinOnePoll(long eventMillis, long passMillis) throws InterruptedException {
+        quorumLossMillis = eventMillis;
+
+        assertEquals(passMillis, nextPassMillis(true));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 5", "false, 0"})
+    void waitsForTheWholeIntervalIfNothingChanges(boolean hasApplication, int expectedPolls)
+            throws InterruptedException {
+        assertEquals(INTERVAL_MILLIS, nextPassMillis(hasApplication));
+        assertEquals(expectedPolls, polls);
+    }
+
+    @Test
+    void wakeupEndsTheWaitImmediately() throws InterruptedException {
+        wakeups.release(2);
+
+        assertEquals(0, nextPassMillis(true));
+        assertEquals(0, nextPassMillis(false));
+    }
+}
