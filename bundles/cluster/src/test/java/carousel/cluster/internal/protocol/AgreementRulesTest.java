@@ -255,6 +255,24 @@ class AgreementRulesTest {
     }
 
     @Test
+    void rejectionWithAHigherBallotHidesNoAcceptedProposal() throws ClusterException {
+        accept(2, LOW, FIRST);
+        accept(3, HIGH, SECOND);
+        cluster.node(3).unwritable = file -> true;
+
+        assertEquals(FIRST, propose());
+    }
+
+    @Test
+    void votersOfTheBaseDecideUnlessTheChangeIsForced() throws ClusterException {
+        Revision removal = Edits.remove(BASE, List.of("n3"), 1).numbered(OWN.sequence(), 4);
+        cluster.node(2).partition = 1;
+
+        assertFalse(attempt(() -> agreement().decide(status(), removal, true, (value, reachable) -> {})));
+        assertEquals(removal, agreement().decide(status(), removal, false, (value, reachable) -> {}));
+    }
+
+    @Test
     void ballotExceedsAllPromisesAndBelongsToItsProposer() throws ClusterException {
         prepare(3, HIGH);
 
@@ -273,6 +291,18 @@ class AgreementRulesTest {
                         (value, reachable) -> List.of(2, 3).forEach(id -> commit(id, FIRST)));
 
         assertEquals(FIRST, decided);
+    }
+
+    @Test
+    void laterRevisionIsNotTakenForTheDecision() {
+        Revision later = BASE.numbered(BASE.sequence() + 2, 5);
+
+        ClusterException failure = assertThrows(
+                ClusterException.class,
+                () -> agreement().decide(status(), OWN, false, (value, reachable) -> List.of(2, 3)
+                        .forEach(id -> commit(id, later))));
+
+        assertTrue(failure.isUndecided());
     }
 
     @Test
@@ -310,6 +340,18 @@ class AgreementRulesTest {
 
         assertEquals(newest, agreement().synchronise().revision());
         assertEquals(List.of(newest, newest), List.of(committed(1), committed(2)));
+    }
+
+    @Test
+    void nodeCountsAsUpToDateOnlyAfterItsReload() throws ClusterException {
+        Revision next = FIRST.with(BASE.text().with("totem", "token", "5000").withVersion(99));
+        commit(1, next);
+        cluster.node(3).host.unloadableSetting = "totem.token: 5000";
+
+        MemberReplies status = agreement().synchronise();
+
+        assertEquals(List.of(1, 2), status.where(reply -> reply.isUpToDate(next)));
+        assertEquals(List.of(1, 2, 3), status.succeeded());
     }
 
     @ParameterizedTest

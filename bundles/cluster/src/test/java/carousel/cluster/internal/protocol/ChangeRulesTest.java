@@ -5,10 +5,12 @@ import static carousel.cluster.internal.protocol.SimulatedCluster.setToken;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.cluster.internal.Failures;
 import carousel.cluster.internal.protocol.MemberRequest.Kind;
 import carousel.cluster.internal.store.Bytes;
 import carousel.cluster.internal.store.ClusterException;
@@ -83,8 +85,16 @@ class ChangeRulesTest {
         change.check(List.of(1, 2), () -> true);
     }
 
+    @Test
+    void removingANodeWithoutAVoteChangesNoVotes() throws Exception {
+        Revision base = votes("1 1 0 expected_votes=1");
+
+        assertBegins(null, new VoteChange(base, Edits.remove(base, List.of("n3"), 1)).risk(List.of(1), () -> true));
+    }
+
     @ParameterizedTest
     @CsvSource({
+        "1 1 1 device=2, 1 1 1 device=3, The nodes that do not respond",
         "1 1 3, 1 1 4, The nodes that do not respond",
         "1 1 1 device=2, 1 1 1, The nodes that do not respond",
         "1 1 1 device=2, 2 2 1 device=2, The nodes that do not respond",
@@ -123,6 +133,15 @@ class ChangeRulesTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"1 1 2 2 2, 1 1 1 1 9, 3 4", "1 1 1 1 1, 6 1 1 1 1, 2 3 4"})
+    void nodesWithManyOldAndFewNewVotesLearnFirstIfNoNodeIsInEveryOldQuorum(String before, String after, String first)
+            throws Exception {
+        VoteChange change = new VoteChange(withVotes(FIVE, before), withVotes(FIVE, after));
+
+        assertEquals(numbers(first), change.firstToLearn(FIVE.nodeIds()));
+    }
+
+    @ParameterizedTest
     @CsvSource({"1 1 3, true, ", "1 1 3, false, The old and the new votes", "3 1 1, true, The old and the new votes"})
     void partitionFinishesAnInterruptedChangeThatMayHaveMadeTheAbsentNodesQuorate(
             String after, boolean isInterrupted, @Nullable String risk) throws Exception {
@@ -131,10 +150,11 @@ class ChangeRulesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "3 3 3 1 1, 1 1 1 1 1, false, A network failure during this change",
+        "1 1 3 3 3, 1 1 1 1 1, false, A network failure during this change",
         "3 3 3 1 1, 1 1 1 1 1, true, ",
         "3 3 3 1 1, 1 3 3 1 1, false, ",
         "5 3 1 1 1, 1 1 1 1 1, false, ",
+        "3 1 1 1 1, 30 1 1 1 1, false, ",
         "1 1 1 1 1, 6 1 1 1 1, false, "
     })
     void changeDoesNotBeginIfAnOldQuorumCouldNeitherLearnOfItNorFinishIt(
@@ -206,6 +226,23 @@ class ChangeRulesTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"1 2, ", "1 2 3, 'Nothing was changed, because these nodes are not managed'"})
+    void unmanagedNodeIsRemovedOnlyOutsideTheRing(String ring, @Nullable String reason) throws Exception {
+        Revision base = BASE.withoutMember(3);
+
+        assertBegins(reason, obstacle(base, Edits.remove(base, List.of("n3"), 1), "1 2", ring, false));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1 1 0, false, ", "1 1 1, true, ", "1 1 1, false, 'Nothing was changed, because these members'"})
+    void silentMemberOfTheRingIsRemovedOnlyIfItHasNoVoteOrIsAWitness(
+            String votes, boolean isWitness, @Nullable String reason) throws Exception {
+        Revision base = Edits.withRole(votes(votes), "n3", isWitness);
+
+        assertBegins(reason, obstacle(base, Edits.remove(base, List.of("n3"), 1), "1 2", "1 2 3", false));
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "n2 n3, true, 1, ",
         "n2 n3, false, 1, A change needs",
@@ -256,6 +293,19 @@ class ChangeRulesTest {
         assertThrows(ClusterException.class, () -> edits().edit(votes("1 2 1"), BASE, file));
     }
 
+    @Test
+    void rollbackRestoresVotesOnlyForTheSameMachines() throws Exception {
+        Revision now = votes("2 1 1");
+        Revision moved = now.with(now.text().with(now.node(3).section(), "ring0_addr", "elsewhere"));
+        Revision joining = now.with(new ClusterMember(3, "n3", ClusterMember.Role.JOINING));
+        Revision smaller = Edits.remove(now, List.of("n3"), 1);
+
+        assertEquals(1, edits().rollBack(now, BASE, notice -> {}).node(1).votes());
+        for (Revision base : List.of(moved, joining, smaller)) {
+            assertEquals(2, edits().rollBack(base, BASE, notice -> {}).node(1).votes());
+        }
+    }
+
     /** Returns a cluster of three in which node 3 is a witness. */
     private static SimulatedCluster withWitness() throws Exception {
         return SimulatedCluster.of(Edits.withRole(BASE, "n3", true));
@@ -287,6 +337,49 @@ class ChangeRulesTest {
                 new RevisionAgreement(cluster.node(1).participant, cluster.node(1)).send(Kind.STATUS, base, List.of(3));
 
         assertEquals(isUsed, status.succeeded().contains(3));
+    }
+
+    @Test
+    void proposalIsSignedIfAWitnessVotesOnItOrIsListedInIt() throws Exception {
+        SimulatedCluster cluster = withWitness();
+        Revision witnessed = cluster.newest();
+        Bytes none = BASE.signature();
+
+        assertNotEquals(none, WitnessRules.sign(BASE, witnessed, cluster.node(1)).signature());
+        assertNotEquals(none, WitnessRules.sign(witnessed, BASE, cluster.node(1)).signature());
+    }
+
+    @Test
+    void serverAndWitnessDecideAndTheOtherServerFetchesThatFromTheWitness() throws Exception {
+        SimulatedCluster cluster = withWitness();
+        cluster.node(2).partition = 1;
+        Revision next = cluster.node(1).change(setToken(5000));
+
+        cluster.node(3).partition = 1;
+        cluster.node(2).recover();
+
+        cluster.node(2).assertHas(next);
+    }
+
+    @Test
+    void witnessCatchesUpByItself() throws Exception {
+        SimulatedCluster cluster = withWitness();
+        cluster.node(3).partition = 1;
+        Revision next = cluster.node(1).change(setToken(5000));
+
+        cluster.node(3).partition = 0;
+        cluster.node(3).recover();
+
+        cluster.node(3).assertHas(next);
+    }
+
+    @Test
+    void witnessIsNotAddedWhileAServerRunsAReleaseThatWouldTrustIt() throws Exception {
+        SimulatedCluster cluster = SimulatedCluster.of(BASE);
+        cluster.node(2).replies = (request, reply) ->
+                new MemberReply(reply.result(), "", reply.progress(), reply.revision(), Findings.NONE, false);
+
+        Failures.expect("Upgrade n2 first", () -> cluster.joinWitness(cluster.node(1), "n4"));
     }
 
     @Test

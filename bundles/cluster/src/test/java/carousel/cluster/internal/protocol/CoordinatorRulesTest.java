@@ -1,0 +1,202 @@
+package carousel.cluster.internal.protocol;
+
+import static carousel.cluster.internal.protocol.SimulatedCluster.attempt;
+import static carousel.cluster.internal.protocol.SimulatedCluster.setToken;
+import static carousel.cluster.internal.protocol.SimulatedCluster.setVotes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.cluster.internal.Failures;
+import carousel.cluster.internal.protocol.MemberRequest.Kind;
+import carousel.cluster.internal.protocol.SimulatedCluster.Machine;
+import carousel.cluster.internal.store.ClusterException;
+import carousel.cluster.internal.store.Revision;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests on its own each rule by which a node finishes a change, promotes a member or rolls a change back. */
+class CoordinatorRulesTest {
+    private static final Revision BASE = AgreementRulesTest.nodes(3);
+
+    private final SimulatedCluster cluster;
+    private final Machine first;
+
+    CoordinatorRulesTest() throws ClusterException {
+        cluster = SimulatedCluster.of(BASE);
+        first = cluster.node(1);
+    }
+
+    /** Lets node 1 accept a proposal whose initiator then dies. */
+    private Revision interrupt(ChangeCoordinator.Edit edit) throws ClusterException {
+        Revision base = cluster.newest();
+        Revision edited = edit.apply(base).numbered(base.sequence() + 1, 1);
+        Revision proposal = edited.with(edited.text().withVersion(base.text().version() + 1));
+        MemberRequest accept = new MemberRequest(Kind.ACCEPT, base.sequence(), 1, proposal, ChangeOptions.NONE);
+        assertTrue(first.participant.handle("n2", accept).isOk());
+        return proposal;
+    }
+
+    @Test
+    void oldQuorumGivesWayToAnAbsentNodeThatMayHaveTheNewVotes() throws ClusterException {
+        interrupt(setVotes(3, 3));
+        cluster.node(3).partition = 1;
+
+        first.recover();
+
+        assertFalse(first.host.countsQuorum());
+        assertFalse(cluster.node(2).host.countsQuorum());
+    }
+
+    @Test
+    void newProposalIsNotTakenForAnInterruptedOne() {
+        cluster.node(3).replies = (request, reply) ->
+                request.kind() == Kind.PREPARE ? MemberReply.unreachable("The reply was lost.") : reply;
+
+        Failures.expect("would keep the old ones", () -> first.change(setVotes(3, 3)));
+    }
+
+    @Test
+    void interruptedChangeIsAlsoHandedOverFirst() throws ClusterException {
+        interrupt(setVotes(1, 3));
+        cluster.node(2).unwritable = SimulatedCluster.CONFIGURATION::equals;
+
+        Failures.expect("n2 has not confirmed", first::recover);
+        assertEquals(BASE, first.participant.committed());
+    }
+
+    @Test
+    void nodeDoesNotFinishItsOwnRemovalIfThatNeedsAHandOver() throws ClusterException {
+        first.change(setVotes(1, 3));
+        interrupt(base -> Edits.remove(base, List.of("n1"), 2));
+
+        Failures.expect("A node that stays must finish it", first::recover);
+        assertFalse(first.host.isStopped);
+    }
+
+    @Test
+    void nodeWithTheOldMajorityStopsBeforeAnyOtherLearnsOfItsRemoval() throws ClusterException {
+        Revision before = first.change(setVotes(3, 3));
+        cluster.atStep = () -> assertTrue(cluster.node(3).host.isStopped || before.equals(cluster.newest()));
+
+        assertEquals(
+                List.of(1, 2),
+                first.change(base -> Edits.remove(base, List.of("n3"), 1)).nodeIds());
+    }
+
+    @Test
+    void unchangedFileIsNotConfirmedWhileAnotherProposalMayBeDecided() throws ClusterException {
+        interrupt(setToken(5000));
+
+        Failures.expect("was applied first", () -> first.change(base -> base));
+    }
+
+    @Test
+    void minorityNeitherConfirmsNorReturnsItsCopyAsTheNewest() throws ClusterException {
+        first.partition = 1;
+
+        Failures.expect("A change needs 2", () -> first.change(base -> base));
+        Failures.expect("may be outdated", () -> first.coordinator().newest(false, ""));
+        assertEquals(BASE, first.coordinator().newest(true, ""));
+    }
+
+    @Test
+    void commandForAllNodesFailsWhileAnUnmanagedOneRuns() throws ClusterException {
+        Change change = Change.of(base -> base, ChangeOptions.NONE, "root", "test")
+                .with(Change.Condition.ALL_MANAGED);
+        assertEquals(ChangeResult.State.UNCHANGED, first.change(change).state());
+
+        first.change(base -> base.withoutMember(3));
+
+        Failures.expect("not managed: n3", () -> first.change(change));
+        Failures.expect("not managed: n3", () -> first.coordinator().newest(false, ""));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "2, true"})
+    void newNodeGetsItsVoteOnlyInARingWithAMajority(int votersInRing, boolean isPromoted) throws ClusterException {
+        cluster.join(first, "n4");
+        BASE.nodeIds().forEach(id -> cluster.node(id).partition = id <= votersInRing ? 0 : 1);
+
+        cluster.node(4).recover();
+
+        assertEquals(isPromoted, cluster.node(4).participant.isVoter());
+    }
+
+    @Test
+    void firstReachableServerPromotesAWitnessAndReloadsItFirst() throws ClusterException {
+        cluster.joinWitness(first, "n4");
+        Revision joined = cluster.newest();
+        cluster.node(4).recover();
+        cluster.node(2).recover();
+        assertEquals(joined, cluster.newest());
+
+        first.isUp = false;
+        cluster.atStep = () -> assertTrue(joined.equals(cluster.newest())
+                || cluster.node(4).host.isRunning(cluster.newest())
+                || !cluster.node(2).host.isRunning(cluster.newest()));
+        cluster.node(2).recover();
+
+        assertEquals(List.of(1, 2, 3, 4), cluster.newest().voterIds());
+    }
+
+    @Test
+    void nodeCannotRejectItsOwnRemoval() {
+        cluster.node(3).files.remove(SimulatedCluster.CONFIGURATION);
+
+        assertTrue(attempt(() -> first.change(base -> Edits.remove(base, List.of("n3"), 1))));
+    }
+
+    @Test
+    void removalThatANodeCannotApplyIsNotRolledBack() {
+        cluster.node(2).unwritable = SimulatedCluster.CONFIGURATION::equals;
+
+        Failures.expect("They keep trying", () -> first.change(base -> Edits.remove(base, List.of("n3"), 1)));
+        assertEquals(List.of(1, 2), cluster.newest().nodeIds());
+        assertTrue(cluster.node(3).host.isStopped);
+    }
+
+    @Test
+    void noNodeReloadsAChangeThatAnotherCannotWrite() {
+        cluster.node(2).unwritable = SimulatedCluster.CONFIGURATION::equals;
+        cluster.atStep = () -> assertFalse(
+                cluster.newest().sequence() == BASE.sequence() + 1 && first.host.isRunning(cluster.newest()));
+
+        Failures.expect("was rolled back", () -> first.change(setToken(5000)));
+    }
+
+    @Test
+    void votesAreRolledBackEvenWithoutQuorum() {
+        cluster.node(3).host.unloadableSetting = "nodelist.node[3].quorum_votes: 9";
+        first.host.isQuorate = () -> BASE.equals(cluster.newest());
+
+        Failures.expect("was rolled back", () -> first.change(setVotes(3, 9)));
+    }
+
+    @Test
+    void votesAreNotRolledBackWithoutANodeThatIsQuorateWithThem() {
+        cluster.node(2).host.unloadableSetting = "nodelist.node[3].quorum_votes: 9";
+        cluster.node(3).replies = (request, reply) ->
+                request.kind() == Kind.STATUS && request.sequence() > BASE.sequence()
+                        ? MemberReply.unreachable("")
+                        : reply;
+
+        Failures.expect("could not be rolled back", () -> first.change(setVotes(3, 9)));
+        assertNull(first.participant.state().vote().accepted());
+    }
+
+    @Test
+    void rollbackOfVotesIsAlsoHandedOverFirst() {
+        cluster.node(2).host.unloadableSetting = "nodelist.node[3].quorum_votes: 9";
+        cluster.node(3).replies = (request, reply) ->
+                request.kind() == Kind.COMMIT && reply.progress().sequence() == BASE.sequence() + 2
+                        ? MemberReply.unreachable("")
+                        : reply;
+
+        assertFalse(attempt(() -> first.change(setVotes(3, 9))));
+        assertEquals(9, first.participant.committed().node(3).votes());
+    }
+}
