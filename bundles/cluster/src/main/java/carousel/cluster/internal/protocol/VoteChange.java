@@ -118,7 +118,10 @@ final class VoteChange {
      */
     List<Integer> firstToLearn(Collection<Integer> reachable) {
         List<Integer> first = new ArrayList<>();
-        if (!countsVotes(base) || !changesVotes() || ConfiguredVotes.isTwoNode(base.text()) || !allowsTwoQuorums(Set.of())) {
+        if (!countsVotes(base)
+                || !changesVotes()
+                || ConfiguredVotes.isTwoNode(base.text())
+                || !allowsTwoQuorums(Set.of())) {
             return first;
         }
         // A node passes the decision on within its partition. The best one to begin with is therefore part of every old
@@ -165,7 +168,8 @@ final class VoteChange {
      */
     private boolean allowsTwoQuorums(Set<Integer> informed) {
         List<Share> shares = new ArrayList<>();
-        base.nodeIds().forEach(id -> shares.add(new Share(informed.contains(id) ? 0 : votesOf(base, id), votesOf(next, id))));
+        base.nodeIds()
+                .forEach(id -> shares.add(new Share(informed.contains(id) ? 0 : votesOf(base, id), votesOf(next, id))));
         long oldDevice = votes(base, List.of(), true).present();
         long newDevice = votes(next, List.of(), true).present();
         shares.addAll(

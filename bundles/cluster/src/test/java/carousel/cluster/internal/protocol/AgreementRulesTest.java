@@ -299,8 +299,12 @@ class AgreementRulesTest {
 
         ClusterException failure = assertThrows(
                 ClusterException.class,
-                () -> agreement().decide(status(), OWN, false, (value, reachable) -> List.of(2, 3)
-                        .forEach(id -> commit(id, later))));
+                () -> agreement()
+                        .decide(
+                                status(),
+                                OWN,
+                                false,
+                                (value, reachable) -> List.of(2, 3).forEach(id -> commit(id, later))));
 
         assertTrue(failure.isUndecided());
     }

@@ -345,8 +345,10 @@ class ChangeRulesTest {
         Revision witnessed = cluster.newest();
         Bytes none = BASE.signature();
 
-        assertNotEquals(none, WitnessRules.sign(BASE, witnessed, cluster.node(1)).signature());
-        assertNotEquals(none, WitnessRules.sign(witnessed, BASE, cluster.node(1)).signature());
+        assertNotEquals(
+                none, WitnessRules.sign(BASE, witnessed, cluster.node(1)).signature());
+        assertNotEquals(
+                none, WitnessRules.sign(witnessed, BASE, cluster.node(1)).signature());
     }
 
     @Test

@@ -105,8 +105,8 @@ class CoordinatorRulesTest {
 
     @Test
     void commandForAllNodesFailsWhileAnUnmanagedOneRuns() throws ClusterException {
-        Change change = Change.of(base -> base, ChangeOptions.NONE, "root", "test")
-                .with(Change.Condition.ALL_MANAGED);
+        Change change =
+                Change.of(base -> base, ChangeOptions.NONE, "root", "test").with(Change.Condition.ALL_MANAGED);
         assertEquals(ChangeResult.State.UNCHANGED, first.change(change).state());
 
         first.change(base -> base.withoutMember(3));
