@@ -288,7 +288,10 @@
     <profile>
       <!-- Every module with sources is compiled by cnf/compiler, but that one itself. -->
       <id>checked</id>
-      <activation><file><missing>src/main/java/carousel/compiler</missing></file></activation>
+      <activation>
+        <file><missing>src/main/java/carousel/compiler</missing></file>
+        <property><name>!m2e.version</name></property>
+      </activation>
       <build>
         <pluginManagement>
           <plugins>
@@ -409,7 +412,31 @@
           <plugins>
             <plugin>
               <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
-              <configuration><compilerId>javac</compilerId><compilerArgs combine.self="override"/></configuration>
+              <configuration><proc>none</proc><compilerArgs combine.self="override"/></configuration>
+            </plugin>
+            <plugin>
+              <!-- These goals need or build jars, but Eclipse only writes classes. -->
+              <groupId>org.eclipse.m2e</groupId><artifactId>lifecycle-mapping</artifactId><version>1.0.0</version>
+              <configuration>
+                <lifecycleMappingMetadata>
+                  <pluginExecutions>
+                    <pluginExecution>
+                      <pluginExecutionFilter>
+                        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><versionRange>[0,)</versionRange>
+                        <goals><goal>copy-dependencies</goal><goal>unpack-dependencies</goal></goals>
+                      </pluginExecutionFilter>
+                      <action><ignore/></action>
+                    </pluginExecution>
+                    <pluginExecution>
+                      <pluginExecutionFilter>
+                        <groupId>biz.aQute.bnd</groupId><artifactId>bnd-maven-plugin</artifactId><versionRange>[0,)</versionRange>
+                        <goals><goal>bnd-process</goal></goals>
+                      </pluginExecutionFilter>
+                      <action><ignore/></action>
+                    </pluginExecution>
+                  </pluginExecutions>
+                </lifecycleMappingMetadata>
+              </configuration>
             </plugin>
           </plugins>
         </pluginManagement>
