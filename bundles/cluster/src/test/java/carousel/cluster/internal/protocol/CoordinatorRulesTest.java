@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import carousel.cluster.internal.Failures;
 import carousel.cluster.internal.protocol.MemberRequest.Kind;
@@ -95,6 +96,13 @@ class CoordinatorRulesTest {
     }
 
     @Test
+    void majorityConfirmsAnUnchangedFile() throws ClusterException {
+        cluster.node(3).isUp = false;
+
+        assertEquals(BASE, first.change(base -> base));
+    }
+
+    @Test
     void minorityNeitherConfirmsNorReturnsItsCopyAsTheNewest() throws ClusterException {
         first.partition = 1;
 
@@ -141,6 +149,37 @@ class CoordinatorRulesTest {
         cluster.node(2).recover();
 
         assertEquals(List.of(1, 2, 3, 4), cluster.newest().voterIds());
+    }
+
+    @Test
+    void singletonsDoNotMoveForARemovalThatLacksQuorum() {
+        first.host.isQuorate = () -> false;
+        first.host.duringEvacuation = id -> fail("node " + id + " was evacuated");
+
+        Failures.expect("has no quorum", () -> first.change(base -> Edits.remove(base, List.of("n3"), 1)));
+    }
+
+    @Test
+    void versionRisesWithTheFileOrTheKeyButNotWithTheMembersAlone() throws ClusterException {
+        long version = BASE.text().version();
+
+        assertEquals(version + 1, first.change(cluster.rotateKey()).text().version());
+        assertEquals(
+                version + 2,
+                first.change(base -> Edits.remove(base, List.of("n3"), 1))
+                        .text()
+                        .version());
+        assertEquals(
+                version + 2, first.change(base -> base.withoutMember(2)).text().version());
+    }
+
+    @Test
+    void initiatorReloadsANewKeyBeforeAnyOtherNode() throws ClusterException {
+        Machine last = cluster.node(3);
+        cluster.atStep = () -> assertTrue(last.host.isRunning(cluster.newest())
+                || cluster.machines.values().stream().noneMatch(machine -> machine.host.isRunning(cluster.newest())));
+
+        last.change(cluster.rotateKey());
     }
 
     @Test
