@@ -107,6 +107,25 @@ class VotequorumCasesTest {
         assertEquals("1+ 2+ 3+ 4+", cluster.quorate());
     }
 
+    /** Node 1 reports first, so it counts only its own vote before that of the newcomer, as a daemon does. */
+    @Test
+    void memberThatReportsBeforeItsNewPartnerWaitsForAllUntilTheNextRing() {
+        VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(3).waitForAll());
+        cluster.split("1,3/2");
+        cluster.split("1,2/3");
+        assertEquals("1- 2+ 3-", cluster.quorate());
+        cluster.ring(List.of(1, 2));
+        assertEquals("1+ 2+ 3-", cluster.quorate());
+    }
+
+    @Test
+    void memberThatReportsAfterItsNewPartnerStaysQuorate() {
+        VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(3).waitForAll());
+        cluster.split("2,3/1");
+        cluster.split("1,2/3");
+        assertEquals("1+ 2+ 3-", cluster.quorate());
+    }
+
     @Test
     void q12_waitForAllAgainAfterTheLossOfQuorum() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(3).waitForAll());

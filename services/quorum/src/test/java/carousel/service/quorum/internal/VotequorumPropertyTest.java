@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -31,8 +32,8 @@ class VotequorumPropertyTest {
         void check(Random random);
     }
 
-    private static void holds(Property property) {
-        for (int seed : Seeds.range(1, RUNS)) {
+    private static void holds(Property property, int... regressions) {
+        for (int seed : Seeds.range(1, RUNS, regressions)) {
             try {
                 property.check(new Random(seed));
             } catch (AssertionError | RuntimeException e) {
@@ -95,6 +96,12 @@ class VotequorumPropertyTest {
 
         boolean isQuorate(int node) {
             return cluster.node(node).quorum.state().quorate();
+        }
+
+        boolean waitsForAll(int node) {
+            return Objects.requireNonNull(cluster.node(node).votequorum.session())
+                    .count()
+                    .waitsForAll();
         }
 
         Set<Boolean> quorate(Set<Integer> ring) {
@@ -209,21 +216,52 @@ class VotequorumPropertyTest {
 
     @Test
     void membersOfARingAgree() {
-        holds(random -> {
-            VoteSettings settings = randomVotes(random);
-            settings.waitForAll = random.nextBoolean();
-            settings.twoNode = random.nextInt(4) == 0;
-            Life life = new Life(random, settings);
-            for (int step = 0; step < STEPS; step++) {
-                life.anything();
-                for (Set<Integer> ring : life.rings) {
-                    assertEquals(1, life.quorate(ring).size(), life::toString);
-                    Set<String> numbers =
-                            ring.stream().map(life.cluster::numbers).collect(Collectors.toSet());
-                    assertEquals(1, numbers.size(), () -> life + " " + numbers);
-                }
+        holds(VotequorumPropertyTest::checkAgreement, 1954204412, 1954206988);
+    }
+
+    private static void checkAgreement(Random random) {
+        VoteSettings settings = randomVotes(random);
+        boolean waitForAll = random.nextBoolean();
+        settings.waitForAll = waitForAll;
+        settings.twoNode = random.nextInt(4) == 0;
+        Life life = new Life(random, settings);
+        for (int step = 0; step < STEPS; step++) {
+            List<VoteCluster.Node> quorate = life.up.stream()
+                    .filter(life::isQuorate)
+                    .map(life.cluster::node)
+                    .toList();
+            List<Set<Integer>> previous = life.rings;
+            life.anything();
+            for (Set<Integer> ring : life.rings) {
+                // A restarted node is another object, and has forgotten that it was quorate.
+                Set<Integer> wereQuorate = ring.stream()
+                        .filter(node -> quorate.contains(life.cluster.node(node)))
+                        .collect(Collectors.toSet());
+                boolean isRace = waitForAll && dependsOnMessageOrder(life, ring, wereQuorate, previous);
+                Set<Boolean> decisions = ring.stream()
+                        .filter(node -> !(isRace && life.waitsForAll(node)))
+                        .map(life::isQuorate)
+                        .collect(Collectors.toSet());
+                assertTrue(decisions.size() <= 1, life::toString);
+                Set<String> numbers = ring.stream().map(life.cluster::numbers).collect(Collectors.toSet());
+                assertEquals(1, numbers.size(), () -> life + " " + numbers);
             }
-        });
+        }
+    }
+
+    /**
+     * Returns whether the order of the members' reports decides which of them still wait for all, as it does in Corosync
+     * (services reference 4.4). A member that was quorate ends the wait, but a count of too few reports begins it again.
+     * That cannot last if all votes are present, or if a quorate majority has stayed together.
+     */
+    private static boolean dependsOnMessageOrder(
+            Life life, Set<Integer> ring, Set<Integer> wereQuorate, List<Set<Integer>> previousRings) {
+        return !wereQuorate.isEmpty()
+                && life.votes(ring) != life.expectedVotes()
+                && previousRings.stream()
+                        .map(previous ->
+                                previous.stream().filter(wereQuorate::contains).collect(Collectors.toSet()))
+                        .noneMatch(life::isMajority);
     }
 
     /** "The partition [...] that [is] still in contact with the node that has the lowest nodeid will remain quorate", and so on. */
