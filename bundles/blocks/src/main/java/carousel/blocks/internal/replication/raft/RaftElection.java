@@ -1,9 +1,9 @@
 package carousel.blocks.internal.replication.raft;
 
-import carousel.blocks.internal.replication.message.RaftMessage.Report;
 import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.replication.log.Lineage;
 import carousel.blocks.internal.replication.log.VoterConfiguration;
+import carousel.blocks.internal.replication.message.RaftMessage.Report;
 import carousel.blocks.internal.replication.message.RaftMessage.Vote;
 import carousel.blocks.internal.replication.message.RaftMessage.VoteRequest;
 import carousel.blocks.internal.replication.raft.RaftPeers.Peer;

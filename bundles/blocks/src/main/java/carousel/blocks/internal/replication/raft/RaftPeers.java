@@ -1,6 +1,5 @@
 package carousel.blocks.internal.replication.raft;
 
-import java.util.Comparator;
 import carousel.api.cpg.GroupChange;
 import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.replication.Voters;
@@ -9,6 +8,7 @@ import carousel.blocks.internal.replication.log.VoterConfiguration;
 import carousel.blocks.internal.replication.message.RaftMessage.Report;
 import carousel.blocks.internal.replication.message.ReportExtension;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -88,7 +88,10 @@ class LedgerRulesTest {
 
     @Test
     void Z20_historyKnowsTheTermOfEachIndexInItsLast32Terms() {
-        TermHistory history = after(LongStream.rangeClosed(1, 33).mapToObj(term -> entry(term, 1, 1, 1)).toArray(RaftEntry[]::new)).history();
+        TermHistory history = after(LongStream.rangeClosed(1, 33)
+                        .mapToObj(term -> entry(term, 1, 1, 1))
+                        .toArray(RaftEntry[]::new))
+                .history();
 
         assertFalse(history.contradicts(new LogPosition(9, 1)));
         assertTrue(history.contradicts(new LogPosition(9, 2)));
@@ -102,7 +105,8 @@ class LedgerRulesTest {
         ledger.setMembers(new Members(new TreeMap<>(Map.of(new GroupMember(2, 1), 8L))));
         assertFalse(ledger.setConfiguration(VoterConfiguration.NONE.withChanging(true)));
 
-        assertTrue(ledger.setConfiguration(new VoterConfiguration(new Lineage(1, 2), 0, Voters.NONE, new TreeMap<>(), false, 0)));
+        assertTrue(ledger.setConfiguration(
+                new VoterConfiguration(new Lineage(1, 2), 0, Voters.NONE, new TreeMap<>(), false, 0)));
 
         assertNull(ledger.latestSession(7));
         assertNull(ledger.latestSession(8));

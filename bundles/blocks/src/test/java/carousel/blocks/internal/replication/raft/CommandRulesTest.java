@@ -12,10 +12,10 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import carousel.blocks.internal.replication.MemoryLimits;
 import carousel.blocks.internal.replication.ReplicaSettings;
+import carousel.blocks.internal.replication.log.Payload;
 import carousel.blocks.internal.replication.log.Payload.Command;
 import carousel.blocks.internal.replication.log.Payload.CommandReference;
 import carousel.blocks.internal.replication.log.Payload.Members;
-import carousel.blocks.internal.replication.log.Payload;
 import carousel.blocks.internal.replication.log.RaftLedger;
 import carousel.blocks.internal.replication.message.RaftMessage.Chunk;
 import carousel.blocks.internal.replication.message.RaftMessage.Heartbeat;
@@ -224,7 +224,7 @@ class CommandRulesTest {
     void thirdMessageWaitsForACommitAndCarriesAllWaitingCommands() {
         var unused = submit(1);
         Command first = leader.takeLast(Requests.class).commands().get(0);
-        var later = List.of(submit(2), submit(3), submit(4));
+        var unusedLater = List.of(submit(2), submit(3), submit(4));
         assertEquals(List.of(2L), valuesSentToLeader());
 
         leader.appendAndCommit(first);

@@ -134,7 +134,9 @@ class FoundingRulesTest {
         member.start(2, 3).replica().allowFoundingByMajority();
         member.setPeers(2);
         assertFalse(campaigns(member));
-        assertEquals(hasMetState ? State.STATE_LOST : State.NO_MAJORITY, member.status().state());
+        assertEquals(
+                hasMetState ? State.STATE_LOST : State.NO_MAJORITY,
+                member.status().state());
 
         member.advance(5200);
 
@@ -227,7 +229,9 @@ class FoundingRulesTest {
 
         member.start(2, 3).elect();
 
-        assertEquals(Stamps.newBase(member.peer(3).clockMillis, 0, 0), member.configuration().stampBase());
+        assertEquals(
+                Stamps.newBase(member.peer(3).clockMillis, 0, 0),
+                member.configuration().stampBase());
     }
 
     @ParameterizedTest

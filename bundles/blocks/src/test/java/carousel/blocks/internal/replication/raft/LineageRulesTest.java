@@ -141,7 +141,8 @@ class LineageRulesTest {
 
         member.peer(2).send(new Continue());
 
-        assertEquals(filled.withSeat(3, 1103).seats(), member.elect().configuration().seats());
+        assertEquals(
+                filled.withSeat(3, 1103).seats(), member.elect().configuration().seats());
     }
 
     @Test
@@ -204,7 +205,9 @@ class LineageRulesTest {
             member.offerElection();
             VoteRequest request = member.peer(2).takeLast(VoteRequest.class);
 
-            assertEquals(List.of(member.equals(lost), 3), List.of(request.isAfterLoss(), request.voters().size()));
+            assertEquals(
+                    List.of(member.equals(lost), 3),
+                    List.of(request.isAfterLoss(), request.voters().size()));
         }
     }
 

@@ -146,7 +146,9 @@ class LogRulesTest {
 
     @Test
     void Z4_leaderAnswersWithFourWindowsOfConsecutiveEntries() {
-        RaftEntry[] log = IntStream.range(0, 12).mapToObj(index -> index == 0 ? first(3) : entry(1)).toArray(RaftEntry[]::new);
+        RaftEntry[] log = IntStream.range(0, 12)
+                .mapToObj(index -> index == 0 ? first(3) : entry(1))
+                .toArray(RaftEntry[]::new);
         ScriptedMember member = stored(1, 1, log);
         member.heapBytes = 512L * 2 * entry(1).payload().sizeBytes(); // A window has two entries.
         ScriptedPeer follower = member.start(2, 3).elect().peer(2);
@@ -158,16 +160,20 @@ class LogRulesTest {
         assertEquals(
                 List.of("1+2", "3+2", "5+2", "7+2 last"),
                 follower.take(Append.class).stream()
-                        .map(part -> part.previous().index() + "+" + part.entries().size() + (part.isLast() ? " last" : ""))
+                        .map(part ->
+                                part.previous().index() + "+" + part.entries().size() + (part.isLast() ? " last" : ""))
                         .toList());
     }
 
     @ParameterizedTest
     @CsvSource({"0, true, true", "0, false, false", "1, true, false"})
-    void Z4_followerRequestsMoreOnlyAfterTheLastPartOfItsOwnAnswer(long processOffset, boolean isLast, boolean requests) {
+    void Z4_followerRequestsMoreOnlyAfterTheLastPartOfItsOwnAnswer(
+            long processOffset, boolean isLast, boolean requests) {
         ScriptedMember member = follower();
 
-        member.peer(2).send(new Append(new LogPosition(2, 4), List.of(entry(3)), 0, 9, member.process() + processOffset, isLast));
+        member.peer(2)
+                .send(new Append(
+                        new LogPosition(2, 4), List.of(entry(3)), 0, 9, member.process() + processOffset, isLast));
 
         assertEquals(requests, member.peer(2).hasReceived(Fetch.class));
     }
@@ -182,7 +188,9 @@ class LogRulesTest {
         leader.commitIndex = 4;
         leader.report();
 
-        assertEquals(List.of(4L, 5L), List.of(member.commitIndex(), leader.takeLast(Ack.class).index()));
+        assertEquals(
+                List.of(4L, 5L),
+                List.of(member.commitIndex(), leader.takeLast(Ack.class).index()));
     }
 
     @Test

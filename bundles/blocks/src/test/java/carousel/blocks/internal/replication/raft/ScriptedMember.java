@@ -1,7 +1,6 @@
 package carousel.blocks.internal.replication.raft;
 
 import static org.junit.jupiter.api.Assertions.assertNull;
-import carousel.blocks.internal.replication.message.RaftMessage.VoteRequest;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cpg.Cpg;
@@ -31,6 +30,7 @@ import carousel.blocks.internal.replication.message.Envelope;
 import carousel.blocks.internal.replication.message.RaftMessage.Heartbeat;
 import carousel.blocks.internal.replication.message.RaftMessage.Read;
 import carousel.blocks.internal.replication.message.RaftMessage.Report;
+import carousel.blocks.internal.replication.message.RaftMessage.VoteRequest;
 import carousel.blocks.internal.storage.ReplicaStore;
 import carousel.common.wire.Decoder;
 import carousel.common.wire.Encoder;

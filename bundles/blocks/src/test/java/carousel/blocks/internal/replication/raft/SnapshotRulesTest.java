@@ -213,7 +213,8 @@ class SnapshotRulesTest {
 
     @Test
     void donorsTakeTurnsWithFollowersThatVoteFirst() {
-        ScriptedMember member = stored(2, 1, new RaftEntry(1, seats(4).withoutVoter(3))).start(2, 3, 4);
+        ScriptedMember member =
+                stored(2, 1, new RaftEntry(1, seats(4).withoutVoter(3))).start(2, 3, 4);
         ScriptedPeer leader = member.peer(2).lead(3);
         List<Long> donors = new ArrayList<>();
 
@@ -242,6 +243,19 @@ class SnapshotRulesTest {
                 new LogPosition(1, 2), RaftLedger.decode(chunks.get(0).bytes()).position());
         assertEquals(
                 List.of(false, false, true), chunks.stream().map(Chunk::isLast).toList());
+    }
+
+    @Test
+    void donorSendsNothingOfAStateThatItHasDiscarded() {
+        ScriptedMember member = stored(2, 2, first(3), entry(1)).start(2, 3);
+        member.stall("machine");
+        member.peer(3).send(new Pull(5, member.process(), true, 2, 10_000));
+        member.peer(2).lineage = new Lineage(LINEAGE.origin(), 2000);
+        member.peer(2).lead(3);
+
+        member.resume();
+
+        assertFalse(member.peer(3).hasReceived(Chunk.class));
     }
 
     @Test
