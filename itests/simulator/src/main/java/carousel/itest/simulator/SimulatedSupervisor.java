@@ -128,8 +128,7 @@ final class SimulatedSupervisor implements PlacementService.Listener {
     }
 
     boolean isInstanceRunning() {
-        return permit != null
-                && (killNanos.isEmpty() || loop.nanoTime() + loop.suspendedNanos() - killNanos.getAsLong() < 0);
+        return permit != null && (killNanos.isEmpty() || uptimeNanos() - killNanos.getAsLong() < 0);
     }
 
     @Override
@@ -145,21 +144,34 @@ final class SimulatedSupervisor implements PlacementService.Listener {
         singletons.starting(nodeId, next.token());
         permit = next;
         isCrashLooping = false;
-        next.lease().passTo(this::setGuardDeadline);
+        killNanos = OptionalLong.empty();
+        long suspendedNanos = loop.suspendedNanos();
+        next.lease().passTo(endNanos -> setGuardDeadline(endNanos, suspendedNanos));
         next.onExpiry(this::exited);
         report(Availability.BUSY, Set.of());
     }
 
-    private boolean setGuardDeadline(OptionalLong endNanos) {
-        if (endNanos.isPresent()) {
-            long nanos = endNanos.getAsLong() + TimeUnit.MILLISECONDS.toNanos(InstanceLease.STOP_MILLIS);
-            killNanos = OptionalLong.of(nanos + loop.suspendedNanos());
-            exit.start(Math.max(0, nanos - loop.nanoTime()));
+    /**
+     * Does what {@code GuardLease} and {@code guard.sh} do with a lease. The first converts it with the offset between
+     * the clocks that the instance started with. The second ignores it if the previous one has ended, also in a suspend.
+     */
+    private boolean setGuardDeadline(OptionalLong endNanos, long suspendedAtStartNanos) {
+        long stopNanos = TimeUnit.MILLISECONDS.toNanos(InstanceLease.STOP_MILLIS);
+        if (killNanos.isEmpty() || killNanos.getAsLong() - stopNanos - uptimeNanos() > 0) {
+            killNanos = endNanos.isEmpty()
+                    ? endNanos
+                    : OptionalLong.of(endNanos.getAsLong() + suspendedAtStartNanos + stopNanos);
+        }
+        if (killNanos.isPresent()) {
+            exit.start(Math.max(0, killNanos.getAsLong() - uptimeNanos()));
         } else {
-            killNanos = endNanos;
             exit.cancel();
         }
         return true;
+    }
+
+    private long uptimeNanos() {
+        return loop.nanoTime() + loop.suspendedNanos();
     }
 
     private void exited() {
