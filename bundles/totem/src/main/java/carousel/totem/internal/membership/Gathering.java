@@ -65,7 +65,8 @@ public final class Gathering {
      */
     private boolean failedToReceive;
 
-    private int timeoutsSinceCommit;
+    /** How many rounds each candidate has missed since the last commit, by node id. */
+    private final Map<Integer, Integer> missedRounds = new HashMap<>();
 
     public Gathering(
             RingContext context,
@@ -102,7 +103,7 @@ public final class Gathering {
         joinTimer.cancel();
         consensusTimer.cancel();
         delayedJoin.cancel();
-        timeoutsSinceCommit = 0;
+        missedRounds.clear();
         gate.reset();
     }
 
@@ -393,10 +394,14 @@ public final class Gathering {
     /** Marks every candidate that has not agreed as failed and starts a new round (protocol rule G-6). */
     private void failUnresponsiveCandidates() {
         context.statistics.count(RingCounter.CONSENSUS_TIMEOUTS);
-        boolean hasRoundsLeft = ++timeoutsSinceCommit <= EXTRA_ROUNDS;
         for (int i = 0; i < proc.size(); i++) {
-            if (!consensus.contains(proc.get(i)) && !(hasRoundsLeft && failover.isOnlyLate(proc.get(i)))) {
-                failed.add(proc.get(i));
+            int nodeId = proc.get(i);
+            if (!consensus.contains(nodeId)) {
+                int rounds = missedRounds.getOrDefault(nodeId, 0) + 1;
+                missedRounds.put(nodeId, rounds);
+                if (rounds > EXTRA_ROUNDS || !failover.isOnlyLate(nodeId)) {
+                    failed.add(nodeId);
+                }
             }
         }
         states.gather(GatherReason.CONSENSUS_TIMEOUT);

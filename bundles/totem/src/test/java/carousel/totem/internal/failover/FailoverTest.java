@@ -7,6 +7,7 @@ import carousel.api.totem.FailoverSettings;
 import carousel.api.totem.FailoverStatus;
 import carousel.api.totem.MessageGroup;
 import carousel.api.totem.NodeFault;
+import carousel.api.totem.RingCounter;
 import carousel.api.totem.RingId;
 import carousel.api.totem.RingState;
 import carousel.api.totem.Totem;
@@ -199,5 +200,28 @@ class FailoverTest {
                 cluster.millisUntil(() ->
                         cluster.node(4).ring.size() < 5 && cluster.node(5).ring.size() < 5));
         assertBetween(0, 1000, cluster.millisUntil(() -> cluster.node(4).ring.equals(List.of(4, 5))));
+    }
+
+    private static void awaitConsensusTimeouts(TestCluster cluster, long count) {
+        Totem totem = cluster.node(1).totem;
+        cluster.millisUntil(() -> totem.statistics().getOrDefault(RingCounter.CONSENSUS_TIMEOUTS, 0L) == count);
+        cluster.runMillis(500);
+    }
+
+    @Test
+    void U10_roundsThatOneMemberHasMissedDoNotCountAgainstAnother() {
+        TestCluster cluster = new TestCluster(4);
+        cluster.node(1).rings.clear();
+        cluster.node(3).areDatagramsLost = true;
+        awaitConsensusTimeouts(cluster, 1);
+        cluster.node(4).areDatagramsLost = true;
+        awaitConsensusTimeouts(cluster, 2);
+        cluster.node(3).areDatagramsLost = false;
+        awaitConsensusTimeouts(cluster, 3);
+
+        cluster.node(4).areDatagramsLost = false;
+
+        cluster.millisUntil(() -> !cluster.node(1).rings.isEmpty());
+        assertEquals(List.of(List.of(1, 2, 3, 4)), cluster.node(1).rings);
     }
 }
