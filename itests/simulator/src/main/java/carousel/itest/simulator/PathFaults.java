@@ -85,6 +85,11 @@ public final class PathFaults {
         hadMessageFilter = true;
     }
 
+    /** Returns whether {@link #limitMessageSize} is in effect. */
+    public boolean hasMessageFilter() {
+        return !maxMessageBytes.isEmpty();
+    }
+
     /** Returns whether {@link #limitMessageSize} was ever called. */
     public boolean hadMessageFilter() {
         return hadMessageFilter;

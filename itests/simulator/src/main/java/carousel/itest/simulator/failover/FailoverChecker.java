@@ -205,7 +205,9 @@ public final class FailoverChecker implements RunObserver {
         long detectionMillis = simulation.network.paths.hadMessageFilter()
                 ? Math.max(evictionMillis, MTU_ADAPTATION_MILLIS)
                 : evictionMillis;
-        long maxStallMillis = history.onSlowestClockMillis(detectionMillis + evictionMillis);
+        // A filter shows only while the token rotates, so its detection begins after the failover for another fault.
+        long filterMillis = simulation.network.paths.hasMessageFilter() && history.hadTokenLoss() ? detectionMillis : 0;
+        long maxStallMillis = history.onSlowestClockMillis(detectionMillis + evictionMillis + filterMillis);
         if (stallMillis > maxStallMillis
                 && !layer.isMixed()
                 && !history.healthyThroughout().isEmpty()) {

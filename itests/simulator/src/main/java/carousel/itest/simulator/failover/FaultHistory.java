@@ -27,6 +27,9 @@ final class FaultHistory {
     /** The uniform loss that is not a fault. Corosync's timing tolerates none, because a lost ping takes a link down. */
     private static final double TOLERATED_LOSS = 0.05;
 
+    /** A node that resumes from a suspend has new promises within this time, unless it cannot reach a majority. */
+    private static final long RENEWAL_MILLIS = 1000;
+
     private static final long NEVER = Long.MAX_VALUE;
 
     private final Simulation simulation;
@@ -54,8 +57,17 @@ final class FaultHistory {
     private final long[] totalPauseMillis;
     private final BitSet longPauses = new BitSet();
     private final BitSet suspended = new BitSet();
+
+    /** Until when each node may still be renewing its lease after a suspend. */
+    private final long[] renewingUntilMillis;
+
+    private final BitSet interruptedRenewals = new BitSet();
     private boolean hadNetworkFault;
     private boolean hadPartialFault;
+
+    /** Whether a path has been cut or a node paused since the cluster was last calm. */
+    private boolean hadCutOrPause;
+
     private boolean hadStartOrStop = true;
     private double fastestClockRate = 1;
     private double slowestClockRate = 1;
@@ -85,6 +97,7 @@ final class FaultHistory {
         pausedSinceMillis = new long[nodes.size()];
         Arrays.fill(pausedSinceMillis, NEVER);
         totalPauseMillis = new long[nodes.size()];
+        renewingUntilMillis = new long[nodes.size()];
         incarnations = new int[nodes.size()];
         votes = nodes.stream()
                 .mapToLong(node -> layer.votes().getOrDefault(node.id(), 0L))
@@ -158,7 +171,10 @@ final class FaultHistory {
                 hadStartOrStop = true;
                 isOutdated = true;
             }
-            suspended.set(i, suspended.get(i) || node.clock().isSuspended());
+            if (node.clock().isSuspended()) {
+                suspended.set(i);
+                renewingUntilMillis[i] = now + RENEWAL_MILLIS;
+            }
             if (node.isPaused() && pausedSinceMillis[i] == NEVER) {
                 pausedSinceMillis[i] = now;
                 isOutdated = true;
@@ -192,6 +208,7 @@ final class FaultHistory {
             }
         }
         hadPartialFault |= isAnyPaused() || (hasNetworkFault() && 2 * cuts < nodes.size() * (nodes.size() - 1));
+        hadCutOrPause |= cuts > 0 || isAnyPaused();
         FaultGraph lasting = now.copy();
         lasting.addAll(restarts);
         recorded.addAll(lasting);
@@ -205,6 +222,13 @@ final class FaultHistory {
         now.addAll(cutsAndPauses);
         healthyNow = select(now.healthyMajority());
         healthyThroughout = select(recordedWithPauses().healthyMajority());
+        for (int node = 0; node < nodes.size(); node++) {
+            if (simulation.nowMillis() < renewingUntilMillis[node]
+                    && !nodes.get(node).clock().isSuspended()
+                    && !healthyNow.contains(nodes.get(node))) {
+                interruptedRenewals.set(node);
+            }
+        }
     }
 
     private FaultGraph recordedWithPauses() {
@@ -224,8 +248,10 @@ final class FaultHistory {
         Arrays.fill(totalPauseMillis, 0);
         longPauses.clear();
         suspended.clear();
+        interruptedRenewals.clear();
         hadNetworkFault = false;
         hadPartialFault = false;
+        hadCutOrPause = false;
         hadStartOrStop = false;
         firstFaultMillis = NEVER;
         evaluate();
@@ -305,6 +331,11 @@ final class FaultHistory {
         return suspended.get(index(node.id()));
     }
 
+    /** Returns whether a node was in no healthy majority just after a suspend, since the cluster was last calm. */
+    boolean hadInterruptedRenewal(SimulatedNode node) {
+        return interruptedRenewals.get(index(node.id()));
+    }
+
     /** Returns whether a node can exchange packets with none of these nodes, not even through a third one. */
     boolean isIsolated(SimulatedNode node, List<Integer> from) {
         return nodes.stream()
@@ -329,6 +360,11 @@ final class FaultHistory {
      */
     boolean canAffectHealthyNodes() {
         return isMixed && (hadNetworkFault || hadStartOrStop);
+    }
+
+    /** Returns whether a fault that stops the token has occurred since the cluster was last calm. */
+    boolean hadTokenLoss() {
+        return hadCutOrPause || hadStartOrStop || !stopped.isEmpty();
     }
 
     boolean hadStartOrStop() {

@@ -172,7 +172,8 @@ final class QuorumChecker {
         if (history.isFaultless(node)) {
             throw violation("W-6: " + loss + ", but it is in a majority that had no fault");
         }
-        if (history.hadOnlyInterruptions(node)) {
+        // A suspend discards all promises (protocol rule O-12), so no lease remains that could outlast an interruption.
+        if (history.hadOnlyInterruptions(node) && !history.hadInterruptedRenewal(node)) {
             throw violation("W-7: " + loss + ", but none of its interruptions reached the token timeout");
         }
     }
