@@ -54,7 +54,10 @@ public final class InstanceLease {
     public synchronized void passTo(Holder next) {
         endAfterSuspend();
         holder = next;
-        setEnd(endNanos);
+        // A new guard counts only the suspends from now on, and the node may not have reported an earlier one yet.
+        OptionalLong shortened =
+                OptionalLong.of(lease.afterSuspend(suspendedNanos.getAsLong()).endNanos());
+        setEnd(lease.isRequired() && !hasRunOut() && isShorter(shortened) ? shortened : endNanos);
     }
 
     public synchronized boolean hasEnded() {

@@ -4,11 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.os.HostWatchdog;
 import carousel.api.totem.FailoverTimes;
 import carousel.api.totem.FailoverTimes.Guarantee;
 import carousel.api.totem.Lease;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +72,13 @@ class InstanceLeaseTest {
     }
 
     @Test
+    void guardThatStartsAfterAShortSuspendGetsOnlyTheRestOfTheLease() {
+        suspendedNanos = 30;
+        permit.lease().passTo(endNanos -> ends.add(endNanos.orElse(NO_END)));
+        assertEquals(List.of(100L, 70L), ends);
+    }
+
+    @Test
     void releaseStartsTheStopTimeNow() {
         node.update(until(0));
         assertEquals(List.of(100L, 10L), ends);
@@ -93,6 +103,44 @@ class InstanceLeaseTest {
     void decisionFromBeforeAGapStartsNothing() {
         node.update(new Lease(LEASED, 200, 8));
         assertTrue(node.grant(2, until(100)).isExpired());
+    }
+
+    @Test
+    void decisionUnderALeaseThatHasEndedStartsNothing() {
+        nowNanos = 100;
+        node.update(until(200));
+        assertTrue(node.grant(2, until(100)).isExpired());
+    }
+
+    @Test
+    void isOverdueForTheWatchdogOnceItHasEnded() {
+        assertFalse(permit.lease().isOverdue());
+        nowNanos = 100;
+        assertTrue(permit.lease().isOverdue());
+    }
+
+    @Test
+    void withoutALeaseIsOverdueForTheWatchdogOnceItIsNoLongerRenewed() {
+        node.update(UNLEASED);
+        permit.lease().stopRenewing();
+        assertTrue(permit.lease().isOverdue());
+    }
+
+    @Test
+    void nodeHasTheResetTimeOfItsWatchdog() {
+        assertEquals(0, node.resetMillis());
+        node.useWatchdog(new HostWatchdog() {
+            @Override
+            public long resetMillis() {
+                return 12_000;
+            }
+
+            @Override
+            public Optional<Hold> hold(BooleanSupplier isOverdue) {
+                return Optional.empty();
+            }
+        });
+        assertEquals(12_000, node.resetMillis());
     }
 
     @Test
