@@ -19,7 +19,7 @@ final class CoveredRings {
 
     private final RingContext context;
 
-    /** The rings since the installed one that the other members may have installed with this node as a member. */
+    /** The latest rings that the other members may have installed with this node as a member. */
     private final ArrayDeque<RingId> recoveredRings = new ArrayDeque<>();
 
     private long firstRing;
@@ -84,10 +84,6 @@ final class CoveredRings {
         long installedRing = context.installedRingId.sequence();
         firstRing = (isNewer(ringSequence, installedRing) ? installedRing : ringSequence) + 1;
         return true;
-    }
-
-    void installed() {
-        recoveredRings.clear();
     }
 
     /**

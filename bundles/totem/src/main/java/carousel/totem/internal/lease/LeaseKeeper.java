@@ -162,7 +162,6 @@ public final class LeaseKeeper implements HeartbeatUser {
     /** Adapts the lease to the ring that was just installed. Call it before the ring is reported to the listener. */
     public void installed() {
         checkSuspend();
-        covered.installed();
         leftOutPeers.installed();
         hasDiscarded = isMajorityRule() && !context.votes.isMajority(context.members);
         if (hasDiscarded) {
