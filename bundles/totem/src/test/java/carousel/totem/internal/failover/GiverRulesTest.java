@@ -188,6 +188,13 @@ class GiverRulesTest {
     }
 
     @Test
+    void O13_pongWithoutAPromiseAlsoNamesThatRing() {
+        node.install(14, 1, 2);
+
+        assertEquals(new Pong(Pong.SETTLED | Pong.LEFT_OUT, 0, 15, 0), node.answer(3));
+    }
+
+    @Test
     void O13_ringThatWasOnlyCommittedProvesNoAbsence() {
         node.install(14, 1, 2);
         node.install(18, 1, 2, 3);
@@ -236,6 +243,15 @@ class GiverRulesTest {
         isolate(peerRing);
 
         assertEquals(millis, node.answer(3).millis());
+    }
+
+    @Test
+    void O15_memberOfTheSameRingKeepsItsOrdinaryPromise() {
+        LeaseNode ofFive = LeaseNode.inRing(5);
+        ofFive.commit(14, 1, 2);
+        ofFive.note(2, 10, false, 3000, 1);
+
+        assertEquals(new Pong(Pong.SETTLED, 4583, 10, 14), ofFive.answer(2));
     }
 
     @Test

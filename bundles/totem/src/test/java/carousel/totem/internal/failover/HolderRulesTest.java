@@ -2,6 +2,7 @@ package carousel.totem.internal.failover;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.knet.PeerKind;
@@ -111,6 +112,25 @@ class HolderRulesTest {
     }
 
     @Test
+    void O3_nodeWithoutPromisesHasNoLeaseOnANegativeClock() {
+        LeaseNode early = new LeaseNode(3, -100_000);
+
+        early.install(10, 1);
+
+        assertEquals(List.of(0L, ""), List.of(early.leaseMillis(), early.failure));
+    }
+
+    @Test
+    void O3_promiseThatDoesNotChangeTheLeaseIsNotPublished() {
+        node.promisedBy(2, 2200);
+        Lease published = node.lease;
+
+        node.promisedBy(3, 1100);
+
+        assertSame(published, node.lease);
+    }
+
+    @Test
     void O3_ownMajorityNeedsNoPromise() {
         node.setVotes(Rule.MAJORITY, 3);
         node.keeper.settingsChanged();
@@ -198,6 +218,45 @@ class HolderRulesTest {
         assertEquals(List.of(false, true), List.of(node.covers(10), node.covers(18)));
     }
 
+    /** Returns the peers that the node pings for an event a millisecond from now. */
+    private List<Integer> pingsAt(Runnable event) {
+        node.loop.sleepMillis(1);
+        node.pings.clear();
+        event.run();
+        return List.copyOf(node.pings);
+    }
+
+    @Test
+    void O7_nodePingsJustEnoughMembersInTurnAfterEachEvent() {
+        assertEquals(List.of(3), node.pings);
+        assertEquals(List.of(2), pingsAt(node.keeper::heartbeat));
+        assertEquals(List.of(3), pingsAt(node.keeper::settingsChanged));
+    }
+
+    @Test
+    void O7_leaseIsRenewedOnlyWhenItNeedsThatToOutlastAnInterruption() {
+        node.promisedBy(3, 60_000);
+        node.loop.sleepMillis(3750 - 3250 - 2);
+
+        assertEquals(List.of(), pingsAt(node.keeper::heartbeat));
+        assertEquals(List.of(2), pingsAt(node.keeper::heartbeat));
+    }
+
+    @Test
+    void O7_answeredPingCountsAsTheTurnOfItsPeer() {
+        node.loop.sleepMillis(1);
+        node.promisedBy(2, 1100);
+
+        assertEquals(List.of(3), pingsAt(node.keeper::heartbeat));
+    }
+
+    @Test
+    void O7_overdueLeaseIsRenewedAfterAPong() {
+        node.answer(2);
+
+        assertEquals(List.of(2), pingsAt(() -> node.loop.advanceMillis(1)));
+    }
+
     @ParameterizedTest
     @CsvSource({
         "MAJORITY, CAROUSEL, LEASE, 3000, 4584, 4584, 0, 0",
@@ -231,6 +290,43 @@ class HolderRulesTest {
         assertTrue(node.lease.isRequired());
         node.keeper.visited();
         assertFalse(node.lease.isRequired());
+    }
+
+    @Test
+    void O8_nodeWhoseLeaseNeedsNoRenewalNoticesADaemonAtTheEighthHeartbeat() {
+        node.promisedBy(2, 60_000);
+        node.kinds.put(3, PeerKind.COROSYNC);
+
+        for (int heartbeat = 1; heartbeat <= 8; heartbeat++) {
+            assertTrue(node.lease.isRequired());
+            node.keeper.heartbeat();
+            node.keeper.visited();
+        }
+
+        assertFalse(node.lease.isRequired());
+    }
+
+    @Test
+    void O8_publishedTimesFollowAMembersChangeInARingWithoutALease() {
+        node.setVotes(Rule.TWO_NODE, 1);
+        node.install(14, 1, 2, 3);
+        node.kinds.put(3, PeerKind.COROSYNC);
+
+        node.keeper.heartbeat();
+        node.keeper.visited();
+
+        assertEquals(8030, node.lease.times().failoverMillis());
+    }
+
+    @Test
+    void O8_leaseThatIsTurnedOnAppliesImmediatelyToALoneNode() {
+        node.configure(0);
+        node.install(14, 1);
+        node.configure(3000);
+
+        node.keeper.settingsChanged();
+
+        assertTrue(node.lease.isRequired());
     }
 
     @Test
@@ -305,6 +401,15 @@ class HolderRulesTest {
     }
 
     @Test
+    void O12_nodeRequestsNewPromisesJustAfterASuspend() {
+        node.promisedBy(2, 60_000);
+        node.loop.suspendMillis(100);
+        node.promisedBy(2, 60_000);
+
+        assertEquals(List.of(3), pingsAt(() -> node.loop.advanceMillis(1)));
+    }
+
+    @Test
     void O13_pongThatNamesARingWithoutThisNodeEndsTheLeaseOnce() {
         node.promisedBy(2, 3300);
         node.install(18, 1, 2, 3);
@@ -316,6 +421,28 @@ class HolderRulesTest {
         node.loop.sleepMillis(1);
         node.read(3, 0, pong);
         assertEquals(List.of(false, true), List.of(node.covers(14), node.covers(18)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, true", "11, false"})
+    void O13_pongNamesTheRingJustBeforeItsRange(long firstRing, boolean keepsLease) {
+        node.promisedBy(2, 3300);
+
+        node.read(3, 0, new Pong(Pong.LEFT_OUT, 0, firstRing, 0));
+
+        assertEquals(keepsLease, node.covers(10));
+    }
+
+    @Test
+    void O13_nextLeaseCoversNoRingBetweenTheMissedOneAndTheInstalledOne() {
+        node.promisedBy(2, 3300);
+        node.install(22, 1, 2, 3);
+
+        node.keeper.leftOutOf(14);
+        node.loop.sleepMillis(1);
+        node.promisedBy(2, 3300);
+
+        assertEquals(List.of(false, true), List.of(node.covers(18), node.covers(22)));
     }
 
     @Test

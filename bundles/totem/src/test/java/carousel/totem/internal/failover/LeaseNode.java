@@ -19,8 +19,10 @@ import carousel.totem.internal.RingContext;
 import carousel.totem.internal.lease.LeaseKeeper;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +47,7 @@ public final class LeaseNode implements LeaseKeeper.Owner, TotemListener, TotemN
     public final LeaseKeeper keeper;
     public final Set<Integer> failed = new HashSet<>();
     public final Map<Integer, PeerKind> kinds = new HashMap<>();
+    public final List<Integer> pings = new ArrayList<>();
     public long silenceMillis;
     public boolean isOperational = true;
     public int releases;
@@ -58,7 +61,12 @@ public final class LeaseNode implements LeaseKeeper.Owner, TotemListener, TotemN
 
     /** Starts a node that has one of {@code size} votes, and no ring. */
     public LeaseNode(int size) {
-        loop.sleepMillis(100_000);
+        this(size, 100_000);
+    }
+
+    /** Starts such a node at this reading of its clock. */
+    public LeaseNode(int size, long clockMillis) {
+        loop.sleepMillis(clockMillis);
         context = Contexts.create(loop, this, this);
         IntStream.rangeClosed(1, size).forEach(context.configuredNodes::add);
         peers = new PeerMeasurements(context);
@@ -219,6 +227,11 @@ public final class LeaseNode implements LeaseKeeper.Owner, TotemListener, TotemN
     @Override
     public boolean hasHeartbeatUser(int hostId) {
         return isCapable(hostId);
+    }
+
+    @Override
+    public void ping(int hostId) {
+        pings.add(hostId);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package carousel.service.sam.internal.singleton;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -49,6 +50,34 @@ class FencingTokensTest {
         assertTrue(firstToken((1L << 29) - 1, 0) > firstToken((1L << 29) - 2, Long.MAX_VALUE));
         assertTrue(firstToken(1L << 29, -1) > firstToken((1L << 29) - 1, Long.MAX_VALUE));
         assertTrue(firstToken((1L << 32) + 1, NOW_MILLIS - 4 * HOUR_MILLIS) > firstToken(1L << 32, NOW_MILLIS));
+    }
+
+    @Test
+    void tokensOfOneRingLeaveItsSequenceNumberIntact() {
+        FencingTokens tokens = new FencingTokens(new AtomicLong(), 0, () -> NOW_MILLIS);
+        tokens.observeRing(new RingId(1, 1000));
+
+        assertEquals(tokens.next() + 1, tokens.next());
+    }
+
+    @Test
+    void tokenAfterARestartExceedsTheStoredOne() {
+        long stored = (1L << 61) + 5;
+
+        assertTrue(new FencingTokens(new AtomicLong(), stored, () -> 0).next() > stored);
+    }
+
+    @Test
+    void firstLargeTokenMustBeStoredAndItsSuccessorFollowsTheMilliseconds() {
+        FencingTokens tokens = new FencingTokens(new AtomicLong(1L << 61), 0, () -> 5000);
+
+        assertFalse(tokens.isDurable(1L << 61));
+        assertEquals((1L << 61) + 5001, tokens.next());
+    }
+
+    @Test
+    void noTokenFollowsTheHighestOneThatAllReleasesAccept() {
+        assertTrue(new FencingTokens(new AtomicLong(FencingTokens.MAX_TOKEN), 0, () -> 0).isExhausted());
     }
 
     @Test

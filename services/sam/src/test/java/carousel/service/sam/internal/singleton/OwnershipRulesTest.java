@@ -11,6 +11,9 @@ import carousel.api.totem.FailoverTimes.Guarantee;
 import carousel.api.totem.Lease;
 import carousel.api.totem.RingId;
 import carousel.itest.doubles.ManualLoop;
+import carousel.service.sam.internal.singleton.MaintenanceModes.Kind;
+import carousel.service.sam.internal.singleton.MaintenanceModes.Mode;
+import carousel.service.sam.internal.singleton.MaintenanceModes.Setting;
 import carousel.service.sam.internal.singleton.PlacementReport.Claim;
 import carousel.service.sam.internal.singleton.PlacementReport.Entry;
 import carousel.service.sam.internal.singleton.PlacementReport.Modes;
@@ -46,6 +49,7 @@ class OwnershipRulesTest implements Placement.Actions {
     private long startedToken;
     private long storingToken;
     private Map<String, Resources> peerResources = Map.of();
+    private MaintenanceModes peerModes = MaintenanceModes.NONE;
     private final Placement placement = new Placement(
             new PlacementSettings(1, Set.of(1, 2, 3)),
             loop,
@@ -116,7 +120,7 @@ class OwnershipRulesTest implements Placement.Actions {
                 .mapToLong(each -> Math.max(each.claimToken(), each.newestToken()))
                 .max()
                 .orElse(0);
-        Modes modes = new Modes(MaintenanceModes.NONE, true, true, false);
+        Modes modes = new Modes(peerModes, true, true, false);
         placement.delivered(
                 node, new PlacementReport(highest, isLeaving, entries, acknowledged, modes, Map.of(), peerResources));
         settle();
@@ -204,6 +208,31 @@ class OwnershipRulesTest implements Placement.Actions {
         assertActions();
 
         startInstance();
+    }
+
+    @Test
+    void acknowledgementsDoNotOutliveAChangeOfTheNodelist() {
+        long earlier = own().claimToken();
+
+        placement.configure(new PlacementSettings(1, Set.of(1, 2, 3, 4)));
+
+        assertTrue(own().claimToken() > earlier);
+    }
+
+    @Test
+    void reportIsRepeatedOnRequest() {
+        int count = sent.size();
+
+        placement.resend();
+
+        assertEquals(List.of(sent.get(count - 1)), sent.subList(count, sent.size()));
+    }
+
+    @Test
+    void leavingNodeWithdrawsItsClaim() {
+        placement.leave(false);
+
+        assertEquals(List.of(true, 0L), List.of(lastReport().isLeaving(), own().claimToken()));
     }
 
     @Test
@@ -379,6 +408,28 @@ class OwnershipRulesTest implements Placement.Actions {
         assertNotEquals(0, own().claimToken());
     }
 
+    @ParameterizedTest
+    @CsvSource({"web, b.mount, true", "old, a.mount, true", "old, b.mount, false"})
+    void watchdogIsAwaitedOnlyForTheSameSingletonOrUnit(String name, String unit, boolean waits) {
+        peerResources = Map.of("web", new Resources(List.of("a.mount"), 0));
+        report(2, IDLE);
+        peerResources = Map.of(name, new Resources(List.of(unit), 12_000));
+        deliver(3, false, Map.of(name, running(7)), Set.of());
+        peerResources = Map.of("web", new Resources(List.of("a.mount"), 0));
+
+        form(8, 1, 2);
+        advance(2710);
+
+        assertEquals(waits, own().claimToken() == 0);
+    }
+
+    @Test
+    void loneNodeWithALeaseNeedsNoConfirmation() {
+        loseThePeer();
+
+        assertActions("start");
+    }
+
     @Test
     void nodeThatIsRemovedFromTheConfigurationIsStillAwaited() {
         form(8, 1, 2);
@@ -423,6 +474,16 @@ class OwnershipRulesTest implements Placement.Actions {
         assertActions("start");
     }
 
+    @Test
+    void withTwoNodeAConfirmationIsRejectedIfThePeerHasJustReturned() {
+        formPair();
+        loseThePeer();
+
+        quorum = new QuorumState(true, true, new RingId(1, 16), List.of(1, 2));
+
+        assertFalse(placement.takeOver("web"));
+    }
+
     @ParameterizedTest
     @CsvSource({"nothing, true", "claim, false", "start, false", "loss of quorum, false"})
     void withTwoNodeTheLastOwnerMayStartAloneUntilThePeerCanHaveTakenOver(String event, boolean starts) {
@@ -452,6 +513,53 @@ class OwnershipRulesTest implements Placement.Actions {
 
         loseThePeer();
 
+        assertActions("start");
+    }
+
+    // ---- Maintenance modes
+
+    private void reportMode(Mode mode) {
+        peerModes = MaintenanceModes.of(mode, new Setting(1, 1));
+        report(2, IDLE);
+    }
+
+    @Test
+    void disabledSingletonIsStoppedAndNotClaimedAgain() {
+        startInstance();
+
+        reportMode(new Mode(Kind.DISABLED, "web"));
+        assertActions("stop in " + Placement.PLANNED_STOP_MILLIS);
+
+        exit();
+        assertEquals(0, own().claimToken());
+    }
+
+    @Test
+    void onlyARemovedNodeLosesItsStandby() {
+        reportMode(Mode.standby(3));
+
+        placement.configure(new PlacementSettings(1, Set.of(1, 2, 3, 4)));
+        assertTrue(placement.view().modes().isStandby(3));
+        placement.configure(new PlacementSettings(1, Set.of(1, 2, 4)));
+        assertFalse(placement.view().modes().isStandby(3));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 4", "true, 8"})
+    void afterAGapNothingStartsUntilTheModesAreCurrentOrTheWaitIsOver(boolean isQuorate, long firstLeasedRing) {
+        placement.localChanged(Map.of(), Set.of());
+        placement.groupChanged(Set.of(1), Set.of());
+        QuorumState before = quorum;
+
+        quorum = new QuorumState(true, isQuorate, quorum.ring(), quorum.members());
+        lease = new Lease(LEASED, lease.endNanos(), firstLeasedRing);
+        placement.checkQuorum();
+        quorum = before;
+        placement.localChanged(READY, Set.of());
+
+        advance(MaintenanceReplica.CATCH_UP_MILLIS - 1);
+        assertActions();
+        advance(1);
         assertActions("start");
     }
 

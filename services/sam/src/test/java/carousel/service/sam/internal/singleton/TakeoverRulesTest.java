@@ -201,6 +201,17 @@ class TakeoverRulesTest {
         assertWaits(10_090);
     }
 
+    @Test
+    void resetTimeThatIsReportedAfterTheStopTimeIsSignalledToo() {
+        start(LEASED);
+        update(LEASED, 8, REST, REST);
+        loop.advanceMillis(AFTER_STOP_MILLIS);
+
+        delay.setResetTimes(Set.of(12_000L));
+
+        assertWaits(12_300);
+    }
+
     @ParameterizedTest
     @CsvSource({"true, 12000, 15010", "false, 6000, 24850", "true, 1000, 2710"})
     void watchdogsResetTimeReplacesTheStopTimeAndCountsTwiceWithoutALease(
