@@ -511,6 +511,14 @@ public final class Failover {
                 && (mode.isFast() || detector.isWithinEvictionTime(nodeId));
     }
 
+    /**
+     * Returns whether a peer is unresponsive, but not yet for the eviction time. A pause of either node can then explain
+     * a missed round, so that round does not count (protocol rule U-10).
+     */
+    public boolean isBrieflySilent(int nodeId) {
+        return !peers.isResponsive(nodeId) && detector.isWithinEvictionTime(nodeId);
+    }
+
     /** Records whether the quorum service counts enough votes in the installed ring. */
     public void setQuorate(boolean quorate) {
         isQuorumDenied = !quorate;

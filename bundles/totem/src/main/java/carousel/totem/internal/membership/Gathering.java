@@ -397,7 +397,7 @@ public final class Gathering {
         for (int i = 0; i < proc.size(); i++) {
             int nodeId = proc.get(i);
             if (!consensus.contains(nodeId)) {
-                int rounds = missedRounds.getOrDefault(nodeId, 0) + 1;
+                int rounds = missedRounds.getOrDefault(nodeId, 0) + (failover.isBrieflySilent(nodeId) ? 0 : 1);
                 missedRounds.put(nodeId, rounds);
                 if (rounds > EXTRA_ROUNDS || !failover.isOnlyLate(nodeId)) {
                     failed.add(nodeId);

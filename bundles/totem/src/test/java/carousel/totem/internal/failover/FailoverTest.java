@@ -224,4 +224,21 @@ class FailoverTest {
         cluster.millisUntil(() -> !cluster.node(1).rings.isEmpty());
         assertEquals(List.of(List.of(1, 2, 3, 4)), cluster.node(1).rings);
     }
+
+    @Test
+    void U10_roundThatEndsInAShortPauseOfTheMemberDoesNotCount() {
+        TestCluster cluster = new TestCluster(3);
+        cluster.node(1).rings.clear();
+        cluster.node(3).areDatagramsLost = true;
+        awaitConsensusTimeouts(cluster, 2);
+        cluster.runMillis(2000);
+
+        cluster.node(3).isPaused = true;
+        awaitConsensusTimeouts(cluster, 3);
+        cluster.node(3).isPaused = false;
+
+        cluster.runMillis(3000);
+        assertEquals(List.of(), cluster.node(1).rings);
+        assertBetween(500, 5500, cluster.millisUntilSize(1, 2));
+    }
 }
