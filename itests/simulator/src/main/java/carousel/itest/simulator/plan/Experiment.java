@@ -199,6 +199,7 @@ public final class Experiment {
     private void repairAndConverge() {
         apply(new Action.RestoreLinks());
         apply(new Action.Start(Action.ANY, false));
+        boolean isAnyLeaving = isAnyLeaving(); // such a node can be started only after it has stopped
         LinkLayer layer = plan.linkLayer();
         for (int link = 0; layer != null && link < layer.links(); link++) {
             for (SimulatedNode node : simulation.nodes()) {
@@ -209,6 +210,10 @@ public final class Experiment {
                 "all pauses have ended",
                 plan.durationMillis() + boundMillis(),
                 () -> simulation.nodes().stream().noneMatch(SimulatedNode::isPaused));
+        if (isAnyLeaving) {
+            simulation.runUntil("all clean stops have ended", boundMillis(), () -> !isAnyLeaving());
+            apply(new Action.Start(Action.ANY, false));
+        }
         if (!simulation.checker.areContentsIntact()) {
             simulation.runMillis(
                     boundMillis()); // a token that was changed unnoticed may have stalled the ring permanently
@@ -219,6 +224,10 @@ public final class Experiment {
         simulation.runMillis(layer == null ? SETTLE_MILLIS : LINK_SETTLE_MILLIS);
         simulation.runUntilOneView(boundMillis());
         simulation.runUntilOneRing(MAX_DRAIN_MILLIS);
+    }
+
+    private boolean isAnyLeaving() {
+        return simulation.nodes().stream().anyMatch(node -> node.isRunning() && node.isLeaving());
     }
 
     /** Checks that the ring stays stable under load and while the clocks step (E-24). */
