@@ -113,6 +113,12 @@ class InstanceLeaseTest {
     }
 
     @Test
+    void decisionInARingWithoutALeaseHasNoEnd() {
+        node.update(UNLEASED);
+        assertFalse(node.grant(2, UNLEASED).isExpired());
+    }
+
+    @Test
     void isOverdueForTheWatchdogOnceItHasEnded() {
         assertFalse(permit.lease().isOverdue());
         nowNanos = 100;
