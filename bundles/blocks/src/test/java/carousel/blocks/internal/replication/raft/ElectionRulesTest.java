@@ -415,4 +415,18 @@ class ElectionRulesTest {
 
         assertEquals(List.of(2L, 0), List.of(member.term(), member.status().leader()));
     }
+
+    @Test
+    void reportsItsFirstStateAndEachEntryWhileItMissesItsLeader() {
+        ScriptedMember member = stored(1, 1, first(3)).start(2, 3);
+        ScriptedPeer leader = member.peer(2).lead(1);
+
+        leader.appendAndCommit(entry(1).payload());
+        member.advance(200);
+        assertEquals(2, member.lastReport().last().index());
+        member.advance(600);
+        leader.appendAndCommit(entry(1).payload());
+        member.advance(200);
+        assertEquals(3, member.lastReport().last().index());
+    }
 }

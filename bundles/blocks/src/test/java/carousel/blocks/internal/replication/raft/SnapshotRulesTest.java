@@ -73,6 +73,17 @@ class SnapshotRulesTest {
     }
 
     @Test
+    void failedInstallationKeepsTheEntriesThatTheSnapshotWouldCover() {
+        ScriptedMember member = receiver(first(3), entry(1), entry(1), entry(1), entry(1));
+        send(member, 0, 1);
+        member.disk.failAfter(1); // Only the truncation succeeds.
+
+        send(member, 2);
+
+        assertEquals("1 1 1 1", member.terms());
+    }
+
+    @Test
     void snapshotIsAcknowledgedOnlyWhenItIsDurable() {
         ScriptedMember member = receiver(first(3));
         member.peer(2).inbox.clear();
@@ -163,7 +174,7 @@ class SnapshotRulesTest {
 
         send(member, 2);
 
-        assertEquals("1 4", member.terms());
+        assertEquals(List.of("1 4", true), List.of(member.terms(), member.isLeader()));
     }
 
     @Test
