@@ -72,10 +72,16 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     /** The number of polls between two retries of a failed data plane. */
     private static final int POLLS_PER_RETRY = 2;
 
+    /** The number of polls between two passes while there is nothing to forward. */
+    private static final int POLLS_PER_IDLE_PASS = 5;
+
     /** How long a state exchange waits for a member that cannot send its state. */
     private static final long STATE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final String HASH_KEY = "hash_key";
+
+    /** The prefix of the keys in which the supervisor publishes the owner of each singleton. */
+    private static final String SINGLETON_OWNERS = "runtime.sam.owner.";
 
     private final int nodeId;
     private final EventLoop loop;
@@ -96,6 +102,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     private final LoopTimer stateTimeout;
     private final LoopTimer stateForObservers;
     private final CmapTrack track;
+    private final CmapTrack ownerTrack;
     private final RejoiningSession session;
     private @Nullable StateAgreement agreement;
     private SortedMap<String, String> written = new TreeMap<>();
@@ -146,6 +153,8 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
         });
         track = map.trackAll(
                 MapKeys.PREFIX, EnumSet.allOf(CmapEvent.Kind.class), loop, event -> proposal.start(BATCH_DELAY_NANOS));
+        ownerTrack = map.trackAll(
+                SINGLETON_OWNERS, EnumSet.allOf(CmapEvent.Kind.class), loop, event -> installer.requestReconcile());
         if (!keys.read().isEmpty()) {
             join();
         }
@@ -400,7 +409,10 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     /** Runs the periodic reconciliation, and checks backends that routers have reported unreachable. */
     private void poll() {
         pollTimer.start(POLL_INTERVAL_NANOS);
-        if (++pollCount % POLLS_PER_RETRY == 0) {
+        if (++pollCount % POLLS_PER_IDLE_PASS != 0 && installer.isIdle()) {
+            return;
+        }
+        if (pollCount % POLLS_PER_RETRY == 0) {
             installer.retry();
         }
         installer.requestReconcile();
@@ -454,6 +466,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
 
     void stop() {
         track.close();
+        ownerTrack.close();
         proposal.cancel();
         pollTimer.cancel();
         stateTimeout.cancel();

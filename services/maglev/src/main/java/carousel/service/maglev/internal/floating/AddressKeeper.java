@@ -43,8 +43,8 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
     /** The interval while the node only probes the other nodes. */
     private static final long PROBING_INTERVAL_MILLIS = 500;
 
-    /** The reconcile loop normally triggers a pass before this time. */
-    private static final long IDLE_INTERVAL_MILLIS = 1500;
+    /** The interval while nothing is due, or while every address is with a singleton on another node. */
+    private static final long IDLE_INTERVAL_MILLIS = 1000;
 
     /** Keeps the thread from spinning if a renewal is overdue again when a pass ends. */
     private static final long MIN_INTERVAL_MILLIS = 20;
@@ -85,8 +85,8 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
     /** The sets of the last pass. Confined to the keeper's thread. */
     private Set<String> owned = Set.of();
 
-    /** Whether an address of the last pass depends on an application. Confined to the keeper's thread. */
-    private boolean hasApplication;
+    /** Whether an address of the last pass needs polls between the passes. Confined to the keeper's thread. */
+    private boolean needsPolls;
 
     /** When the last pass began. Confined to the keeper's thread. */
     private long passedNanos = System.nanoTime();
@@ -177,7 +177,7 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
                 long intervalMillis =
                         Math.max(MIN_INTERVAL_MILLIS, memory.leases.millisUntilRenewal(System.nanoTime(), passMillis));
                 if (!isStopped) {
-                    timer.await(TimeUnit.MILLISECONDS.toNanos(intervalMillis), hasApplication, wasQuorate);
+                    timer.await(TimeUnit.MILLISECONDS.toNanos(intervalMillis), needsPolls, wasQuorate);
                 }
             }
         } catch (InterruptedException e) {
@@ -195,9 +195,12 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
         List<FloatingSettings> wanted = now.configuration().floating().stream()
                 .filter(floating -> !isStopped && floating.priority(nodeId) > 0)
                 .toList();
-        hasApplication =
-                wanted.stream().anyMatch(floating -> !floating.application().isEmpty());
-        if (hasApplication) {
+        // The other addresses cannot come here before their singletons get a new owner, which causes a pass.
+        List<FloatingSettings> obtainable = wanted.stream()
+                .filter(floating -> !requirements.runsElsewhere(floating.application()))
+                .toList();
+        needsPolls = hasApplication(obtainable);
+        if (hasApplication(wanted)) {
             requirements.poll();
         }
         Assignment valid = validAssignment(wanted, hasQuorum);
@@ -226,7 +229,7 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
             if (pass.isBusy()) {
                 return BUSY_INTERVAL_MILLIS;
             }
-            return pass.isProbingNodes() ? PROBING_INTERVAL_MILLIS : IDLE_INTERVAL_MILLIS;
+            return pass.isProbingNodes() && !obtainable.isEmpty() ? PROBING_INTERVAL_MILLIS : IDLE_INTERVAL_MILLIS;
         } catch (IOException | RuntimeException | LinkageError e) {
             LOG.debug("A pass over the floating addresses has failed", e);
             memory.reset();
@@ -243,6 +246,10 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
                     List.of(new Problem("floating", "This node cannot serve floating addresses: " + e)));
             return IDLE_INTERVAL_MILLIS;
         }
+    }
+
+    private static boolean hasApplication(List<FloatingSettings> sets) {
+        return sets.stream().anyMatch(floating -> !floating.application().isEmpty());
     }
 
     /**

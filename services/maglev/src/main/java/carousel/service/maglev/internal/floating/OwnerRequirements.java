@@ -4,6 +4,7 @@ import carousel.api.maintenance.Maintenance;
 import carousel.api.maintenance.MaintenanceState;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.Sam;
+import carousel.api.sam.SingletonStatus;
 import carousel.service.maglev.internal.config.ApplicationCheck;
 import carousel.service.maglev.internal.config.FloatingSettings;
 import carousel.service.maglev.internal.config.FloatingSettings.TrackedCheck;
@@ -163,8 +164,11 @@ public final class OwnerRequirements {
                 .collect(Collectors.toSet());
     }
 
-    private static List<ApplicationStatus.State> states(List<ApplicationStatus> statuses) {
-        return statuses.stream().map(ApplicationStatus::state).toList();
+    /** Returns the parts of the statuses that affect a pass. */
+    private static List<Map.Entry<ApplicationStatus.State, Boolean>> states(List<ApplicationStatus> statuses) {
+        return statuses.stream()
+                .map(status -> Map.entry(status.state(), runsElsewhere(status)))
+                .toList();
     }
 
     Verdict of(FloatingSettings floating, int nodeId, Map<String, HealthFinding> findings) {
@@ -211,6 +215,19 @@ public final class OwnerRequirements {
             }
         }
         return new Verdict(status, Abstention.NONE, priorityChange, isPending, warnings);
+    }
+
+    /** Returns whether an application is a singleton that is healthy on another node. */
+    boolean runsElsewhere(String name) {
+        List<ApplicationStatus> known = applications;
+        return known != null && known.stream().anyMatch(status -> status.name().equals(name) && runsElsewhere(status));
+    }
+
+    private static boolean runsElsewhere(ApplicationStatus status) {
+        SingletonStatus singleton = status.singleton();
+        return status.state() == ApplicationStatus.State.STANDBY
+                && singleton != null
+                && singleton.phase() == SingletonStatus.Phase.RUNNING;
     }
 
     boolean isSingleton(String name) {

@@ -18,12 +18,12 @@ record PassTimer(
     /**
      * Returns after the interval, or earlier if something has changed.
      *
-     * @param hasApplication whether an address depends on an application. Otherwise nothing is polled
+     * @param needsPolls whether the application of an address can change its state soon. Otherwise nothing is polled
      * @param wasQuorate the quorum on which the last pass has acted
      */
-    void await(long intervalNanos, boolean hasApplication, boolean wasQuorate) throws InterruptedException {
+    void await(long intervalNanos, boolean needsPolls, boolean wasQuorate) throws InterruptedException {
         long endNanos = clockNanos.getAsLong() + intervalNanos;
-        while (hasApplication && endNanos - clockNanos.getAsLong() > POLL_NANOS) {
+        while (needsPolls && endNanos - clockNanos.getAsLong() > POLL_NANOS) {
             if (wakeups.tryAcquire(POLL_NANOS, TimeUnit.NANOSECONDS) || isQuorate.getAsBoolean() != wasQuorate) {
                 return;
             }

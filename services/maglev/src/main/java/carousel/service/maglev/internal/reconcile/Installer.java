@@ -123,6 +123,15 @@ public final class Installer {
                 && PlaneStatus.forwardable(last.planes().values()).isEmpty();
     }
 
+    /** Returns whether the last pass has found no pool, no announcement and no problem. */
+    public boolean isIdle() {
+        NodeCondition last = condition;
+        return last != null
+                && last.readiness().configuration().pools().isEmpty()
+                && last.announcements().isEmpty()
+                && last.problems().isEmpty();
+    }
+
     /** Schedules a pass. It may be called on any thread and does not block. */
     public void requestReconcile() {
         if (isPassScheduled.compareAndSet(false, true)) {

@@ -1,10 +1,14 @@
 package carousel.service.maglev.internal.floating;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.ApplicationStatus.State;
 import carousel.api.sam.Sam;
+import carousel.api.sam.SingletonStatus;
+import carousel.api.sam.SingletonStatus.Phase;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -53,13 +57,13 @@ class PassTimerTest {
         return List.of(new ApplicationStatus("db", state, 1, 0, 0, 0, "", "", null));
     }
 
-    private long nextPassMillis(boolean hasApplication) throws InterruptedException {
+    private long nextPassMillis(boolean needsPolls) throws InterruptedException {
         new PassTimer(
                         wakeups,
                         () -> TimeUnit.MILLISECONDS.toNanos(nowMillis),
                         () -> nowMillis < quorumLossMillis,
                         requirements)
-                .await(TimeUnit.MILLISECONDS.toNanos(INTERVAL_MILLIS), hasApplication, true);
+                .await(TimeUnit.MILLISECONDS.toNanos(INTERVAL_MILLIS), needsPolls, true);
         return nowMillis;
     }
 
@@ -81,10 +85,28 @@ class PassTimerTest {
 
     @ParameterizedTest
     @CsvSource({"true, 5", "false, 0"})
-    void waitsForTheWholeIntervalIfNothingChanges(boolean hasApplication, int expectedPolls)
-            throws InterruptedException {
-        assertEquals(INTERVAL_MILLIS, nextPassMillis(hasApplication));
+    void waitsForTheWholeIntervalIfNothingChanges(boolean needsPolls, int expectedPolls) throws InterruptedException {
+        assertEquals(INTERVAL_MILLIS, nextPassMillis(needsPolls));
         assertEquals(expectedPolls, polls);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"STANDBY, STOPPING", "STANDBY, STARTING", "STANDBY, DOWN", "RUNNING, RUNNING"})
+    void passFollowsWhenASingletonNoLongerRunsElsewhere(State state, Phase phase) {
+        setSingleton(State.STANDBY, Phase.RUNNING);
+        assertTrue(requirements.runsElsewhere("db"));
+        assertFalse(requirements.runsElsewhere("unknown"));
+        wakeups.drainPermits();
+
+        setSingleton(state, phase);
+
+        assertFalse(requirements.runsElsewhere("db"));
+        assertEquals(1, wakeups.availablePermits());
+    }
+
+    private void setSingleton(State state, Phase phase) {
+        requirements.setApplications(
+                List.of(new ApplicationStatus("db", state, 0, 0, 0, 0, "", "", new SingletonStatus(2, 7, "", phase))));
     }
 
     @Test
