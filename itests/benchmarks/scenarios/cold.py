@@ -12,7 +12,7 @@ same group, and node 2 sends. These phases follow each other on the same process
   Status       one call of "carousel status" or "corosync-quorumtool -s"; only the command's own CPU time
 
 CPU time is the mean of the nodes, without the clients and the singleton's helper processes. The nodes are quiet when
-they use less than 5 % of a CPU for 0.4 s, and that interval counts towards a start or a burst. "At rest" directly
+they use less than 2 % of a CPU for 0.4 s, and that interval counts towards a start or a burst. "At rest" directly
 follows the start, so it still includes work of the JIT compiler. The steady phases compile the path of a message before
 the bursts. To measure a burst that is almost a node's first traffic, use --seconds 0.1.
 
@@ -35,7 +35,7 @@ from harness.table import Table
 ROUNDS = 3
 BURSTS = {"2,000 messages of 1 KB": (2000, 1000), "20 messages of 1 MB": (20, 1_000_000)}
 QUIET_SECONDS = 0.4
-QUIET_CPU_SHARE = 0.05
+QUIET_CPU_SHARE = 0.02
 STATUS_CALLS = 5
 
 
