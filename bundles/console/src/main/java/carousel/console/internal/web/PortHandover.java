@@ -1,6 +1,7 @@
 package carousel.console.internal.web;
 
 import java.nio.channels.ServerSocketChannel;
+import java.util.concurrent.TimeUnit;
 import org.apache.felix.http.jetty.ConnectorFactory;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.LocalConnector;
@@ -18,6 +19,9 @@ final class PortHandover implements ConnectorFactory {
     private static final int MAX_CONNECTIONS = 256;
     /** The idle timeout while the limit is reached, so that idle connections make way for new ones. */
     private static final long CROWDED_IDLE_MILLIS = 3000;
+
+    /** Only a stray client of the temporary port can delay the shutdown for that long. */
+    private static final long SHUTDOWN_TIMEOUT_SECONDS = 5;
 
     private final int temporaryPort;
     private final ServerSocketChannel socket;
@@ -37,6 +41,10 @@ final class PortHandover implements ConnectorFactory {
                 NetworkConnectionLimit limit = new NetworkConnectionLimit(MAX_CONNECTIONS, connector);
                 limit.setEndPointIdleTimeout(CROWDED_IDLE_MILLIS);
                 try {
+                    // stop() does not wait for the accepting thread, which would log an error if it saw the new socket.
+                    network.shutdown()
+                            .completeOnTimeout(null, SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                            .join();
                     network.stop();
                     network.open(socket);
                     network.addBean(limit);
