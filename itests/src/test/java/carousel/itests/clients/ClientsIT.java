@@ -371,7 +371,7 @@ class ClientsIT {
 
     /**
      * Runs the loop of Corosync's cpgverify with each way of sending: three clients on the node and one on a daemon.
-     * Together they send about 48 MiB, which is less than a client's backlog limit. More could disconnect a client,
+     * Together they send about 45 MiB, which is less than a client's backlog limit. More could disconnect a client,
      * because the node cannot delay the daemon's client, and the scheduler decides how much a client reads at a time.
      */
     @Test
