@@ -114,7 +114,8 @@ public final class PlacementTarget {
 
         @Override
         public void updated() {
-            Violation.require(placement.statuses().keySet().stream().allMatch(NAME::equals), "a peer adds a singleton");
+            Violation.require(
+                    placement.status().all().keySet().stream().allMatch(NAME::equals), "a peer adds a singleton");
             placement.view().modes().state(); // must not throw
         }
     }

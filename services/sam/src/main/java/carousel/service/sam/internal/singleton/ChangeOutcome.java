@@ -32,14 +32,14 @@ record ChangeOutcome(Stage stage, String explanation) {
      */
     static ChangeOutcome of(MaintenanceRequest request, long revision, String name, Placement placement) {
         PlacementView view = placement.view();
-        SingletonStatus status = placement.reportedStatus(name);
+        SingletonStatus status = placement.status().reported(name);
         int ownerId = status.ownerNodeId();
         boolean needsService = needsService(request, name, view);
         String state = "The singleton " + name + " " + status.describe(view.describe(ownerId)) + ".";
         String failures = view.lastFailures(name, view.entries(name).keySet());
         if (ownerId == 0) {
             String explanation = state + " " + status.waitReason() + failures;
-            if (placement.isStartExpected(name)) {
+            if (placement.status().isStartExpected(name)) {
                 return new ChangeOutcome(Stage.MOVING, explanation);
             }
             return needsService ? new ChangeOutcome(Stage.FAILED, explanation) : DONE;

@@ -168,7 +168,7 @@ final class MaintenanceChanges {
             long waitedMillis = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - madeNanos);
             if (slowest.stage() == Stage.DONE) {
                 SortedMap<String, SingletonStatus> statuses = new TreeMap<>();
-                affected.forEach(name -> statuses.put(name, placement.reportedStatus(name)));
+                affected.forEach(name -> statuses.put(name, placement.status().reported(name)));
                 end();
                 result.complete(statuses);
             } else if (slowest.stage() == Stage.FAILED) {

@@ -4,8 +4,6 @@ import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.loop.EventLoop;
 import carousel.api.quorum.QuorumState;
-import carousel.api.sam.SingletonStatus;
-import carousel.api.sam.SingletonStatus.Phase;
 import carousel.api.totem.FailoverTimes.Guarantee;
 import carousel.api.totem.Lease;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Kind;
@@ -13,6 +11,7 @@ import carousel.service.sam.internal.singleton.MaintenanceModes.Mode;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Setting;
 import carousel.service.sam.internal.singleton.PlacementReport.Claim;
 import carousel.service.sam.internal.singleton.PlacementReport.Entry;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -62,7 +61,7 @@ final class Placement {
         /** Writes a fencing token to disk, and then calls {@link #stored}. At most one write is pending. */
         void store(long token);
 
-        /** Signals that {@link #statuses} or {@link #isHandedOver} may have changed. */
+        /** Signals that {@link #status} or {@link #isHandedOver} may have changed. */
         void updated();
     }
 
@@ -397,12 +396,12 @@ final class Placement {
     }
 
     /** Returns why no node may start the application now, or an empty string. */
-    private String obstacle(String name, Slot slot) {
+    String obstacle(String name, Slot slot) {
         String reason = lastingObstacle(name, slot, startsFrozen(name, slot));
         return reason.isEmpty() ? passingObstacle(name) : reason;
     }
 
-    private String lastingObstacle(String name, Slot slot, boolean ignoresFreeze) {
+    String lastingObstacle(String name, Slot slot, boolean ignoresFreeze) {
         if (!violation.isEmpty()) {
             return violation;
         }
@@ -467,7 +466,7 @@ final class Placement {
     }
 
     /** Returns whether this node is to start a frozen singleton at an administrator's request. */
-    private boolean startsFrozen(String name, Slot slot) {
+    boolean startsFrozen(String name, Slot slot) {
         return slot.local.progress().isStartRequested()
                 && maintenance.modes().isOn(Kind.FROZEN, name)
                 && MaintenanceRules.reasonNotToStartFrozen(name, slot, view()).isEmpty();
@@ -478,7 +477,7 @@ final class Placement {
                 && bestCandidate(name, slot).equals(Optional.of(settings.nodeId()));
     }
 
-    private Optional<Integer> bestCandidate(String name, Slot slot) {
+    Optional<Integer> bestCandidate(String name, Slot slot) {
         if (startsFrozen(name, slot)) {
             return view().bestCandidate(name, Map.of(settings.nodeId(), entry(slot)));
         }
@@ -531,7 +530,7 @@ final class Placement {
         return entries;
     }
 
-    private Map<Integer, Entry> all(String name, Slot slot) {
+    Map<Integer, Entry> all(String name, Slot slot) {
         Map<Integer, Entry> entries = others(name);
         entries.put(settings.nodeId(), entry(slot));
         return entries;
@@ -569,47 +568,17 @@ final class Placement {
         return !isConnected() || (!isStartPending && Objects.equals(sent, reports.get(settings.nodeId())));
     }
 
-    Map<String, SingletonStatus> statuses() {
-        Map<String, SingletonStatus> statuses = new TreeMap<>();
-        slots.forEach((name, slot) -> statuses.put(name, status(name, slot, all(name, slot))));
-        return statuses;
+    /** Returns the names of this node's singletons, and of removed ones that still run. */
+    Set<String> names() {
+        return Collections.unmodifiableSet(slots.keySet());
     }
 
-    /** Returns the status of a singleton according to the delivered reports. This node need not have it. */
-    SingletonStatus reportedStatus(String name) {
-        return status(name, slots.getOrDefault(name, new Slot()), view().entries(name));
+    /** Returns an application's state for reading. It is empty if this node does not have the application. */
+    Slot slot(String name) {
+        return slots.getOrDefault(name, new Slot());
     }
 
-    /** Returns whether a singleton without an owner is going to start, according to the delivered reports. */
-    boolean isStartExpected(String name) {
-        return lastingObstacle(name, slots.getOrDefault(name, new Slot()), false)
-                        .isEmpty()
-                && view().bestCandidate(name, view().entries(name)).isPresent();
-    }
-
-    /** Returns why this node cannot start a frozen singleton once its own instance has exited, or an empty string. */
-    String reasonNotToStartFrozen(String name) {
-        checkQuorum();
-        Slot slot = slots.getOrDefault(name, new Slot());
-        String reason = MaintenanceRules.reasonNotToStartFrozen(name, slot, view());
-        return reason.isEmpty() && !slot.isStarted ? lastingObstacle(name, slot, true) : reason;
-    }
-
-    private SingletonStatus status(String name, Slot slot, Map<Integer, Entry> entries) {
-        for (Map.Entry<Integer, Entry> node : entries.entrySet()) {
-            if (node.getValue().isStarted()) {
-                int ownerId = node.getKey();
-                boolean isLocal = ownerId == settings.nodeId() && slot.isStarted;
-                Phase phase = isLocal ? slot.progress().phase() : view().phase(name, ownerId);
-                return new SingletonStatus(ownerId, node.getValue().claimToken(), "", phase);
-            }
-        }
-        String reason = obstacle(name, slot);
-        if (reason.isEmpty()) {
-            reason = (startsFrozen(name, slot) ? bestCandidate(name, slot) : view().bestCandidate(name, entries))
-                    .map(nodeId -> view().describe(nodeId) + " starts it next.")
-                    .orElseGet(() -> view().reasonForNoCandidate(entries.keySet()));
-        }
-        return new SingletonStatus(0, 0, reason);
+    PlacementStatus status() {
+        return new PlacementStatus(this);
     }
 }

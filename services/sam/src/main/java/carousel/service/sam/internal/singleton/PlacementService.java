@@ -132,7 +132,7 @@ public final class PlacementService {
 
     /** Returns why this node cannot start a frozen singleton, or an empty string. */
     public CompletableFuture<String> reasonNotToStartFrozen(String name) {
-        return CompletableFuture.supplyAsync(() -> placement.reasonNotToStartFrozen(name), loop);
+        return CompletableFuture.supplyAsync(() -> placement.status().reasonNotToStartFrozen(name), loop);
     }
 
     /** Changes a maintenance mode. {@link carousel.api.maintenance.Maintenance#change} describes the result. */
@@ -234,7 +234,7 @@ public final class PlacementService {
                 listener.maintenanceChanged(nowModes.state());
             }
             changes.placementChanged();
-            Map<String, SingletonStatus> now = placement.statuses();
+            Map<String, SingletonStatus> now = placement.status().all();
             if (!now.equals(statuses)) {
                 statuses = now;
                 listener.statusChanged(now);

@@ -173,7 +173,8 @@ class MaintenanceTest {
     private void assertPhase(Phase expected) {
         for (int nodeId = 1; nodeId <= 3; nodeId++) {
             assertEquals(
-                    expected, web(cluster.node(nodeId).placement().statuses()).phase());
+                    expected,
+                    web(cluster.node(nodeId).placement().status().all()).phase());
         }
     }
 
@@ -253,8 +254,12 @@ class MaintenanceTest {
         cluster.node(1).requestFrozenStart("web");
         cluster.advance(SETTLE_MILLIS);
         assertOwners();
-        assertTrue(cluster.node(1).placement().reasonNotToStartFrozen("web").contains("which is n3"));
-        assertEquals("", cluster.node(3).placement().reasonNotToStartFrozen("web"));
+        assertTrue(cluster.node(1)
+                .placement()
+                .status()
+                .reasonNotToStartFrozen("web")
+                .contains("which is n3"));
+        assertEquals("", cluster.node(3).placement().status().reasonNotToStartFrozen("web"));
         cluster.node(3).requestFrozenStart("web");
         cluster.advance(500);
         assertOwners(3);
@@ -267,7 +272,8 @@ class MaintenanceTest {
     void frozenSingletonStartsNeitherWithoutQuorumNorOnAnEarlierOwner() {
         request(1, Action.FREEZE, 0);
         settle(2, 1, 1);
-        assertEquals("This node has no quorum.", cluster.node(1).placement().reasonNotToStartFrozen("web"));
+        assertEquals(
+                "This node has no quorum.", cluster.node(1).placement().status().reasonNotToStartFrozen("web"));
         cluster.node(1).requestFrozenStart("web");
         request(2, Action.UNFREEZE, 0);
         request(2, Action.FREEZE, 0);
@@ -283,10 +289,13 @@ class MaintenanceTest {
         Placement placement = cluster.node(1).placement();
         PlacementReport own = Objects.requireNonNull(placement.view().reports().get(1));
         placement.delivered(3, new PlacementReport(own.highestToken(), false, Map.of(), Set.of(), own.maintenance()));
-        assertTrue(placement.reasonNotToStartFrozen("web").contains("older release, which lets no node start it: n3"));
+        assertTrue(placement
+                .status()
+                .reasonNotToStartFrozen("web")
+                .contains("older release, which lets no node start it: n3"));
         Placement other = cluster.node(2).placement();
         other.delivered(1, new PlacementReport(own.highestToken(), false, own.entries(), Set.of(), own.maintenance()));
-        assertEquals(Phase.RUNNING, web(other.statuses()).phase());
+        assertEquals(Phase.RUNNING, web(other.status().all()).phase());
     }
 
     @Test
@@ -316,7 +325,7 @@ class MaintenanceTest {
         cluster.advance(MaintenanceReplica.CATCH_UP_MILLIS - 1000);
         assertEquals(
                 "This node waits for the other nodes' maintenance modes.",
-                web(cluster.node(1).placement().statuses()).waitReason());
+                web(cluster.node(1).placement().status().all()).waitReason());
         cluster.node(2).setJoined(true);
         cluster.advance(SETTLE_MILLIS);
         assertOwners();

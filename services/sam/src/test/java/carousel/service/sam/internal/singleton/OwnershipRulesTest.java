@@ -166,7 +166,7 @@ class OwnershipRulesTest implements Placement.Actions {
     }
 
     private String waitReason() {
-        return Objects.requireNonNull(placement.statuses().get("web")).waitReason();
+        return Objects.requireNonNull(placement.status().all().get("web")).waitReason();
     }
 
     // ---- Rule 1: claims

@@ -70,7 +70,7 @@ class PlacementTest {
 
     private String waitReason(int nodeId) {
         return Objects.requireNonNull(
-                        cluster.node(nodeId).placement().statuses().get("web"))
+                        cluster.node(nodeId).placement().status().all().get("web"))
                 .waitReason();
     }
 
