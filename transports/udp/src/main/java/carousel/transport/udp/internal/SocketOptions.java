@@ -122,8 +122,8 @@ final class SocketOptions {
         }
         if (CAP_LOGGED.compareAndSet(false, true)) {
             LOGGER.warn(
-                    "The system caps {} at {} bytes instead of the requested {}. Raise net.core.rmem_max "
-                            + "and net.core.wmem_max.",
+                    "The system caps {} at {} bytes instead of the requested {}, so large bursts of messages are "
+                            + "slower. To avoid that, raise net.core.rmem_max and net.core.wmem_max on the host.",
                     plain.name(),
                     bufferBytes(config, plain, epoll),
                     BUFFER_BYTES);
