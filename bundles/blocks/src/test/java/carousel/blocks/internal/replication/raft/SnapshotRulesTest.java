@@ -284,14 +284,51 @@ class SnapshotRulesTest {
 
     /** Returns a follower that has begun to write a snapshot at index 3, and finishes it when it is resumed. */
     private static ScriptedMember compacting() {
+        ScriptedMember member = followerWithSmallHeap();
+        member.stall("snapshot");
+        member.peer(2).append(1, 2, 3, largeEntry(member), entry(1));
+        return member;
+    }
+
+    /** Returns a follower of node 2 that has committed two entries. */
+    private static ScriptedMember followerWithSmallHeap() {
         ScriptedMember member = stored(1, 1, first(3));
         member.heapBytes = 128 << 10;
-        ScriptedPeer leader = member.start(2, 3).peer(2).lead(1);
-        member.admit().stall("snapshot");
-        Command large = new Command(new CommandReference(leader.process, STAMP_BASE + 2, 1, true), new byte[5000]);
+        member.start(2, 3).peer(2).lead(1);
+        return member.admit();
+    }
+
+    /** Returns the command 7, which is large enough to cause a compaction. */
+    private static RaftEntry largeEntry(ScriptedMember member) {
+        Command large =
+                new Command(new CommandReference(member.peer(2).process, STAMP_BASE + 2, 1, true), new byte[5000]);
         large.bytes()[7] = 7;
-        leader.append(1, 2, 3, new RaftEntry(1, large), entry(1));
-        return member;
+        return new RaftEntry(1, large);
+    }
+
+    @Test
+    void compactionFirstWritesTheEntriesThatWaitForTheDisk() {
+        ScriptedMember member = followerWithSmallHeap();
+        member.stall("disk");
+        member.peer(2).append(1, 2, 2, largeEntry(member));
+        member.peer(2).append(1, 3, 4, entry(1), entry(1));
+
+        member.resume();
+        member.start();
+
+        assertEquals(
+                List.of(List.of(7L), 4L, "1"),
+                List.of(member.journal().commands(), member.commitIndex(), member.terms()));
+    }
+
+    @Test
+    void memberStopsIfTheStateMachineCannotTakeASnapshot() {
+        ScriptedMember member = followerWithSmallHeap();
+        member.journal().failsToSave = true;
+
+        member.peer(2).append(1, 2, 3, largeEntry(member));
+
+        assertEquals(State.FAILED, member.status().state());
     }
 
     @Test
