@@ -3,6 +3,7 @@ package carousel.itests.upgrade;
 import carousel.api.cpg.Cpg;
 import carousel.blocks.Codec;
 import carousel.blocks.Coordinator;
+import carousel.blocks.DistributedMap;
 import carousel.blocks.LockHandle;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,7 +23,7 @@ import org.osgi.framework.FrameworkUtil;
 
 /**
  * The only class of a bundle that keeps maps, a counter and locks in the directory {@code ledger} of the node's state
- * directory. It offers them as shell commands, and may use only the API of release 0.3.0.
+ * directory. It offers them as shell commands, and may use only the API of release 0.4.0.
  */
 public final class LedgerBundle implements BundleActivator {
     private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(30);
@@ -75,10 +76,21 @@ public final class LedgerBundle implements BundleActivator {
         return coordinator.orElseThrow().status().state().name();
     }
 
-    /** Takes the next number from the counter, and adds an entry for it. */
+    /** Takes the next number from the counter, and adds an entry for it. Every second entry is a transaction. */
     public void append() {
         long number = coordinator.orElseThrow().counter("next").incrementAndGet();
-        coordinator.orElseThrow().map("entries", Codec.LONG).put("entry" + number, number);
+        DistributedMap<Long> entries = coordinator.orElseThrow().map("entries", Codec.LONG);
+        String key = "entry" + number;
+        if (number % 2 == 0) {
+            entries.put(key, number);
+        } else if (!coordinator
+                .orElseThrow()
+                .transaction()
+                .ifAbsent(entries, key)
+                .put(entries, key, number)
+                .commit()) {
+            throw new IllegalStateException(key + " exists already");
+        }
     }
 
     /** Returns the counter's value and the number of intact entries. */

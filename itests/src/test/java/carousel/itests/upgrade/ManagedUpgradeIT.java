@@ -36,7 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Follows docs/operating/upgrading.md with a managed, encrypted cluster that release 0.4.0 has created. The nodes have
- * a cluster-wide bundle and setting, applications, changed backends, and locks and maps in data directories.
+ * a history of changes, a backup, a cluster-wide bundle and setting, applications, maintenance modes, changed backends,
+ * and locks, maps and transactions in data directories.
  */
 @Soak.Slice9
 @Timeout(600)
@@ -62,6 +63,16 @@ class ManagedUpgradeIT {
                     name: single
                     command: sh single.sh
                     working_dir: %s
+                    singleton: yes
+                }
+                application {
+                    name: retired
+                    command: sleep 1001
+                    singleton: yes
+                }
+                application {
+                    name: pinned
+                    command: sleep 1002
                     singleton: yes
                 }
             }
@@ -91,6 +102,7 @@ class ManagedUpgradeIT {
     private List<String> joinCommands = List.of();
     private byte[] clusterKey = {};
     private String hashKey = "";
+    private String historyOfRelease = "";
     private int ordersVersion;
     private int limit;
     private long ringSequence;
@@ -134,6 +146,7 @@ class ManagedUpgradeIT {
         assertState();
 
         restartFromDisk();
+        restoreBackupOfRelease();
     }
 
     private void startRelease() throws Exception {
@@ -185,6 +198,14 @@ class ManagedUpgradeIT {
         hashKey = awaitMatch(1, "cmapctl -q -g maglev.hash_key", "(\\w+)");
         awaitMatch(1, "maglev drain 10.77.0.1", "(draining)");
         first.shell("cmapctl -s maglev.pool.web.backend.10.77.0.3.weight u32 2");
+
+        first.shell("cluster move pinned node2");
+        first.shell("cluster disable retired");
+        historyOfRelease = first.shell("cluster history");
+        assertTrue(historyOfRelease.contains("join"), historyOfRelease);
+        first.shell("cluster backup " + directory.resolve("backup"));
+        Files.copy(configuration(1), directory.resolve("backed-up.conf"));
+        Files.copy(key(1), directory.resolve("backed-up.key"));
 
         openLedgers(ALL);
         for (int id : ALL) {
@@ -247,6 +268,7 @@ class ManagedUpgradeIT {
             node.await("node " + id + " counts all votes", () -> hasVotes(node, ALL.size()));
             awaitMatch(id, "cluster status", "(?s)(\\bcurrent\\b.*){3}");
             assertStoredSettings(id);
+            assertHistoryAndModes(id);
             awaitMatch(id, "sam", "(?m)^(plain) +running");
             awaitMatch(id, "maglev", "(?s)(10.77.0.1) +draining.*10.77.0.2 +up.*10.77.0.3 +up");
             assertEquals(entries + " " + entries, node.shell("ledger:audit"), "counter and entries of node " + id);
@@ -266,6 +288,12 @@ class ManagedUpgradeIT {
             assertEquals(
                     ordersVersion + " " + limit, Files.readString(node.state().resolve("orders")));
         });
+    }
+
+    private void assertHistoryAndModes(int id) throws IOException, InterruptedException {
+        String history = cluster.node(id).shell("cluster history").replaceAll(" +", " ");
+        historyOfRelease.lines().forEach(line -> assertTrue(history.contains(line.replaceAll(" +", " ")), history));
+        awaitMatch(id, "cluster status", "(Maintenance): retired is disabled; pinned prefers node2\\.");
     }
 
     /** Waits for one instance of the singleton. It must have restarted only when expected, each time with a higher token. */
@@ -319,8 +347,25 @@ class ManagedUpgradeIT {
         for (int id : majority) {
             assertEquals(entries + " " + entries, cluster.node(id).shell("ledger:audit"));
             acquireLock(id);
+            assertHistoryAndModes(id);
         }
         awaitSingleton(majority);
+    }
+
+    private void restoreBackupOfRelease() throws Exception {
+        cluster.close();
+        Path file = Files.createDirectory(directory.resolve("restored")).resolve("corosync.conf");
+        String program = System.getProperty("full.dir") + "/bin/carousel";
+        String backup = directory.resolve("backup").toString();
+        run(List.of(program, "cluster", "restore", backup, "-c", file.toString(), "--name", "node1", "--keep-key"));
+        assertEquals(-1, Files.mismatch(directory.resolve("backed-up.key"), file.resolveSibling("authkey")));
+        assertEquals(sharedLines(directory.resolve("backed-up.conf")), sharedLines(file));
+    }
+
+    private static List<String> sharedLines(Path file) throws IOException {
+        return Files.readAllLines(file).stream()
+                .filter(line -> !line.contains("config_version") && !line.contains("keyfile"))
+                .toList();
     }
 
     private void assertRingSequenceRose(int id) throws InterruptedException {
