@@ -57,3 +57,4 @@ class DatabaseMachines(Machines):
             expect(holder == name, f'"{condition}" must hold on {name}, but holds on {holder}')
         resets = [file.stem for file in self.roots[name].parent.glob("*.resets")]
         expect(not resets, f"the watchdog has reset {resets}")
+        self.check_no_restart_is_advised()

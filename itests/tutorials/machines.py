@@ -122,6 +122,11 @@ class Machines:
         expect(len(found) == 1, f'"{condition}" must hold on one machine, but holds on {[s.name for s in found]}')
         return found[0]
 
+    def check_no_restart_is_advised(self) -> None:
+        """A singleton and its address must not need the optimising compiler, which only a restart would add."""
+        status = self.running()[0].attempt("carousel cluster status --json").stdout
+        expect('"problems"' in status and "restart_advised" not in status, f"a restart is advised: {status}")
+
     def owner(self) -> tuple[str, int]:
         """Returns the machine that runs the service, and its fencing token, without asking Carousel."""
         server = "pgrep -u www-data -x python3"
@@ -138,6 +143,7 @@ class Machines:
 
     def power_off_owner(self) -> None:
         self.first_owner, self.first_fencing_token = self.owner()
+        self.check_no_restart_is_advised()
         self.power_off(self.first_owner)
 
     def power_off(self, name: str) -> None:
