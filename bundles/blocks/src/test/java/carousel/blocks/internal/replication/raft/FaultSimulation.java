@@ -146,7 +146,26 @@ final class FaultSimulation {
         if (cluster.state(1) == State.STATE_LOST) {
             cluster.replica(1).continueAfterLoss();
         }
+        resolveConflicts();
         assertAllAvailable();
+    }
+
+    /**
+     * If a fault hides every copy just as the loss is accepted, the wiped majority founds an empty state (Z-9). The
+     * survivors must then keep theirs and report the conflict (Z-12), until the operator deletes it.
+     */
+    private void resolveConflicts() {
+        runUntil(() -> cluster.running().stream()
+                .allMatch(node -> Set.of(State.AVAILABLE, State.CONFLICT).contains(cluster.state(node))));
+        for (int node : List.copyOf(cluster.running())) {
+            if (cluster.state(node) == State.CONFLICT) {
+                assertTrue(node > founders.majority(), cluster::describe);
+                assertEquals(List.of(), cluster.run(1).journal().commands(), cluster::describe);
+                cluster.kill(node);
+                cluster.newDisk(node);
+                start(node);
+            }
+        }
     }
 
     private void interruptAndHeal() {
