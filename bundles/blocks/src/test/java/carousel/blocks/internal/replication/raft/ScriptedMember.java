@@ -227,6 +227,13 @@ final class ScriptedMember {
         run().process().block(thread);
     }
 
+    /** Resumes all threads except this one, which stops until {@link #resume}. */
+    void stallOnly(String thread) {
+        run().process().unblockAll();
+        stall(thread);
+        settle();
+    }
+
     void resume() {
         run().process().unblockAll();
         isRingStalled = false;

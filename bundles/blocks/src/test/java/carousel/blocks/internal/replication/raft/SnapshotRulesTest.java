@@ -309,15 +309,17 @@ class SnapshotRulesTest {
     @Test
     void compactionFirstWritesTheEntriesThatWaitForTheDisk() {
         ScriptedMember member = followerWithSmallHeap();
+        member.peer(2).append(1, 2, 2, largeEntry(member)); // The next commit makes a compaction due.
         member.stall("disk");
-        member.peer(2).append(1, 2, 2, largeEntry(member));
-        member.peer(2).append(1, 3, 4, entry(1), entry(1));
+        member.peer(2).append(1, 3, 2, entry(1));
+        member.peer(2).append(1, 4, 5, entry(1), entry(1));
 
+        member.stallOnly("replication"); // The snapshot is then finished before the next sync begins.
         member.resume();
         member.start();
 
         assertEquals(
-                List.of(List.of(7L), 4L, "1"),
+                List.of(List.of(7L), 5L, "1"),
                 List.of(member.journal().commands(), member.commitIndex(), member.terms()));
     }
 
