@@ -122,10 +122,16 @@ class DatabaseScenario:
 
     def _hold(self, fault: Fault) -> None:
         """Lets a fault last. The service must survive a single fault, and so return before it ends."""
+        resets = self._hosts.resets(fault.host)
         self._tasks.sleep(fault.seconds)
         if fault.is_alone:
-            excluded = fault.host if fault.kind.name in FAILOVER_KINDS else ""
-            self._client.await_commit(f"the service works in spite of {fault.kind.name} on {fault.host}", excluded)
+            if fault.kind.name in FAILOVER_KINDS:
+                # A host that the watchdog has reset can be back before the takeover delay ends, and run it again.
+                self._tasks.until(
+                    f"the service has left {fault.host}, or that host has been reset",
+                    lambda: self._client.commits[-1].server != fault.host or self._hosts.resets(fault.host) > resets,
+                )
+            self._client.await_commit(f"the service works in spite of {fault.kind.name} on {fault.host}")
             self.counts["single faults that lasted until the service worked"] += 1
 
     def _expect_outage(self, spare: str, severity: str) -> None:
