@@ -51,6 +51,7 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
 
     private static final long STOP_TIMEOUT_MILLIS = 5000;
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration COMMAND_RETRY_DELAY = Duration.ofSeconds(2);
 
     /** An assignment is repeated only once a second, so it must last longer than the lifetime of a short token timeout. */
     private static final long MIN_ASSIGNMENT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -101,7 +102,7 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
             Consumer<Ability> abilityChanged,
             Consumer<String> claimed,
             Runnable problemsChanged) {
-        commands = new NotifyCommands(COMMAND_TIMEOUT, wakeups::release, claimed);
+        commands = new NotifyCommands(COMMAND_TIMEOUT, COMMAND_RETRY_DELAY, wakeups::release, claimed);
         this.isQuorate = isQuorate;
         this.requirements = requirements;
         this.abilityChanged = abilityChanged;

@@ -57,6 +57,9 @@ final class NotifyCommands {
     private static final Set<String> SUFFIXES = Set.copyOf(KEYS.names());
     private static final int MAX_QUEUED_CHANGES = 16;
 
+    /** The retries end, because some scripts always exit with an error after they have restarted a service. */
+    private static final int MAX_MASTER_RETRIES = 5;
+
     enum State {
         MASTER,
         BACKUP,
@@ -79,6 +82,7 @@ final class NotifyCommands {
     private record Change(Standing standing, Map<String, String> commands) {}
 
     private final Duration timeout;
+    private final Duration firstRetryDelay;
     private final Runnable problemsChanged;
     private final Consumer<String> claimed;
 
@@ -91,9 +95,10 @@ final class NotifyCommands {
     private final Map<String, Deque<Change>> queues = new HashMap<>();
 
     /** {@code claimed} gets the name of a set after its commands for MASTER. Both listeners must not block. */
-    NotifyCommands(Duration timeout, Runnable problemsChanged, Consumer<String> claimed) {
+    NotifyCommands(Duration timeout, Duration firstRetryDelay, Runnable problemsChanged, Consumer<String> claimed) {
         this.claimed = claimed;
         this.timeout = timeout;
+        this.firstRetryDelay = firstRetryDelay;
         this.problemsChanged = problemsChanged;
     }
 
@@ -136,6 +141,7 @@ final class NotifyCommands {
                         new Change(new Standing(State.STOP, last.standing().priority()), last.commands()));
             }
         });
+        notifyAll();
     }
 
     private void enqueue(String name, Change change) {
@@ -165,7 +171,45 @@ final class NotifyCommands {
                 claimed.accept(name);
             }
             finished(name, (first + " " + second).strip());
+            if (state == State.MASTER && !first.isEmpty()) {
+                retryMaster(name, change, second);
+            }
         }
+    }
+
+    /** Repeats a failed {@code notify_master}, because clients may reach the owner only through the route that it sets. */
+    private void retryMaster(String name, Change change, String otherFailure) {
+        for (int retry = 0; retry < MAX_MASTER_RETRIES; retry++) {
+            if (!staysMaster(name, firstRetryDelay.multipliedBy(1L << retry))) {
+                return;
+            }
+            String failure = run(name, NOTIFY_MASTER.name(), change);
+            claimed.accept(name);
+            finished(name, (failure + " " + otherFailure).strip());
+            if (failure.isEmpty()) {
+                return;
+            }
+        }
+    }
+
+    /** Waits for the delay. Returns false as soon as the node is not the owner, or has a newer state to report. */
+    private synchronized boolean staysMaster(String name, Duration delay) {
+        long deadlineNanos = System.nanoTime() + delay.toNanos();
+        try {
+            while (isMasterWithoutChanges(name) && deadlineNanos - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, deadlineNanos - System.nanoTime());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+        return isMasterWithoutChanges(name);
+    }
+
+    private boolean isMasterWithoutChanges(String name) {
+        Change last = latest.get(name);
+        Deque<Change> queue = queues.get(name);
+        return last != null && last.standing().state() == State.MASTER && (queue == null || queue.isEmpty());
     }
 
     private synchronized @Nullable Change next(String name) {

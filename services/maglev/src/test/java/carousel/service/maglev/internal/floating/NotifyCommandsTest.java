@@ -14,8 +14,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NotifyCommandsTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -24,7 +27,7 @@ class NotifyCommandsTest {
     Path directory;
 
     private final List<String> claimed = new CopyOnWriteArrayList<>();
-    private NotifyCommands commands = new NotifyCommands(TIMEOUT, () -> {}, claimed::add);
+    private NotifyCommands commands = new NotifyCommands(TIMEOUT, Duration.ZERO, () -> {}, claimed::add);
 
     /** Returns a command that appends its arguments to a file, separated by commas. */
     private String recorder() {
@@ -109,9 +112,52 @@ class NotifyCommandsTest {
         assertEquals("[]", problems());
     }
 
+    /** Returns a command that records its call, and fails until it has run this many times. */
+    private String succeedsAt(int attempt) {
+        return "sh -c 'echo route >> \"$0\"; test $(grep -c route \"$0\") -ge " + attempt + "' '"
+                + directory.resolve("calls") + "'";
+    }
+
+    @Test
+    void retriesOnlyNotifyMasterUntilItSucceeds() throws Exception {
+        commands.configure(
+                Map.of("maglev.command.web.notify_master", succeedsAt(3), "maglev.command.web.notify", recorder()));
+        enter(State.MASTER, 100);
+        assertEquals(List.of("route", "INSTANCE,web,MASTER,100", "route", "route"), calls());
+        assertEquals("[]", problems());
+        assertEquals(List.of("web", "web", "web"), claimed);
+    }
+
+    @Test
+    void givesUpNotifyMasterAfterFiveRetries() throws Exception {
+        commands.configure(Map.of("maglev.command.web.notify_master", succeedsAt(7)));
+        enter(State.MASTER, 100);
+        assertEquals(6, calls().size());
+        assertTrue(problems().contains("exited with status 1"), problems());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void formerOwnerRetriesNothingAndDelaysNoCommand(boolean keepsCommands) throws Exception {
+        Semaphore failures = new Semaphore(0);
+        commands = new NotifyCommands(TIMEOUT, Duration.ofHours(1), failures::release, claimed::add);
+        commands.configure(Map.of(
+                "maglev.command.web.notify_master",
+                succeedsAt(2),
+                "maglev.command.web.notify_backup",
+                recorder() + " down"));
+        enter(State.MASTER, 100);
+        failures.acquire();
+        if (!keepsCommands) {
+            commands.configure(Map.of());
+        }
+        enter(State.BACKUP, 100);
+        assertEquals(keepsCommands ? List.of("route", "down") : List.of("route"), calls());
+    }
+
     @Test
     void killsCommandThatHangs() throws Exception {
-        commands = new NotifyCommands(Duration.ofMillis(50), () -> {}, claimed::add);
+        commands = new NotifyCommands(Duration.ofMillis(50), Duration.ZERO, () -> {}, claimed::add);
         commands.configure(Map.of("maglev.command.web.notify_master", "sleep 600"));
         enter(State.MASTER, 100);
         assertTrue(problems().contains("was killed"), problems());
