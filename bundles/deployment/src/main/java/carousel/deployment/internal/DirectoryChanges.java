@@ -4,7 +4,9 @@ import static java.nio.file.StandardWatchEventKinds.ENTRY_CREATE;
 import static java.nio.file.StandardWatchEventKinds.ENTRY_DELETE;
 import static java.nio.file.StandardWatchEventKinds.ENTRY_MODIFY;
 
+import carousel.api.process.DaemonThreads;
 import carousel.api.process.ThreadPools;
+import carousel.api.process.ThreadStartException;
 import java.io.IOException;
 import java.nio.file.ClosedWatchServiceException;
 import java.nio.file.FileSystems;
@@ -38,13 +40,23 @@ final class DirectoryChanges implements AutoCloseable {
      * Creates the inotify instance. Nothing is watched until {@link #refresh} is called.
      *
      * @param listener called on a background thread after a change, and after the kernel has dropped events
-     * @throws IOException if the user's limit of inotify instances is reached
+     * @throws IOException if the user's limit of inotify instances, or the task limit, is reached
      */
-    DirectoryChanges(List<Path> roots, Runnable listener) throws IOException {
+    DirectoryChanges(List<Path> roots, Runnable listener) throws IOException, InterruptedException {
         this.roots = roots;
         this.listener = listener;
-        service = FileSystems.getDefault().newWatchService();
+        service = newWatchService();
         ThreadPools.startWhenPossible("carousel-directories", this::receive);
+    }
+
+    private static WatchService newWatchService() throws IOException, InterruptedException {
+        try {
+            // The JDK leaks the inotify instance if it cannot start its thread, so a shortage is detected first.
+            DaemonThreads.start("carousel-inotify-trial", () -> {}).join();
+            return FileSystems.getDefault().newWatchService();
+        } catch (ThreadStartException | OutOfMemoryError e) {
+            throw new IOException("the node is at its task limit or short of memory", e);
+        }
     }
 
     /**

@@ -95,7 +95,7 @@ final class ScanScheduler implements AutoCloseable {
     }
 
     /** Returns whether inotify has reported every change since the last call. */
-    private boolean updateWatches() {
+    private boolean updateWatches() throws InterruptedException {
         if (polling && --scansUntilRetry > 0) {
             return false;
         }
