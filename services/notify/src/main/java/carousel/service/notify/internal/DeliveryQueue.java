@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import carousel.api.process.DaemonThreads;
+import carousel.api.process.ThreadStartException;
 import carousel.service.notify.internal.DeliveryException.Kind;
 import carousel.service.notify.internal.NotificationBacklog.Entry;
 import java.time.Instant;
@@ -217,6 +218,12 @@ final class DeliveryQueue implements AutoCloseable {
         } catch (RuntimeException e) {
             // The message of a library's exception may quote a secret.
             return failed(entry, new DeliveryException(Kind.FAILED, e.getClass().getName()), startNanos);
+        } catch (OutOfMemoryError e) {
+            if (!ThreadStartException.matches(e)) {
+                throw e;
+            }
+            // A receiver's library starts its threads for the first event.
+            return failed(entry, new DeliveryException(Kind.UNAVAILABLE, "the node is at its task limit"), startNanos);
         }
     }
 

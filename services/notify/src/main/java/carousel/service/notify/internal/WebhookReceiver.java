@@ -1,5 +1,6 @@
 package carousel.service.notify.internal;
 
+import carousel.api.process.ThreadPools;
 import carousel.service.notify.internal.DeliveryException.Kind;
 import carousel.text.Json;
 import carousel.text.net.UrlCredentials;
@@ -96,6 +97,7 @@ final class WebhookReceiver implements NotificationReceiver {
     private HttpClient client() {
         if (client == null) {
             client = HttpClient.newBuilder()
+                    .executor(ThreadPools.shared())
                     .connectTimeout(CONNECT_TIMEOUT)
                     .version(HttpClient.Version.HTTP_1_1)
                     .build();
