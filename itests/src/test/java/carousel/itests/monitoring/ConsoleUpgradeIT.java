@@ -39,7 +39,7 @@ class ConsoleUpgradeIT {
                 page.awaitText("Done: ");
                 assertEquals("logging.debug (str) = on", old.shell("cmapctl -g logging.debug"));
                 page.press("timeline");
-                page.awaitText("through node 1 node2");
+                page.awaitText("through node1 node2");
             }
             try (Browser page = new Browser(old, directory)) {
                 logIn(page, old);
