@@ -34,6 +34,7 @@ class ConsoleUpgradeIT {
                 logIn(page, ring.node(1));
                 page.press("node2");
                 page.awaitText("Version 0.4.0");
+                page.awaitText("Uptime"); // This arrives later, and moves the buttons.
                 page.press("debug");
                 page.press("Confirm");
                 page.awaitText("Done: ");
@@ -44,7 +45,7 @@ class ConsoleUpgradeIT {
             try (Browser page = new Browser(old, directory)) {
                 logIn(page, old);
                 page.press("timeline");
-                page.awaitText("formed; joined: node2");
+                page.awaitText("formed; left: node2");
                 page.press("overview");
                 page.press("Stop node1");
                 page.press("Confirm");
