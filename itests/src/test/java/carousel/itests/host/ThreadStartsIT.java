@@ -40,8 +40,11 @@ class ThreadStartsIT {
             "ThreadPools\\.|DaemonThreads\\.|[tT]hread\\(|new Alarm\\(|SupervisorLoop\\(|THREAD_NAME =");
     private static final Pattern THREAD_NAME = Pattern.compile("\"((?:carousel|maglev)-[a-z-]+)\"");
 
-    /** The threads of the interactive client, which is not a node. */
-    private static final Set<String> CLIENT_THREADS = Set.of("carousel-keys", "carousel-tool-input");
+    /** The threads of the shell's client, which is not a node. */
+    private static final Set<String> CLIENT_THREADS = Set.of("carousel-keys", "carousel-tool-input", "carousel-check");
+
+    /** The scenarios run without systemd. This is a pool of {@code ThreadPools}, which retries like all the others. */
+    private static final String SYSTEMD_THREAD = "carousel-sam-units";
 
     @TempDir
     Path directory;
@@ -62,6 +65,7 @@ class ThreadStartsIT {
         Set<String> untested = namesInSources();
         assertTrue(untested.size() > 50, untested::toString);
         untested.removeAll(CLIENT_THREADS);
+        untested.remove(SYSTEMD_THREAD);
         // A name that ends with a hyphen is completed at run time.
         untested.removeIf(name ->
                 denied.stream().anyMatch(thread -> name.endsWith("-") ? thread.startsWith(name) : thread.equals(name)));
