@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs Pacemaker's cluster test suite against the Debian package ({@code itests/cts/run}). All its tests take over half
+ * Runs Pacemaker's cluster test suite against the Debian package ({@code itests/cts/run}). All its tests take about
  * an hour, so the slices have those that depend most on membership and quorum.
  */
 @Timeout(CtsLabIT.TIMEOUT_SECONDS + 60)
@@ -55,7 +55,8 @@ class CtsLabIT {
             strings = {
                 "Flip StartOnebyOne StopOnebyOne",
                 "SimulStart SimulStop PartialStart",
-                "RestartOnebyOne Reattach ResyncCIB",
+                "RestartOnebyOne",
+                "Reattach ResyncCIB",
                 "Standby MaintenanceMode ResourceRecover",
                 "RemoteBasic RemoteStonithd",
                 "RemoteMigrate RemoteRscFailure"
