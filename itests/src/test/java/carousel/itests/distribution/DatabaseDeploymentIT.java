@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DatabaseDeploymentIT {
     private static final int TIMEOUT_SECONDS = 840;
     private static final int CANNOT_BOOT = 77;
-    private static final String ROUNDS = "second-copy,busy-mount,pinned-move,pinned-partition,power-loss";
+    private static final String ROUNDS = "second-copy,busy-mount,pinned-move,pinned-pause,pinned-partition,power-loss";
     private static final Path SCRIPTS =
             Path.of(System.getProperty("carousel.program")).resolveSibling("itests/deployment");
 
