@@ -327,7 +327,7 @@ public final class Failover {
 
     private void updateMembership(long nowNanos) {
         NodeSet candidates = membership.expectedMembers();
-        detector.trackNewcomers(candidates);
+        detector.track(candidates);
         if (isStalled()) {
             outages.update(candidates);
         } else {
@@ -419,6 +419,7 @@ public final class Failover {
         isQuorumDenied = false;
         visitsUntilSettled = context.members.size() > 1 ? VISITS_TO_SETTLE : 0;
         isTokenHeartbeat = mode.hasNoLegacyMember();
+        detector.installed();
         readmission.installed();
         departures.record(left, lost, hasLeftForItsPaths);
         gap.installed();

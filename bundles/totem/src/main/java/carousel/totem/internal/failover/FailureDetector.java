@@ -16,17 +16,29 @@ final class FailureDetector {
     /** When each candidate that is not a member was first seen, by node id. */
     private final Map<Integer, Long> newcomerSinceNanos = new HashMap<>();
 
+    /** The members whose latest note announced fast eviction. A restart deletes the note, but not this entry. */
+    private NodeSet fastMembers = new NodeSet();
+
     FailureDetector(RingContext context, PeerMeasurements peers) {
         this.context = context;
         this.peers = peers;
     }
 
-    /** Records since when non-members have been candidates. Call it before each {@link #failed}. */
-    void trackNewcomers(NodeSet candidates) {
+    /** Records the members' timers, and since when non-members are candidates. Call it before each {@link #failed}. */
+    void track(NodeSet candidates) {
+        // A member that restarts while it receives nothing sends no new note, and its old process needs no more time.
+        fastMembers = peers.select(
+                context.members,
+                id -> peers.note(id).isFast() || (peers.note(id).equals(RingNote.NONE) && fastMembers.contains(id)));
         List<Integer> newcomers =
                 peers.select(candidates, id -> !context.members.contains(id)).toList();
         newcomerSinceNanos.keySet().retainAll(newcomers);
         newcomers.forEach(id -> newcomerSinceNanos.putIfAbsent(id, context.loop.nanoTime()));
+    }
+
+    /** Records that a new ring was installed, whose members may be other processes. */
+    void installed() {
+        fastMembers = new NodeSet();
     }
 
     /**
@@ -52,8 +64,7 @@ final class FailureDetector {
         }
         NodeSet observers = peers.select(context.members, id -> candidates.contains(id) && !suspects.contains(id));
         // A member that still uses Corosync's timers has no lease, and must get their time to give up quorum.
-        boolean mayEvict = suspects.allMatch(
-                id -> !context.members.contains(id) || peers.note(id).isFast());
+        boolean mayEvict = suspects.allMatch(id -> !context.members.contains(id) || fastMembers.contains(id));
         // A non-member may belong to the ring of other candidates, which would adopt the accusation. So they must
         // confirm its silence too.
         NodeSet others = peers.select(candidates, id -> !suspects.contains(id));
