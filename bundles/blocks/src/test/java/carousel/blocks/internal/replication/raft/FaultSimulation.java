@@ -141,12 +141,14 @@ final class FaultSimulation {
         heal();
         cluster.group.settle();
         cluster.replica(1).continueAfterLoss();
-        interruptAndHeal();
+        boolean hasHiddenAllCopies = interruptAndHeal();
         runUntil(() -> cluster.state(1) == State.AVAILABLE);
         if (cluster.state(1) == State.STATE_LOST) {
             cluster.replica(1).continueAfterLoss();
         }
-        resolveConflicts();
+        if (hasHiddenAllCopies) {
+            resolveConflicts();
+        }
         assertAllAvailable();
     }
 
@@ -168,19 +170,28 @@ final class FaultSimulation {
         }
     }
 
-    private void interruptAndHeal() {
+    /** Returns whether a fault has left the nodes that {@link #runWithInterruptions} wipes without any other node. */
+    private boolean interruptAndHeal() {
+        Set<Integer> majority = Set.copyOf(List.of(1, 2, 3, 4, 5).subList(0, founders.majority()));
+        boolean wasMajorityAlone = false;
         for (int round = random.nextInt(3); round >= 0; round--) {
             runUntil(() -> leader() != 0);
             int node = Math.max(1, leader());
             steps(15 * nodes);
             switch (random.nextInt(3)) {
-                case 0 -> cluster.group.change(randomSides());
+                case 0 -> {
+                    Collection<Set<Integer>> sides = randomSides();
+                    wasMajorityAlone |= sides.contains(majority);
+                    cluster.group.change(sides);
+                }
                 case 1 -> cluster.kill(node);
                 default -> cluster.running().forEach(cluster::kill);
             }
+            wasMajorityAlone |= Set.copyOf(cluster.running()).equals(majority);
             steps(40);
             heal();
         }
+        return wasMajorityAlone;
     }
 
     private int leader() {
