@@ -24,7 +24,7 @@ final class FailureDetector {
         this.peers = peers;
     }
 
-    /** Records the members' timers, and since when non-members are candidates. Call it before each {@link #failed}. */
+    /** Records which members allow fast eviction, and which candidates are new. Call it before each {@link #failed}. */
     void track(NodeSet candidates) {
         // A member that restarts while it receives nothing sends no new note, and its old process needs no more time.
         fastMembers = peers.select(
