@@ -126,7 +126,7 @@ class DatabaseScenario:
         self._tasks.sleep(fault.seconds)
         if fault.is_alone:
             if fault.kind.name in FAILOVER_KINDS:
-                # A host that the watchdog has reset can be back before the takeover delay ends, and run it again.
+                # After a reset, the host can return within the takeover delay and run the database again.
                 self._tasks.until(
                     f"the service has left {fault.host}, or that host has been reset",
                     lambda: self._client.commits[-1].server != fault.host or self._hosts.resets(fault.host) > resets,
