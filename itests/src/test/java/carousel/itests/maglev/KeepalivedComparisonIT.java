@@ -106,11 +106,11 @@ class KeepalivedComparisonIT {
         }
     }
 
-    /** Returns the calls of the notify script, without a BACKUP just before STOP, and without repetitions of MASTER. */
+    /** Returns the calls of the notify script, without a BACKUP just before STOP, and without one repeated MASTER. */
     private List<String> calls(String system) throws IOException {
         return Files.readString(directory.resolve(MaglevLab.NAME + "-" + system + "1.calls"))
                 .replaceAll(".* BACKUP .*\n(?=.* STOP )", "")
-                .replaceAll("(.* MASTER .*\n)\\1+", "$1")
+                .replaceAll("(.* MASTER .*\n)\\1", "$1")
                 .lines()
                 .toList();
     }
