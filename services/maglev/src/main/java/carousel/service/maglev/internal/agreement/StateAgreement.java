@@ -69,6 +69,7 @@ public final class StateAgreement {
         default void changeUndone(String message, boolean isLost) {}
     }
 
+    private final int ownNodeId;
     private final LongSupplier nanoTime;
     private final Consumer<ByteBuffer> group;
     private final Listener listener;
@@ -97,6 +98,12 @@ public final class StateAgreement {
     private @Nullable Map<GroupMember, State> states;
 
     /**
+     * Whether this node's last state has not been delivered yet. No other is sent meanwhile. Otherwise one of them could
+     * complete an exchange, and the other could arrive outdated in a later exchange of the same members.
+     */
+    private boolean isStateInFlight;
+
+    /**
      * Creates the state of a node that has not joined the group yet.
      *
      * @param keys the configuration to use if this node is the first member
@@ -105,10 +112,15 @@ public final class StateAgreement {
      * @throws InvalidConfigurationException if the keys are invalid
      */
     public StateAgreement(
-            SortedMap<String, String> keys, LongSupplier nanoTime, Consumer<ByteBuffer> group, Listener listener)
+            int ownNodeId,
+            SortedMap<String, String> keys,
+            LongSupplier nanoTime,
+            Consumer<ByteBuffer> group,
+            Listener listener)
             throws InvalidConfigurationException {
         configuration = ConfigurationParser.parse(keys);
         agreed = new AgreedState(0, 0, keys, new TreeMap<>(), Set.of(), Set.of());
+        this.ownNodeId = ownNodeId;
         this.nanoTime = nanoTime;
         this.group = group;
         this.listener = listener;
@@ -187,6 +199,7 @@ public final class StateAgreement {
      * in progress.
      */
     public boolean settle() {
+        isStateInFlight = false; // the group may have refused it
         boolean isWaiting = states != null;
         if (isWaiting) {
             group.accept(BalancerMessages.encode(new Settle(view())));
@@ -216,6 +229,10 @@ public final class StateAgreement {
     }
 
     private void sendState() {
+        if (isStateInFlight) {
+            return;
+        }
+        isStateInFlight = true;
         group.accept(BalancerMessages.encode(new State(
                 view(), agreed.epoch(), agreed.version(), ageMillis(), agreed.keys(), agreed.steps(), localVote)));
     }
@@ -240,6 +257,7 @@ public final class StateAgreement {
     public void left() {
         members = List.of();
         states = null;
+        isStateInFlight = false;
         votes.retainOnly(List.of());
     }
 
@@ -272,6 +290,17 @@ public final class StateAgreement {
             settle(awaited);
         }
         // Ignore Change and Steps during a state exchange: they are outdated, and their senders will repeat them.
+        if (sender.nodeId() == ownNodeId && message.get() instanceof State) {
+            ownStateDelivered(sender);
+        }
+    }
+
+    /** Sends the state again if it was meant for earlier members, and has therefore been ignored. */
+    private void ownStateDelivered(GroupMember self) {
+        isStateInFlight = false;
+        if (states == null ? !votes.has(self) : !states.containsKey(self)) {
+            sendState();
+        }
     }
 
     private static State with(State state, HealthResults results) {

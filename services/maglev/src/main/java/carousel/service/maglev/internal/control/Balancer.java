@@ -172,13 +172,13 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
         SortedMap<String, String> own = new TreeMap<>(written);
         own.computeIfAbsent(HASH_KEY, key -> ownHashKey.get());
         try {
-            return new StateAgreement(own, loop::nanoTime, this::send, this);
+            return new StateAgreement(nodeId, own, loop::nanoTime, this::send, this);
         } catch (InvalidConfigurationException e) {
             reportProblem(e.reason());
         }
         written = new TreeMap<>();
         try {
-            return new StateAgreement(written, loop::nanoTime, this::send, this);
+            return new StateAgreement(nodeId, written, loop::nanoTime, this::send, this);
         } catch (InvalidConfigurationException impossible) {
             throw new IllegalStateException("The empty maglev configuration was unexpectedly rejected.", impossible);
         }

@@ -29,7 +29,7 @@ class StateAgreementTest {
 
         Member(int nodeId, String mtu) throws InvalidConfigurationException {
             id = new GroupMember(nodeId, 100);
-            agreement = new StateAgreement(new TreeMap<>(Map.of("mtu", mtu)), () -> 0, sent::add, this);
+            agreement = new StateAgreement(nodeId, new TreeMap<>(Map.of("mtu", mtu)), () -> 0, sent::add, this);
         }
 
         @Override
@@ -187,6 +187,37 @@ class StateAgreementTest {
         deliver(first, late);
         assertEquals(Set.of(1, 2), first.agreement.agreed().nodes());
         assertEquals(first.agreement.agreed(), late.agreement.agreed());
+    }
+
+    @Test
+    void exchangeNeverUsesAStateFromAnEarlierMembershipOfTheSameNodes() throws InvalidConfigurationException {
+        Member first = new Member(1, "1500");
+        Member second = new Member(2, "1500");
+        // The group delivers nothing during these changes.
+        first.agreement.membershipChanged(ids(first), true);
+        first.agreement.membershipChanged(ids(second, first), true);
+        first.agreement.membershipChanged(ids(first), false);
+        first.agreement.delivered(first.id, first.sent.remove(0));
+        assertTrue(first.agreement.isSettled());
+        long epoch = first.agreement.agreed().epoch();
+
+        changeMembership(true, second, first);
+
+        assertTrue(first.agreement.agreed().epoch() > epoch, first.agreement.agreed()::toString);
+        assertEquals(first.agreement.agreed(), second.agreement.agreed());
+    }
+
+    @Test
+    void sendsItsStateAgainAfterTheGroupHasRefusedOne() throws InvalidConfigurationException {
+        Member first = new Member(1, "1500");
+        Member second = new Member(2, "1500");
+        first.agreement.membershipChanged(ids(first), true);
+        first.sent.clear();
+        assertTrue(first.agreement.settle());
+
+        changeMembership(true, first, second);
+
+        assertEquals(Set.of(1, 2), first.agreement.agreed().nodes());
     }
 
     @Test

@@ -32,7 +32,7 @@ class RandomFaultsTest {
 
     @Test
     void balancersOfEachPartitionAgreeAndRecover() {
-        for (int seed : Seeds.range(0, SEEDS)) {
+        for (int seed : Seeds.range(0, SEEDS, 1121915052)) {
             try {
                 new Run(seed).play();
             } catch (AssertionError | RuntimeException e) {
