@@ -316,7 +316,10 @@ public final class Experiment {
     /** Waits until the running nodes have one ring (E-23), and then resumes the random faults. */
     private void awaitOneRing(MixedFaults faults, long sinceMillis) {
         boolean paused = simulation.nodes().stream().anyMatch(SimulatedNode::isPaused);
-        long since = sinceMillis < 0 && !paused ? simulation.nowMillis() : sinceMillis;
+        // A scripted fault can begin during the wait, which then starts again after its repair.
+        long since = simulation.network.paths.exist()
+                ? -1
+                : (sinceMillis < 0 && !paused ? simulation.nowMillis() : sinceMillis);
         if (!paused && (simulation.isOneView() || !simulation.checker.areContentsIntact())) {
             scheduleFault(faults);
             return;
