@@ -186,6 +186,24 @@ class LinkStateTest {
     }
 
     @Test
+    void acceptsDataOfARestartedPeerWhoseFirstPingsWereLost() throws IOException {
+        TestNode node = start(1, LinkPolicy.PASSIVE);
+        ScriptedPeer peer = new ScriptedPeer(clock, network, 2, 1);
+        node.peer(2, 1);
+        clock.runMillis(3000);
+        for (int sequence = 1; sequence <= 200; sequence++) {
+            peer.send(data(2, sequence, Payloads.text(1, 50)));
+        }
+        peer.send(ping(2, 5_000_000_000L, 200));
+
+        peer.send(ping(2, 6_000_000_000L, 6));
+        peer.send(data(2, 7, Payloads.text(2, 50)));
+
+        clock.runMillis(1);
+        assertEquals(201, node.received.size());
+    }
+
+    @Test
     void activePolicySendsOnEveryLinkAndTheReceiverTakesOneCopy() {
         TestNode node = start(1, LinkPolicy.ACTIVE);
         TestNode peer = start(2, LinkPolicy.ACTIVE);

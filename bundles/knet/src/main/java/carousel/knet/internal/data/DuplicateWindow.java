@@ -8,7 +8,7 @@ import java.util.Arrays;
  * reassemblies.
  */
 public final class DuplicateWindow {
-    static final int SLOTS = 4096;
+    public static final int SLOTS = 4096;
 
     private static final int SLOT_MASK = SLOTS - 1;
     private static final int NUMBERS = 65_536;

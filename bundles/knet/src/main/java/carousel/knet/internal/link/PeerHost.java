@@ -28,6 +28,9 @@ public final class PeerHost {
      */
     private static final long LATE_PING_NANOS = 10_000_000_000L;
 
+    /** A ping that is only this many data packets behind was overtaken by them. */
+    private static final int MAX_OVERTAKING_PACKETS = 64;
+
     private static final long KEY_MISMATCH_NANOS = 60_000_000_000L;
 
     public final int id;
@@ -354,6 +357,8 @@ public final class PeerHost {
             boolean hasRestarted = sequence == 0 && (lastTimedSequence != 0 || hasExitedEarly);
             if (hasRestarted) {
                 restarted();
+            } else if (hasCounterFallen(sequence)) {
+                resetWindow(0);
             }
             lastTimedSequence = sequence;
             return hasRestarted;
@@ -368,6 +373,14 @@ public final class PeerHost {
         reassembly.expire(window.reference());
         window.moveTo(sequence);
         return false;
+    }
+
+    /** Returns whether a ping shows a restart whose first pings, with the sequence number 0, were lost. */
+    private boolean hasCounterFallen(int sequence) {
+        int behind = window.reference() - sequence;
+        return sequence < Math.min(lastTimedSequence, DuplicateWindow.SLOTS)
+                && behind > MAX_OVERTAKING_PACKETS
+                && behind < DuplicateWindow.SLOTS;
     }
 
     /** Returns whether a packet was delayed, given its time and the newest time seen, both on the peer's clock. */
