@@ -191,9 +191,12 @@ final class Router {
         return !hasAlternative || !link.pings.isSuspect();
     }
 
+    /** A link that has recently lost pings counts only once the failing one answers none at all. */
     private static boolean hasWorkingLinkOtherThan(Link failing, long now) {
         for (Link link : failing.host.links()) {
-            if (link != failing && link.canTakeOver(now) && link.pings.isWorking(now)) {
+            boolean isBetter =
+                    link.canTakeOver(now) || (failing.pings.isInOutage() && link.isUsable() && !link.isAvoided);
+            if (link != failing && isBetter && link.pings.isWorking(now)) {
                 return true;
             }
         }

@@ -153,6 +153,11 @@ public final class PingHistory {
                 && now - sentAt(unansweredCount() - 1) >= timeoutNanos() + FAILURE_DELAY_NANOS;
     }
 
+    /** Returns whether more pings in a row are unanswered than packet loss explains. */
+    public boolean isInOutage() {
+        return unansweredCount() >= OUTAGE_PINGS;
+    }
+
     /** Returns whether the last pings were answered in time. */
     public boolean isWorking(long now) {
         return timelyResponses >= RESPONSES_TO_WORK && !isOverdue(now);
