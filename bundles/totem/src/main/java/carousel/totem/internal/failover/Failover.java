@@ -185,6 +185,14 @@ public final class Failover {
         return isTokenHeartbeat && isMessageMissing;
     }
 
+    /** Returns whether a member keeps missing a message, and this node's path to it is lossy (protocol rule U-12). */
+    public boolean mayLoseRetransmissionTo(int nodeId) {
+        return isTokenHeartbeat
+                && isMessageStuck
+                && nodeId != context.nodeId
+                && peers.links().isLossy(nodeId);
+    }
+
     /** Records that this node has forwarded a token, or has released the one that it held. */
     public void tokenSent() {
         isTokenLate = false;

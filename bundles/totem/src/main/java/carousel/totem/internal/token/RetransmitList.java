@@ -23,8 +23,12 @@ final class RetransmitList {
         this.context = context;
     }
 
-    /** Retransmits the requested messages that this node has, up to {@code allowed}, and returns their number. */
-    int serve(ByteBuffer token, MessageWindow window, int allowed) {
+    /**
+     * Retransmits the requested messages that this node has, up to {@code allowed}, and returns their number.
+     *
+     * @param keepsOldest whether the next member should retransmit the oldest missing message too (protocol rule U-12)
+     */
+    int serve(ByteBuffer token, MessageWindow window, int allowed, boolean keepsOldest) {
         int entries = OrfToken.rtrEntries(token, 0);
         if (entries == 0) {
             return 0;
@@ -41,7 +45,8 @@ final class RetransmitList {
             if (frame != null) {
                 context.network.broadcast(frame.datagram(), false);
                 sent++;
-            } else {
+            }
+            if (frame == null || (keepsOldest && OrfToken.rtrSeq(token, 0, i) == OrfToken.aru(token, 0) + 1)) {
                 if (kept != i) {
                     token.put(OrfToken.rtrItem(0, kept), token, OrfToken.rtrItem(0, i), OrfToken.RTR_ITEM_LENGTH);
                 }

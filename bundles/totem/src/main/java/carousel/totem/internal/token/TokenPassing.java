@@ -188,7 +188,8 @@ public final class TokenPassing {
         timers.retransmission().tokenReceived(nowNanos);
         parking.tokenReceived(received, at, receivedLength, nowNanos);
         int allowed = flowControl.allowed(token, waiting);
-        int retransmitted = retransmitList.serve(token, window, allowed); // retransmit (protocol rule T-8)
+        boolean keepsOldest = failover.mayLoseRetransmissionTo(OrfToken.aruAddr(token, 0));
+        int retransmitted = retransmitList.serve(token, window, allowed, keepsOldest); // protocol rule T-8
         boolean isUrgent = context.isChangingRing() && failover.isTokenHeartbeat();
         retransmitList.request(token, window, isUrgent); // the messages that this node lacks (protocol rule T-9)
         int sent = send(token, window, allowed - retransmitted);
