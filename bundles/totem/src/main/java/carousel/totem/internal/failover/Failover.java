@@ -274,7 +274,8 @@ public final class Failover {
         longestPauseNanos = Math.max(longestPauseNanos, latenessNanos);
         quality.paused(latenessNanos);
         isTokenHeartbeat = mode.hasNoLegacyMember();
-        quality.update(isStalled(), isMessageStuck, membership.expectedMembers());
+        boolean mayLoseMessage = isMessageStuck && !gap.isFaultOfAnotherSender();
+        quality.update(isStalled() || isMessageStuck, mayLoseMessage, membership.expectedMembers());
         readReleases();
         peerTimes.update();
         readNewerRings();

@@ -120,6 +120,14 @@ final class MessageGap {
                 && peers.isMajority(witnesses());
     }
 
+    /** Returns whether a majority lacks another node's message, which this node's paths cannot explain. */
+    boolean isFaultOfAnotherSender() {
+        NodeSet lacking = peers.select(context.newMembers, id -> peers.note(id).gap() == Report.MISSING);
+        return isOpen()
+                && !isOwnMessage
+                && (isMissingHere ? peers.isMajorityWithSelf(lacking) : peers.isMajority(lacking));
+    }
+
     private NodeSet witnesses() {
         Report opposite = isMissingHere ? Report.RECEIVED : Report.MISSING;
         return peers.select(context.newMembers, id -> peers.note(id).gap() == opposite);

@@ -70,17 +70,17 @@ final class PathQuality {
     /**
      * Samples the paths.
      *
-     * @param isStalled whether the token is late or a ring is forming
-     * @param isStuck whether a message stays missing despite retransmissions
+     * @param isBlockedNow whether the token is late, a ring is forming or a message stays missing
+     * @param isStuck whether a message stays missing despite retransmissions, and this node's paths may be the cause
      * @param candidates the nodes that the ring still waits for
      */
-    void update(boolean isStalled, boolean isStuck, NodeSet candidates) {
+    void update(boolean isBlockedNow, boolean isStuck, NodeSet candidates) {
         ring.setTo(candidates);
         isMessageStuck = isStuck;
         if (!isBlocked) {
             deliveredWhenBlocked = context.highDelivered;
         }
-        isBlocked |= isStalled || isStuck;
+        isBlocked |= isBlockedNow;
         if (isBlamed) {
             peers.select(ring, id -> peers.links().isLossy(id) && peers.hasHeavyLoss(id))
                     .toList()
