@@ -103,12 +103,12 @@ public final class Failover {
         stayOut = context.newTimer(this::scheduleCheck);
         peers = new PeerMeasurements(context);
         faults = new FaultLog(context);
-        detector = new FailureDetector(context, peers);
+        peerTimes = new PeerTimes(context, peers);
+        detector = new FailureDetector(context, peers, peerTimes);
         quality = new PathQuality(context, peers);
         gap = new MessageGap(context, states, peers);
         quarantine = new Quarantine(context, peers, faults);
         mode = new DetectionMode(context, peers);
-        peerTimes = new PeerTimes(context, peers);
         mergeRules = new MergeRules(context, peers, mode, quarantine);
         readmission = new Readmission(context, peers);
         outages = new Outages(context, peers);

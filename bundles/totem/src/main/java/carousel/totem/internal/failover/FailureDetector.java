@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 final class FailureDetector {
     private final RingContext context;
     private final PeerMeasurements peers;
+    private final PeerTimes peerTimes;
 
     /** When each candidate that is not a member was first seen, by node id. */
     private final Map<Integer, Long> newcomerSinceNanos = new HashMap<>();
@@ -19,9 +20,10 @@ final class FailureDetector {
     /** The members whose latest note announced fast eviction. A restart deletes the note, but not this entry. */
     private NodeSet fastMembers = new NodeSet();
 
-    FailureDetector(RingContext context, PeerMeasurements peers) {
+    FailureDetector(RingContext context, PeerMeasurements peers, PeerTimes peerTimes) {
         this.context = context;
         this.peers = peers;
+        this.peerTimes = peerTimes;
     }
 
     /** Records which members allow fast eviction, and which candidates are new. Call it before each {@link #failed}. */
@@ -109,8 +111,12 @@ final class FailureDetector {
     /** Returns the silence at which a peer is evicted. It is longer if the peer has a longer eviction time. */
     private long evictionNanos(int nodeId) {
         long theirs = TimeUnit.MILLISECONDS.toNanos(peers.note(nodeId).evictionMillis());
-        return peers.timing().silenceNanos()
-                + Math.max(0, theirs - peers.timing().evictionNanos());
+        return silenceNanos(Math.max(theirs, peers.timing().evictionNanos()));
+    }
+
+    /** Returns the silence that leads to an eviction with this eviction time. */
+    private long silenceNanos(long evictionNanos) {
+        return peers.timing().silenceNanos() - peers.timing().evictionNanos() + evictionNanos;
     }
 
     /**
@@ -119,7 +125,11 @@ final class FailureDetector {
      * @param pausedNanos how long this node has recently been paused. Its packets may have been waiting as long again
      */
     boolean isIsolated(NodeSet candidates, boolean hasLostLease, long pausedNanos) {
-        NodeSet silent = peers.select(context.members, id -> mayHaveEvictedThisNode(id, pausedNanos));
+        // The members may have restarted with the shortest times of the cluster, which the lease has too.
+        long shortestNanos = silenceNanos(peerTimes.shortestEvictionNanos());
+        NodeSet silent = peers.select(
+                context.members,
+                id -> mayHaveEvictedThisNode(id, hasLostLease ? shortestNanos : evictionNanos(id), pausedNanos));
         if (peers.isMajority(silent)) {
             return true;
         }
@@ -131,9 +141,8 @@ final class FailureDetector {
     }
 
     /** A member whose reports still arrive may only be overloaded, unless they show this node as silent too. */
-    private boolean mayHaveEvictedThisNode(int nodeId, long pausedNanos) {
+    private boolean mayHaveEvictedThisNode(int nodeId, long limitNanos, long pausedNanos) {
         Connectivity links = peers.links();
-        long limitNanos = evictionNanos(nodeId);
         // The member's silence timer has kept running while its report was delayed.
         long reportedNanos = links.reportedUnansweredNanos(nodeId, context.nodeId) + links.noteDelayNanos(nodeId);
         return links.unansweredNanos(nodeId) >= limitNanos

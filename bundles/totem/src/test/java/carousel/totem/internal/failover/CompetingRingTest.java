@@ -12,7 +12,8 @@ class CompetingRingTest {
     private static final NodeSet ALL = LeaseNode.nodes(1, 2, 3);
 
     private final LeaseNode node = LeaseNode.inRing(3);
-    private final FailureDetector detector = new FailureDetector(node.context, new PeerMeasurements(node.context));
+    private final FailureDetector detector =
+            new FailureDetector(node.context, new PeerMeasurements(node.context), node.peerTimes());
 
     @BeforeEach
     void commitARingWhoseSequenceAPeerHasInstalled() {
