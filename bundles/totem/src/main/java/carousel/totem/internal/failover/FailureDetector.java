@@ -44,13 +44,17 @@ final class FailureDetector {
     }
 
     /**
-     * Returns whether a non-member has only just become a candidate. Its silence may then date from before it started,
-     * because another node can name it before its first response arrives here.
+     * Returns whether a non-member has only just become a candidate, and has not responded since. Its silence may then
+     * date from before it started, because another node can name it before its first response arrives here.
      */
     private boolean isNewcomer(int nodeId) {
         Long sinceNanos = newcomerSinceNanos.get(nodeId);
-        return sinceNanos != null
-                && context.loop.nanoTime() - sinceNanos < peers.timing().tokenNanos();
+        if (sinceNanos == null) {
+            return false;
+        }
+        long candidateNanos = context.loop.nanoTime() - sinceNanos;
+        return candidateNanos < peers.timing().tokenNanos()
+                && peers.links().unansweredWallNanos(nodeId) >= candidateNanos;
     }
 
     /**

@@ -48,6 +48,7 @@ public final class LeaseNode implements LeaseKeeper.Owner, TotemListener, TotemN
     public final Set<Integer> failed = new HashSet<>();
     public final Map<Integer, PeerKind> kinds = new HashMap<>();
     public final List<Integer> pings = new ArrayList<>();
+    public final Map<Integer, Long> silenceMillisById = new HashMap<>();
     public long silenceMillis;
     public boolean isOperational = true;
     public int releases;
@@ -236,7 +237,12 @@ public final class LeaseNode implements LeaseKeeper.Owner, TotemListener, TotemN
 
     @Override
     public long unansweredNanos(int hostId) {
-        return TimeUnit.MILLISECONDS.toNanos(silenceMillis);
+        return TimeUnit.MILLISECONDS.toNanos(silenceMillisById.getOrDefault(hostId, silenceMillis));
+    }
+
+    @Override
+    public long unansweredWallNanos(int hostId) {
+        return unansweredNanos(hostId);
     }
 
     @Override
