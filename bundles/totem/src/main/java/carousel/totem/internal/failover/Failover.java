@@ -82,6 +82,7 @@ public final class Failover {
     /** Set from the moment that this node leaves a ring because of its paths, until it is in a majority again. */
     private boolean hasLeftForItsPaths;
 
+    private final NodeSet abandonedMembers = new NodeSet();
     private long abandonedRingSequence;
     private long checkedNanos;
 
@@ -386,6 +387,8 @@ public final class Failover {
         faults.add(context.nodeId, Kind.ISOLATED, "leaves the ring: " + evidence);
         hasLeftForItsPaths = true;
         quality.reset();
+        abandonedMembers.setTo(context.newMembers);
+        abandonedMembers.addAll(context.members);
         abandonedRingSequence = context.ringId.sequence();
         membership.sendLeave();
         states.withdraw();
@@ -492,12 +495,16 @@ public final class Failover {
 
     /** Returns whether a join message may be processed (protocol rules U-5, U-6, U-8, Q-4). */
     public boolean admitsJoin(int sender, boolean isCandidate, NodeSet proc, NodeSet failed) {
-        // The ring that this node has left lists it only because it has not noticed that yet.
-        boolean isInvitation = proc.contains(context.nodeId)
-                && !failed.contains(context.nodeId)
-                && !(hasLeftForItsPaths
-                        && Long.compareUnsigned(peers.note(sender).ringSequence(), abandonedRingSequence) <= 0);
+        boolean isInvitation =
+                proc.contains(context.nodeId) && !failed.contains(context.nodeId) && !isInAbandonedRing(sender);
         return isCandidate || (!mergeRules.isBusyEvicting(proc, failed) && admits(sender, isInvitation));
+    }
+
+    /** The ring that this node has left lists it only because it has not noticed that yet. */
+    private boolean isInAbandonedRing(int nodeId) {
+        return hasLeftForItsPaths
+                && abandonedMembers.contains(nodeId)
+                && Long.compareUnsigned(peers.note(nodeId).ringSequence(), abandonedRingSequence) <= 0;
     }
 
     /**
