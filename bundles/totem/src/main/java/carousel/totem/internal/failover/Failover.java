@@ -54,6 +54,7 @@ public final class Failover {
     private final MergeRules mergeRules;
     private final FaultLog faults;
     private final FailureDetector detector;
+    private final Accusers accusers;
     private final PathQuality quality;
     private final MessageGap gap;
     private final Quarantine quarantine;
@@ -111,6 +112,7 @@ public final class Failover {
         quarantine = new Quarantine(context, peers, faults);
         mode = new DetectionMode(context, peers);
         mergeRules = new MergeRules(context, peers, mode, quarantine);
+        accusers = new Accusers(context, peers, mode);
         readmission = new Readmission(context, peers);
         outages = new Outages(context, peers);
         departures = new Departures(context, peers, faults, detector, outages, gap, readmission);
@@ -148,6 +150,10 @@ public final class Failover {
 
     public MergeRules mergeRules() {
         return mergeRules;
+    }
+
+    public Accusers accusers() {
+        return accusers;
     }
 
     public boolean isTokenHeartbeat() {
@@ -432,6 +438,7 @@ public final class Failover {
         visitsUntilSettled = context.members.size() > 1 ? VISITS_TO_SETTLE : 0;
         isTokenHeartbeat = mode.hasNoLegacyMember();
         detector.installed();
+        accusers.installed();
         readmission.installed();
         departures.record(left, lost, hasLeftForItsPaths);
         gap.installed();
@@ -505,16 +512,6 @@ public final class Failover {
         return hasLeftForItsPaths
                 && abandonedMembers.contains(nodeId)
                 && Long.compareUnsigned(peers.note(nodeId).ringSequence(), abandonedRingSequence) <= 0;
-    }
-
-    /**
-     * Returns whether a member has formed another ring since, so that its accusations count as those of a non-member
-     * (protocol rule U-7). After an outage, its join message can arrive before its note.
-     */
-    public boolean hasMovedOn(int nodeId, long joinRingSequence) {
-        return mode.isFast()
-                && Long.compareUnsigned(joinRingSequence, context.ringId.sequence()) > 0
-                && (detector.hasLeft(nodeId) || outages.wasSilent(nodeId));
     }
 
     /**

@@ -224,6 +224,7 @@ public final class Gathering {
             leaseKeeper.released(sender, ringSequence);
         }
         if (isOutdatedAccusation(sender, ringSequence)
+                || (!isLeave && failover.accusers().awaitsNote(sender, ringSequence, theirFailed, failed))
                 || !isToBeProcessed(sender, ringSequence)
                 || !failover.admitsJoin(sender, proc.contains(sender), theirProc, theirFailed)) {
             return;
@@ -348,7 +349,7 @@ public final class Gathering {
         }
         if (theirFailed.contains(context.nodeId)) {
             failed.add(sender);
-        } else if (context.members.contains(sender) && !failover.hasMovedOn(sender, theirRingSequence)) {
+        } else if (context.members.contains(sender) && !failover.accusers().hasMovedOn(sender, theirRingSequence)) {
             failed.addAll(theirFailed);
         } else if (failover.mergeRules().dropsAccuser(candidates(), theirFailed)) {
             failed.add(sender);
