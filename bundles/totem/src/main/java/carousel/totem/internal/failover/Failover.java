@@ -54,6 +54,7 @@ public final class Failover {
     private final MergeRules mergeRules;
     private final FaultLog faults;
     private final FailureDetector detector;
+    private final LateMembers lateMembers;
     private final Accusers accusers;
     private final PathQuality quality;
     private final MessageGap gap;
@@ -112,6 +113,7 @@ public final class Failover {
         quarantine = new Quarantine(context, peers, faults);
         mode = new DetectionMode(context, peers);
         mergeRules = new MergeRules(context, peers, mode, quarantine);
+        lateMembers = new LateMembers(context, peers, detector, mode);
         accusers = new Accusers(context, peers, mode);
         readmission = new Readmission(context, peers);
         outages = new Outages(context, peers);
@@ -150,6 +152,10 @@ public final class Failover {
 
     public MergeRules mergeRules() {
         return mergeRules;
+    }
+
+    public LateMembers lateMembers() {
+        return lateMembers;
     }
 
     public Accusers accusers() {
@@ -344,6 +350,7 @@ public final class Failover {
     private void updateMembership(long nowNanos) {
         NodeSet candidates = membership.expectedMembers();
         detector.track(candidates);
+        lateMembers.update(candidates);
         if (isStalled()) {
             outages.update(candidates);
         } else {
@@ -369,8 +376,8 @@ public final class Failover {
             return;
         }
         NodeSet failed = detector.withdrawn(ring, candidates);
-        if (failed.isEmpty() && mode.isFast() && isStalled() && steadyNanos >= timing().steadyNanos()) {
-            failed = detector.failed(candidates);
+        if (failed.isEmpty() && isStalled() && steadyNanos >= timing().steadyNanos()) {
+            failed = mode.isFast() ? detector.failed(candidates) : lateMembers.overdue(candidates);
         }
         if (!failed.isEmpty()) {
             membership.fail(failed, GatherReason.MEMBERS_UNRESPONSIVE);
@@ -512,25 +519,6 @@ public final class Failover {
         return hasLeftForItsPaths
                 && abandonedMembers.contains(nodeId)
                 && Long.compareUnsigned(peers.note(nodeId).ringSequence(), abandonedRingSequence) <= 0;
-    }
-
-    /**
-     * Returns whether a candidate that has not agreed in time gets another round, because it may only be overloaded
-     * (protocol rule U-10). With fast eviction, all members together decide whether it has failed.
-     */
-    public boolean isOnlyLate(int nodeId) {
-        return isEnabled()
-                && context.members.contains(nodeId)
-                && !detector.hasLeft(nodeId)
-                && (mode.isFast() || detector.isWithinEvictionTime(nodeId));
-    }
-
-    /**
-     * Returns whether a peer is unresponsive, but not yet for the eviction time. A pause of either node can then explain
-     * a missed round, so that round does not count (protocol rule U-10).
-     */
-    public boolean isBrieflySilent(int nodeId) {
-        return !peers.isResponsive(nodeId) && detector.isWithinEvictionTime(nodeId);
     }
 
     /** Records whether the quorum service counts enough votes in the installed ring. */

@@ -30,9 +30,6 @@ public final class Gathering {
      */
     private static final int CANDIDATES_PER_JOIN_INTERVAL = 6;
 
-    /** How many further rounds a member gets to agree while it still answers probes (protocol rule U-10). */
-    private static final int EXTRA_ROUNDS = 2;
-
     private final RingContext context;
     private final RingTransitions states;
     private final Failover failover;
@@ -64,9 +61,6 @@ public final class Gathering {
      * the others agree to exclude it.
      */
     private boolean failedToReceive;
-
-    /** How many rounds each candidate has missed since the last commit, by node id. */
-    private final Map<Integer, Integer> missedRounds = new HashMap<>();
 
     public Gathering(
             RingContext context,
@@ -103,7 +97,7 @@ public final class Gathering {
         joinTimer.cancel();
         consensusTimer.cancel();
         delayedJoin.cancel();
-        missedRounds.clear();
+        failover.lateMembers().committed();
         gate.reset();
     }
 
@@ -395,16 +389,7 @@ public final class Gathering {
     /** Marks every candidate that has not agreed as failed and starts a new round (protocol rule G-6). */
     private void failUnresponsiveCandidates() {
         context.statistics.count(RingCounter.CONSENSUS_TIMEOUTS);
-        for (int i = 0; i < proc.size(); i++) {
-            int nodeId = proc.get(i);
-            if (!consensus.contains(nodeId)) {
-                int rounds = missedRounds.getOrDefault(nodeId, 0) + (failover.isBrieflySilent(nodeId) ? 0 : 1);
-                missedRounds.put(nodeId, rounds);
-                if (rounds > EXTRA_ROUNDS || !failover.isOnlyLate(nodeId)) {
-                    failed.add(nodeId);
-                }
-            }
-        }
+        failed.addAll(failover.lateMembers().roundEnded(candidates(), consensus));
         states.gather(GatherReason.CONSENSUS_TIMEOUT);
     }
 

@@ -241,4 +241,31 @@ class FailoverTest {
         assertEquals(List.of(), cluster.node(1).rings);
         assertBetween(500, 5500, cluster.millisUntilSize(1, 2));
     }
+
+    @Test
+    void U10_roundInWhichThisNodeHasPausedDoesNotCount() {
+        TestCluster cluster = new TestCluster(2);
+        cluster.node(1).rings.clear();
+        cluster.node(2).areDatagramsLost = true;
+        awaitConsensusTimeouts(cluster, 2);
+
+        cluster.node(1).isPaused = true;
+        cluster.runMillis(1000);
+        cluster.node(1).isPaused = false;
+        awaitConsensusTimeouts(cluster, 3);
+
+        assertEquals(List.of(), cluster.node(1).rings);
+    }
+
+    /** Such a ring has no lease, so the node is quorate until it installs another ring. */
+    @Test
+    void U10_isolatedNodeLeavesARingWithADaemonAtTheEvictionTime() {
+        TestCluster cluster = new TestCluster(3, 3);
+        cluster.makeTolerant(1, 2);
+        cluster.runMillis(1000);
+
+        cluster.node(1).isCut = true;
+
+        assertBetween(3650 + 4380, 3650 + 4380 + 400, cluster.millisUntilSize(1, 1));
+    }
 }
