@@ -16,8 +16,7 @@ public final class PathFaults {
         CUT
     }
 
-    /** The range of the delay of one packet. */
-    public record Delay(long minNanos, long maxNanos) {}
+    private record Delay(long minNanos, long maxNanos) {}
 
     private final Map<Integer, Integer> sides = new HashMap<>();
     private final Set<Long> cuts = new HashSet<>();
@@ -105,11 +104,6 @@ public final class PathFaults {
     /** Delays each packet to or from a node by a random time in the range, which also reorders them. */
     public void slowDown(int nodeId, long minNanos, long maxNanos) {
         slowNodes.put(nodeId, new Delay(minNanos, maxNanos));
-    }
-
-    /** Returns the delays that {@link #slowDown} has set, by node id. */
-    public Map<Integer, Delay> slowNodes() {
-        return Map.copyOf(slowNodes);
     }
 
     /** Removes partitions, cuts and firewalls, and reconnects unplugged links. */

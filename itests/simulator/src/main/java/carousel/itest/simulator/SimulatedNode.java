@@ -245,11 +245,6 @@ public final class SimulatedNode implements TotemListener {
         return loop.isPaused() || loop.hasBacklog();
     }
 
-    /** Returns whether the node runs its timers, which it also does during a backlog. */
-    public boolean areTimersRunning() {
-        return !loop.isPaused();
-    }
-
     /** Steps what the node's clock shows; timers go on as if nothing had happened. */
     public void stepClockMillis(long millis) {
         loop.stepClock(millis * 1_000_000);

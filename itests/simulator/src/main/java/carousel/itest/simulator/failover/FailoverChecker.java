@@ -7,7 +7,6 @@ import carousel.api.totem.RingId;
 import carousel.api.totem.RingState;
 import carousel.api.totem.TotemSettings;
 import carousel.itest.simulator.LinkLayer;
-import carousel.itest.simulator.PathFaults.Delay;
 import carousel.itest.simulator.RunObserver;
 import carousel.itest.simulator.SimulatedNode;
 import carousel.itest.simulator.Simulation;
@@ -19,8 +18,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /** Checks the properties of failure detection that concern rings and deliveries: W-1 to W-5, W-7 and W-9. */
 public final class FailoverChecker implements RunObserver {
@@ -28,12 +25,6 @@ public final class FailoverChecker implements RunObserver {
 
     /** A node that loses messages first gives the link layer this long to lower its MTU (protocol rule Q-7). */
     private static final long MTU_ADAPTATION_MILLIS = 2000;
-
-    /** A member stays in the ring if its round trip is below this time or T / 6 (protocol rule Q-2). */
-    private static final long HEALTHY_ROUND_TRIP_MILLIS = 500;
-
-    /** How often the token passes each member from the first join message until the next delivery. */
-    private static final int ROTATIONS_PER_RING_CHANGE = 10;
 
     /** A node that a majority ring has left out, and that still has an older majority ring. */
     private record Straggler(SimulatedNode node, RingId oldRing, ConfigurationChange newRing, long sinceMillis) {}
@@ -216,8 +207,7 @@ public final class FailoverChecker implements RunObserver {
                 : evictionMillis;
         // A filter shows only while the token rotates, so its detection begins after the failover for another fault.
         long filterMillis = simulation.network.paths.hasMessageFilter() && history.hadTokenLoss() ? detectionMillis : 0;
-        long maxStallMillis =
-                history.onSlowestClockMillis(detectionMillis + evictionMillis + filterMillis) + slowNodesMillis();
+        long maxStallMillis = history.onSlowestClockMillis(detectionMillis + evictionMillis + filterMillis);
         if (stallMillis > maxStallMillis
                 && !layer.isMixed()
                 && !history.healthyThroughout().isEmpty()) {
@@ -230,25 +220,6 @@ public final class FailoverChecker implements RunObserver {
                     "W-4: nodes %s have been a healthy majority for %d ms, but no majority delivers messages",
                     ids(healthy), maxRecoveryMillis());
         }
-    }
-
-    /**
-     * Returns how much longer a stall may last because of slow nodes. One that the protocol keeps delays each rotation
-     * of a ring change. Any other must learn that it is slow, and tell the others, before they can release its lease.
-     */
-    private long slowNodesMillis() {
-        long healthyMillis =
-                history.onSlowestClockMillis(Math.max(HEALTHY_ROUND_TRIP_MILLIS, layer.baseTokenMillis() / 6));
-        long millis = 0;
-        for (Map.Entry<Integer, Delay> slow :
-                simulation.network.paths.slowNodes().entrySet()) {
-            boolean isKept = majority.contains(slow.getKey())
-                    && TimeUnit.NANOSECONDS.toMillis(2 * slow.getValue().minNanos()) < healthyMillis;
-            int roundTrips = isKept && history.hadTokenLoss() ? ROTATIONS_PER_RING_CHANGE : 1;
-            millis += roundTrips
-                    * TimeUnit.NANOSECONDS.toMillis(2 * slow.getValue().maxNanos());
-        }
-        return millis;
     }
 
     /** The links come up within one token timeout. Two attempts to form a ring may then fail. */

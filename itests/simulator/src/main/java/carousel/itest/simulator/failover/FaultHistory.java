@@ -54,7 +54,6 @@ final class FaultHistory {
     private final FaultGraph restarts;
 
     private final Interruptions interruptions;
-    private final Backlogs backlogs;
     private final long[] totalPauseMillis;
     private final BitSet longPauses = new BitSet();
     private final BitSet suspended = new BitSet();
@@ -106,7 +105,6 @@ final class FaultHistory {
         recorded = new FaultGraph(votes);
         restarts = new FaultGraph(votes);
         interruptions = new Interruptions(votes);
-        backlogs = new Backlogs(nodes);
         for (int node = 0; node < nodes.size(); node++) {
             indexes.put(nodes.get(node).id(), node);
             restarts.addNode(node);
@@ -163,8 +161,6 @@ final class FaultHistory {
 
     private void updateNodes() {
         long now = simulation.nowMillis();
-        long maxPauseMillis = onFastestClockMillis(toleratedPauseMillis) - RESUME_MILLIS;
-        backlogs.update(now);
         for (int i = 0; i < nodes.size(); i++) {
             SimulatedNode node = nodes.get(i);
             boolean isStopped = !node.isRunning() || node.isLeaving();
@@ -179,16 +175,14 @@ final class FaultHistory {
                 suspended.set(i);
                 renewingUntilMillis[i] = now + RENEWAL_MILLIS;
             }
-            if (backlogs.observedSilenceMillis(i) > maxPauseMillis) {
-                longPauses.set(i);
-            }
             if (node.isPaused() && pausedSinceMillis[i] == NEVER) {
                 pausedSinceMillis[i] = now;
                 isOutdated = true;
             } else if (!node.isPaused() && pausedSinceMillis[i] != NEVER) {
                 long millis = now - pausedSinceMillis[i];
                 totalPauseMillis[i] += Math.max(1, millis);
-                longPauses.set(i, longPauses.get(i) || millis > maxPauseMillis);
+                longPauses.set(
+                        i, longPauses.get(i) || millis > onFastestClockMillis(toleratedPauseMillis) - RESUME_MILLIS);
                 pausedSinceMillis[i] = NEVER;
                 isOutdated = true;
             }
