@@ -11,9 +11,11 @@ import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.ApplicationStatus.State;
 import carousel.api.sam.Health;
+import carousel.service.sam.internal.config.ApplicationKeys;
 import carousel.service.sam.internal.config.SamConfiguration;
 import carousel.service.sam.internal.host.ExitReport;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -136,6 +138,42 @@ class HostTroubleTest {
     void checkThatWaitsForAThreadDoesNotCountEither() {
         machine.isHealthy = true;
         configure(FIRST.withHealth(new Health.Command(List.of("check")), 1000));
+        machine.probeMillis = 100_000;
+        machine.lacksThreads = true;
+        machine.loop.advanceMillis(50_000);
+        assertEquals(List.of(), machine.signals);
+        assertEquals(List.of("application_unchecked"), problemKinds());
+    }
+
+    @Test
+    void checkThatWasJustSubmittedDoesNotExcuseAFailedOne() {
+        machine.isHealthy = true;
+        machine.probeMillis = 10;
+        configure(FIRST.withHealth(new Health.Command(List.of("check")), 1000));
+        machine.loop.advanceMillis(100);
+        machine.isHealthy = false;
+        machine.probeMillis = 50;
+        machine.lacksThreads = true; // the deadline expires 10 ms after the third check was submitted
+        machine.loop.advanceMillis(1000);
+        assertEquals("passed no health check for 1000 ms (last result: HTTP status 503)", status().lastFailure());
+    }
+
+    @Test
+    void shortageOfThreadsAfterAFailedCheckExtendsTheStartTimeout() {
+        configure(ApplicationKeys.parse(
+                Map.of(
+                        "name",
+                        "app",
+                        "command",
+                        "first",
+                        "health",
+                        "command check",
+                        "interval",
+                        "1000",
+                        "start_timeout",
+                        "5000"),
+                (mainClass, classPath, options) -> List.of(mainClass)));
+        machine.loop.advanceMillis(1000);
         machine.probeMillis = 100_000;
         machine.lacksThreads = true;
         machine.loop.advanceMillis(50_000);

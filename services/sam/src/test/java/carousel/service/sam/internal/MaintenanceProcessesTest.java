@@ -104,9 +104,33 @@ class MaintenanceProcessesTest {
         assertEquals(State.RUNNING, node.status().state());
         CompletableFuture<?> unfrozen = node.begin(Action.UNFREEZE);
         node.await(() -> !first.isAlive());
-        assertFalse(unfrozen.isDone());
+        assertFalse(unfrozen.isDone(), () -> "The request has ended: " + unfrozen.join());
         Files.delete(sick);
         unfrozen.join();
+    }
+
+    @Test
+    void unhealthyFrozenSingletonStaysUnhealthyWhileItsCheckCannotRun() throws Exception {
+        Path sick = directory.resolve("sick");
+        Path missing = directory.resolve("missing");
+        node.configure(
+                prints("up"),
+                SINGLETON,
+                "interval: 2000",
+                "health: command sh -c 'test -e " + missing + " && exit 127; test ! -e " + sick + "'");
+        awaitOutput("up");
+        awaitPhase(Phase.RUNNING);
+        node.request(Action.FREEZE);
+        Files.createFile(sick);
+        awaitPhase(Phase.UNHEALTHY);
+        Files.createFile(missing);
+        node.await(() -> problemKinds().contains("application_unchecked"));
+        node.submit(supervisor -> assertEquals(
+                        Phase.UNHEALTHY, supervisor.find("app").progress("").phase()))
+                .join();
+        Files.delete(sick);
+        Files.delete(missing);
+        awaitPhase(Phase.RUNNING);
     }
 
     private void awaitPhase(Phase phase) throws Exception {

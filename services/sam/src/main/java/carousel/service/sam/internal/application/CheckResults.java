@@ -26,6 +26,11 @@ final class CheckResults {
         }
     }
 
+    /** Returns whether the last check that ran has failed. */
+    boolean hasFailed() {
+        return !lastFailure.isEmpty();
+    }
+
     /**
      * Returns the last result as a suffix for a message, or an empty string if there is none.
      *

@@ -355,6 +355,10 @@ public final class Instance {
 
     private void resetDeadline(long millis) {
         failsWhileFrozen = false;
+        startDeadline(millis);
+    }
+
+    private void startDeadline(long millis) {
         if (settings.intervalMillis() > 0) {
             deadline.start(TimeUnit.MILLISECONDS.toNanos(millis));
         }
@@ -382,7 +386,7 @@ public final class Instance {
         }
         owner.statusPublisher().recordActivity(); // or the watchdog would reset the machine
         if (isMonitored) {
-            beat();
+            startDeadline(settings.intervalMillis());
         } else {
             awaitStart();
         }
@@ -451,7 +455,7 @@ public final class Instance {
             owner.statusPublisher().recordActivity(); // or the watchdog would reset the machine
             deadline.start(TimeUnit.MILLISECONDS.toNanos(
                     wasReady ? settings.intervalMillis() : settings.startTimeoutMillis()));
-        } else if (isProbing && context.probes().isWaitingForThread()) {
+        } else if (lacksThreadForCheck()) {
             checkNotRun("the node cannot start a thread");
         } else {
             String symptom = wasReady
@@ -461,6 +465,17 @@ public final class Instance {
             long unitMillis = settings.unit().isEmpty() ? 0 : settings.stopTimeoutMillis();
             fail(symptom + results.suffix(isProbing), Math.max(warningMillis(), unitMillis));
         }
+    }
+
+    /**
+     * Returns whether a shortage of threads explains the missing result. Each check waits briefly for its thread, and the
+     * deadline usually expires just after one was submitted, so a brief wait does not excuse a failed check.
+     */
+    private boolean lacksThreadForCheck() {
+        long briefNanos = TimeUnit.MILLISECONDS.toNanos(settings.intervalMillis()) / PROBES_PER_INTERVAL;
+        return isProbing
+                && context.probes().isWaitingForThread()
+                && (!results.hasFailed() || loop.nanoTime() - probedNanos >= briefNanos);
     }
 
     /** Returns the time between the warning signal and SIGKILL, which is one interval in libsam. */
