@@ -53,6 +53,7 @@ public final class Failover {
     private final PeerTimes peerTimes;
     private final MergeRules mergeRules;
     private final FaultLog faults;
+    private final RelayRange relayRange;
     private final FailureDetector detector;
     private final LateMembers lateMembers;
     private final Accusers accusers;
@@ -107,11 +108,12 @@ public final class Failover {
         peers = new PeerMeasurements(context);
         faults = new FaultLog(context);
         peerTimes = new PeerTimes(context, peers);
-        detector = new FailureDetector(context, peers, peerTimes);
+        mode = new DetectionMode(context, peers);
+        relayRange = new RelayRange(context, peers, mode);
+        detector = new FailureDetector(context, peers, peerTimes, relayRange);
         quality = new PathQuality(context, peers);
         gap = new MessageGap(context, states, peers);
         quarantine = new Quarantine(context, peers, faults);
-        mode = new DetectionMode(context, peers);
         mergeRules = new MergeRules(context, peers, mode, quarantine);
         lateMembers = new LateMembers(context, peers, detector, mode);
         accusers = new Accusers(context, peers, mode);
@@ -160,6 +162,10 @@ public final class Failover {
 
     public Accusers accusers() {
         return accusers;
+    }
+
+    public RelayRange relayRange() {
+        return relayRange;
     }
 
     public boolean isTokenHeartbeat() {

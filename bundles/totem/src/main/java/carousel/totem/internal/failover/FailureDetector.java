@@ -13,6 +13,7 @@ final class FailureDetector {
     private final RingContext context;
     private final PeerMeasurements peers;
     private final PeerTimes peerTimes;
+    private final RelayRange relayRange;
 
     /** When each candidate that is not a member was first seen, by node id. */
     private final Map<Integer, Long> newcomerSinceNanos = new HashMap<>();
@@ -20,10 +21,11 @@ final class FailureDetector {
     /** The members whose latest note announced fast eviction. A restart deletes the note, but not this entry. */
     private NodeSet fastMembers = new NodeSet();
 
-    FailureDetector(RingContext context, PeerMeasurements peers, PeerTimes peerTimes) {
+    FailureDetector(RingContext context, PeerMeasurements peers, PeerTimes peerTimes, RelayRange relayRange) {
         this.context = context;
         this.peers = peers;
         this.peerTimes = peerTimes;
+        this.relayRange = relayRange;
     }
 
     /** Records which members allow fast eviction, and which candidates are new. Call it before each {@link #failed}. */
@@ -83,8 +85,11 @@ final class FailureDetector {
 
     private boolean isConfirmedSilent(int suspect, NodeSet observers) {
         long limitNanos = evictionNanos(suspect);
-        return peers.links().unansweredNanos(suspect) >= limitNanos
-                && reportingSilence(observers, suspect, limitNanos).size() == observers.size();
+        if (peers.links().unansweredNanos(suspect) < limitNanos) {
+            return false;
+        }
+        NodeSet confirming = reportingSilence(observers, suspect, limitNanos);
+        return confirming.size() == observers.size() || relayRange.isBeyondRange(suspect, observers, confirming);
     }
 
     /**

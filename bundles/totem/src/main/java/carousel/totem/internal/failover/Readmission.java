@@ -33,6 +33,9 @@ final class Readmission {
         /** Whether the node left a ring that stayed quorate, so that this node may request its quarantine. */
         boolean isJudged;
 
+        /** Whether only some members could reach the node when it was separated (protocol rule U-13). */
+        boolean wasPartlyReachable;
+
         /** Why this node requests the quarantine, or null if it does not. */
         @Nullable
         Reason reason;
@@ -78,6 +81,7 @@ final class Readmission {
         history.isSeparated = true;
         history.separatedNanos = nowNanos;
         history.isJudged = stayedQuorate;
+        history.wasPartlyReachable = stayedQuorate && peers.isResponsive(nodeId) && isSilentForAMember(nodeId);
         history.unreachableNanos = nowNanos;
         history.reachableNanos = nowNanos;
         history.unhealthyNanos = nowNanos;
@@ -89,6 +93,12 @@ final class Readmission {
             history.wasEvicted = true;
             history.evictedNanos = nowNanos;
         }
+    }
+
+    private boolean isSilentForAMember(int nodeId) {
+        return !peers.select(context.members, peers::isResponsive)
+                .allMatch(id -> peers.links().reportedUnansweredNanos(id, nodeId)
+                        < peers.timing().silenceNanos());
     }
 
     /** Records that a node which has just been {@linkplain #separated separated} had declared "failed to receive". */
@@ -192,6 +202,9 @@ final class Readmission {
         if (history != null
                 && history.isSeparated
                 && (history.reason == Reason.LOSES_MESSAGES || hasLeftForLostMessages(nodeId, history))) {
+            return false;
+        }
+        if (history != null && history.isSeparated && history.wasPartlyReachable && isSilentForAMember(nodeId)) {
             return false;
         }
         // Under heavy loss, a path looks healthy now and then.

@@ -216,6 +216,9 @@ public final class Gathering {
         context.recordRingSequence(ringSequence);
         if (isLeave) {
             leaseKeeper.released(sender, ringSequence);
+        } else if (isCandidate(sender) && failover.relayRange().isEvictedBy(sender, ringSequence, theirFailed)) {
+            states.withdraw();
+            return;
         }
         if (isOutdatedAccusation(sender, ringSequence)
                 || (!isLeave && failover.accusers().awaitsNote(sender, ringSequence, theirFailed, failed))

@@ -12,8 +12,12 @@ class CompetingRingTest {
     private static final NodeSet ALL = LeaseNode.nodes(1, 2, 3);
 
     private final LeaseNode node = LeaseNode.inRing(3);
-    private final FailureDetector detector =
-            new FailureDetector(node.context, new PeerMeasurements(node.context), node.peerTimes());
+    private final PeerMeasurements peers = new PeerMeasurements(node.context);
+    private final FailureDetector detector = new FailureDetector(
+            node.context,
+            peers,
+            node.peerTimes(),
+            new RelayRange(node.context, peers, new DetectionMode(node.context, peers)));
 
     @BeforeEach
     void commitARingWhoseSequenceAPeerHasInstalled() {

@@ -14,7 +14,11 @@ class NewCandidateTest {
 
     private final LeaseNode node = new LeaseNode(3);
     private final PeerMeasurements peers = new PeerMeasurements(node.context);
-    private final FailureDetector detector = new FailureDetector(node.context, peers, node.peerTimes());
+    private final FailureDetector detector = new FailureDetector(
+            node.context,
+            peers,
+            node.peerTimes(),
+            new RelayRange(node.context, peers, new DetectionMode(node.context, peers)));
 
     @BeforeEach
     void waitForBothNodes() {
