@@ -104,15 +104,27 @@ final class PathQuality {
                 && !peers.hadPlannedOutage(nodeId);
     }
 
-    /** Returns whether another member is silent for a third one with good paths too, which would block delivery by itself. */
+    /**
+     * Returns whether another member's silence would block delivery by itself. That ends when its eviction is due and a
+     * majority remains without both nodes, because the eviction then waits only for this node (protocol rule U-2).
+     */
     private boolean isAnotherMemberSilent() {
+        NodeSet silent = silentFor(peers.timing().responsiveNanos());
+        return !silent.isEmpty()
+                && !(silentFor(peers.timing().silenceNanos()).containsAll(silent)
+                        && peers.isMajority(peers.select(ring, id -> !silent.contains(id))));
+    }
+
+    /** Returns the unresponsive members that a third one with good paths reports as silent for this long. */
+    private NodeSet silentFor(long silenceNanos) {
         Connectivity links = peers.links();
-        long limitNanos = peers.timing().responsiveNanos();
-        NodeSet others = peers.select(ring, id -> true);
-        return !others.allMatch(id -> peers.isResponsive(id)
-                || others.allMatch(observer -> links.reportAgeNanos(observer, id) >= limitNanos
-                        || peers.note(observer).isDegraded()
-                        || links.reportedUnansweredNanos(observer, id) < limitNanos));
+        long maxAgeNanos = peers.timing().responsiveNanos();
+        NodeSet observers = peers.select(ring, id -> !peers.note(id).isDegraded());
+        return peers.select(
+                ring,
+                id -> !peers.isResponsive(id)
+                        && !observers.allMatch(observer -> links.reportAgeNanos(observer, id) >= maxAgeNanos
+                                || links.reportedUnansweredNanos(observer, id) < silenceNanos));
     }
 
     /** Returns whether the paths to a majority are late, lossy or slow. */
