@@ -293,7 +293,7 @@ public final class Failover {
         longestPauseNanos = Math.max(longestPauseNanos, latenessNanos);
         quality.paused(latenessNanos);
         isTokenHeartbeat = mode.hasNoLegacyMember();
-        boolean mayLoseMessage = isMessageStuck && !gap.isFaultOfAnotherSender();
+        boolean mayLoseMessage = isMessageStuck && !gap.isFaultOfAnotherSender() && !gap.isFaultOfAnotherReceiver();
         quality.update(isStalled() || isMessageStuck, mayLoseMessage, membership.expectedMembers());
         readReleases();
         peerTimes.update();

@@ -128,6 +128,14 @@ final class MessageGap {
                 && (isMissingHere ? peers.isMajorityWithSelf(lacking) : peers.isMajority(lacking));
     }
 
+    /** Returns whether this node and a majority have the message, so that other paths can carry its retransmissions. */
+    boolean isFaultOfAnotherReceiver() {
+        return isOpen()
+                && !isMissingHere
+                && peers.isMajorityWithSelf(
+                        peers.select(context.newMembers, id -> peers.note(id).gap() == Report.RECEIVED));
+    }
+
     private NodeSet witnesses() {
         Report opposite = isMissingHere ? Report.RECEIVED : Report.MISSING;
         return peers.select(context.newMembers, id -> peers.note(id).gap() == opposite);
