@@ -31,8 +31,6 @@ public final class Failover {
         void sendLeave();
     }
 
-    private static final int VISITS_TO_SETTLE = 2;
-
     /** A node that leaves because of packet loss repeats its note, so that each member is likely to get it soon. */
     private static final int NOTE_COPIES = 32;
 
@@ -71,9 +69,6 @@ public final class Failover {
 
     /** Whether every member probes its peers when the token is late, so that the token can serve as a heartbeat. */
     private boolean isTokenHeartbeat;
-
-    /** How many more token visits it takes until every member has installed the current ring (protocol rule U-8). */
-    private int visitsUntilSettled;
 
     private boolean isTokenLate;
     private boolean isMessageMissing;
@@ -238,7 +233,7 @@ public final class Failover {
                 > (context.isChangingRing() ? STUCK_VISITS_IN_RING_CHANGE : 2 * context.settings.missCountConst());
         gap.visited(aru, visitsWithSameGap, isMessageStuck, nowNanos);
         activity.visited(context.ringWindow.highSeq(), nowNanos);
-        visitsUntilSettled = Math.max(0, visitsUntilSettled - 1);
+        mergeRules.visited();
         if (isMessageStuck) {
             probePaths();
             scheduleCheck();
@@ -448,7 +443,7 @@ public final class Failover {
             return;
         }
         isQuorumDenied = false;
-        visitsUntilSettled = context.members.size() > 1 ? VISITS_TO_SETTLE : 0;
+        mergeRules.installed(!lost.isEmpty());
         isTokenHeartbeat = mode.hasNoLegacyMember();
         detector.installed();
         accusers.installed();
@@ -471,7 +466,8 @@ public final class Failover {
 
     /** Applies the rules U-5, U-8 and Q-4. An invitation is a join message that lists this node as a candidate. */
     private boolean admits(int nodeId, boolean isInvitation) {
-        if (isSettling() || quarantine.contains(nodeId) || isStayingOut()) {
+        boolean isSettling = mergeRules.isSettling() && states.is(RingState.OPERATIONAL);
+        if (isSettling || quarantine.contains(nodeId) || isStayingOut()) {
             return false;
         }
         // A majority that has admitted this node waits for it. Two rings without a majority merge without any check.
@@ -503,14 +499,6 @@ public final class Failover {
      */
     public boolean isStayingOut() {
         return stayOut.isRunning();
-    }
-
-    /**
-     * Returns whether other members may not have installed this node's new ring yet. A merge would now interrupt their
-     * recovery, so they would keep their list of failed nodes and reject the merging ring again (protocol rule U-8).
-     */
-    private boolean isSettling() {
-        return isEnabled() && visitsUntilSettled > 0 && states.is(RingState.OPERATIONAL);
     }
 
     /** Returns whether a join message may be processed (protocol rules U-5, U-6, U-8, Q-4). */

@@ -3,18 +3,54 @@ package carousel.totem.internal.failover;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
 
-/** Keeps a merge of rings from stalling the majority or costing it its quorum (protocol rules U-6, Q-5). */
+/** Keeps a merge of rings from stalling the majority or costing it its quorum (protocol rules U-6, U-8, Q-5). */
 public final class MergeRules {
+    private static final int VISITS_TO_SETTLE = 2;
+
+    /** A ring that cannot synchronise may need the merge to recover. */
+    private static final int MAX_SYNCHRONISATION_VISITS = 16;
+
     private final RingContext context;
     private final PeerMeasurements peers;
     private final DetectionMode mode;
     private final Quarantine quarantine;
+
+    /** How many more token visits it takes until every member has installed the current ring. */
+    private int visitsUntilSettled;
+
+    /** How many more visits do not count because the services are still synchronising after a failover. */
+    private int synchronisationVisits;
 
     MergeRules(RingContext context, PeerMeasurements peers, DetectionMode mode, Quarantine quarantine) {
         this.context = context;
         this.peers = peers;
         this.mode = mode;
         this.quarantine = quarantine;
+    }
+
+    /** Records the installation of a ring. */
+    void installed(boolean hasLostMembers) {
+        visitsUntilSettled = context.members.size() > 1 ? VISITS_TO_SETTLE : 0;
+        boolean isFailover = hasLostMembers && mode.isFast() && peers.isMajority(context.members);
+        synchronisationVisits = isFailover ? MAX_SYNCHRONISATION_VISITS : 0;
+    }
+
+    /** Records a token visit. */
+    void visited() {
+        if (synchronisationVisits > 0 && context.waitingForTransition) {
+            synchronisationVisits--;
+        } else {
+            visitsUntilSettled = Math.max(0, visitsUntilSettled - 1);
+        }
+    }
+
+    /**
+     * Returns whether other members may not have installed this node's new ring yet. A merge would now interrupt their
+     * recovery, so they would keep their list of failed nodes and reject the merging ring again. After a failover, it
+     * would also delay the messages that have already waited for the eviction (protocol rule U-8).
+     */
+    boolean isSettling() {
+        return peers.settings().enabled() && visitsUntilSettled > 0;
     }
 
     /**
@@ -26,7 +62,7 @@ public final class MergeRules {
         return peers.settings().enabled()
                 && !failed.isEmpty()
                 && !proc.contains(context.nodeId)
-                && !peers.isMajority(context.members);
+                && (mode.isFast() || !peers.isMajority(context.members));
     }
 
     /**
@@ -45,11 +81,13 @@ public final class MergeRules {
 
     /**
      * Returns whether a majority forms its ring without a non-member that accuses another candidate. The two could
-     * never agree, so the majority would stall until its consensus timeout (protocol rule U-6).
+     * never agree, so the majority would stall until its consensus timeout (protocol rule U-6). A silent candidate does
+     * not count, because the majority has to wait for it anyway, and will agree with the accuser if it evicts it.
      */
     public boolean dropsAccuser(NodeSet candidates, NodeSet accused) {
         return mode.isFast()
-                && !peers.select(accused, candidates::contains).isEmpty()
+                && !peers.select(accused, id -> candidates.contains(id) && !peers.isSilent(id))
+                        .isEmpty()
                 && peers.isMajorityWithSelf(
                         peers.select(context.members, id -> candidates.contains(id) && peers.isResponsive(id)));
     }
