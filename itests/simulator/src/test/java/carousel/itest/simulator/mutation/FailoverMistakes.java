@@ -75,8 +75,8 @@ final class FailoverMistakes {
                         }
                     """)
             .and(
-                    "if (isSettling() ||",
-                    "if ((aloneUntilNanos != null && context.loop.nanoTime() < aloneUntilNanos) || isSettling() ||");
+                    "if (isSettling ||",
+                    "if ((aloneUntilNanos != null && context.loop.nanoTime() < aloneUntilNanos) || isSettling ||");
 
     static final Mutation NO_FAST_EVICTION = Mutation.of(
             "unresponsive members are evicted only by Corosync's timeouts",
