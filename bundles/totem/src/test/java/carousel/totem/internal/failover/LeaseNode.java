@@ -180,6 +180,10 @@ public final class LeaseNode implements LeaseKeeper.Owner, TotemListener, TotemN
         return peers.timing();
     }
 
+    FailureDetector newDetector(PeerMeasurements measurements) {
+        return new FailureDetector(context, measurements, peerTimes(), new RelayRange(context, measurements, mode()));
+    }
+
     @Override
     public PeerTimes peerTimes() {
         return peerTimes;

@@ -14,11 +14,7 @@ class NewCandidateTest {
 
     private final LeaseNode node = new LeaseNode(3);
     private final PeerMeasurements peers = new PeerMeasurements(node.context);
-    private final FailureDetector detector = new FailureDetector(
-            node.context,
-            peers,
-            node.peerTimes(),
-            new RelayRange(node.context, peers, new DetectionMode(node.context, peers)));
+    private final FailureDetector detector = node.newDetector(peers);
 
     @BeforeEach
     void waitForBothNodes() {
