@@ -349,7 +349,7 @@ final class FaultSimulation {
     }
 
     private void kill(int node, boolean losesState) {
-        if (losesState && !hasStopped(node) && !mayLoseState()) {
+        if (losesState && !mayLoseState(node)) {
             return;
         }
         check();
@@ -371,12 +371,21 @@ final class FaultSimulation {
         }
     }
 
-    /** A careful run waits for all members to be available, as a rolling restart does. */
-    private boolean mayLoseState() {
+    /**
+     * A careful run waits for all members to be available, as a rolling restart does. It replaces the disk of a stopped
+     * member when all others are.
+     */
+    private boolean mayLoseState(int wipedNode) {
+        boolean isStopped = hasStopped(wipedNode);
+        if (isStopped && (isReckless || cluster.disk(wipedNode) == null)) {
+            return true;
+        }
         return isReckless
                 ? !applied.isEmpty()
                 : cluster.running().size() == nodes
-                        && cluster.running().stream().allMatch(node -> cluster.state(node) == State.AVAILABLE);
+                        && cluster.running().stream()
+                                .allMatch(node ->
+                                        (isStopped && node == wipedNode) || cluster.state(node) == State.AVAILABLE);
     }
 
     private void changeVoters(int caller) {
