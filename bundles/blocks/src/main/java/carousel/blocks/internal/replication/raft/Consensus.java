@@ -233,9 +233,13 @@ final class Consensus {
         return log.lastIndex() > 1;
     }
 
-    /** Returns whether so many entries wait for the state machine or the disk that the member must accept no more. */
+    /**
+     * Returns whether so many entries wait for the state machine or the disk that the member must accept no more.
+     * Stored entries that wait for their commit do not count, because only new entries can commit or replace them.
+     */
     boolean isOverloaded() {
-        return log.bytesAfter(processedIndex()) > limits.backlogBytes();
+        long storedUncommittedBytes = Math.max(0, log.bytesAfter(commitIndex()) - log.bytesAfter(disk.syncedIndex()));
+        return log.bytesAfter(processedIndex()) - storedUncommittedBytes > limits.backlogBytes();
     }
 
     /** Returns whether the log is larger than it will be once the state machine and the disk have caught up. */

@@ -79,6 +79,7 @@ final class RaftLeader {
 
     private long sentIndex;
     private long commitIndexAtTick;
+    private boolean isReviewPostponed;
 
     /** The addresses that this leader has appended last, or null. */
     private @Nullable NodeAddresses appendedAddresses;
@@ -125,6 +126,15 @@ final class RaftLeader {
         return !beginsWithConfiguration || isEstablished();
     }
 
+    /**
+     * Bounds the log while members come and go, but nothing is committed. The term's first entry is always allowed,
+     * because the earlier entries cannot be committed without it.
+     */
+    private boolean isLogFull() {
+        return log.lastIndex() >= firstIndex
+                && log.bytesAfter(consensus.commitIndex()) > consensus.limits.backlogBytes();
+    }
+
     /** Returns whether the stamps have been raised, if they had to be. No member becomes available before that. */
     boolean mayAnswerReads() {
         return consensus.configuration().stampBase() > minStampBase;
@@ -150,7 +160,8 @@ final class RaftLeader {
     void review() {
         fetches.keySet().retainAll(consensus.peers.addresses());
         holds.keySet().retainAll(consensus.peers.addresses());
-        if (!mayAppend()) {
+        isReviewPostponed = isLogFull();
+        if (!mayAppend() || isReviewPostponed) {
             return;
         }
         // The disk learns of a commit only through later entries, and a takeover must know that of a configuration.
@@ -215,6 +226,10 @@ final class RaftLeader {
     void flush() {
         while (!appendEnds.isEmpty() && appendEnds.element() <= consensus.commitIndex()) {
             appendEnds.remove();
+        }
+        if (isReviewPostponed && !isLogFull()) {
+            isReviewPostponed = false;
+            consensus.requestReview();
         }
         // The leader sends entries before its own disk has them. That is safe, because it counts itself toward a
         // commit only after its sync (thesis 10.2.1).

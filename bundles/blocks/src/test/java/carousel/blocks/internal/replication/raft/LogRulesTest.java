@@ -13,6 +13,7 @@ import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.log.LogPosition;
 import carousel.blocks.internal.replication.log.Payload.Command;
 import carousel.blocks.internal.replication.log.Payload.CommandReference;
+import carousel.blocks.internal.replication.log.Payload.Members;
 import carousel.blocks.internal.replication.log.RaftEntry;
 import carousel.blocks.internal.replication.log.VoterConfiguration;
 import carousel.blocks.internal.replication.message.RaftMessage.Ack;
@@ -426,6 +427,53 @@ class LogRulesTest {
 
         assertEquals(2, leader.takeLast(Ack.class).index());
         assertEquals(2, leader.takeLast(Fetch.class).afterIndex());
+    }
+
+    /** Returns a member whose second entry is uncommitted. Its limit for waiting entries is 16 KiB. */
+    private static ScriptedMember withUncommittedEntry(int bytes) {
+        RaftEntry large = new RaftEntry(2, new Command(new CommandReference(9, 0, 1, false), new byte[bytes]));
+        ScriptedMember member = stored(2, 1, first(3), large);
+        member.heapBytes = 128 << 10;
+        member.open();
+        member.stall("snapshot"); // Keeps the whole log on the disk, where the tests read it.
+        member.settle();
+        member.setPeers(2, 3);
+        return member;
+    }
+
+    @Test
+    void nextLeaderReplacesUncommittedEntriesBeyondTheMemoryLimit() {
+        ScriptedMember member = withUncommittedEntry(20_000);
+
+        member.peer(2).lead(3).append(1, 1, 2, entry(3));
+
+        assertEquals("1 3", member.terms());
+        assertEquals(2, member.commitIndex());
+    }
+
+    @Test
+    void memberWithUncommittedEntriesBeyondTheMemoryLimitCanLead() {
+        ScriptedMember member = withUncommittedEntry(20_000).elect();
+
+        member.peer(2).acknowledge(3);
+
+        assertEquals(3, member.commitIndex());
+    }
+
+    @Test
+    void leaderBeyondTheMemoryLimitLogsNewMembersOnlyAfterACommit() {
+        ScriptedMember member = withUncommittedEntry(15_000).elect();
+        for (int i = 0; i < 20; i++) {
+            member.peer(4 + i).lineage = member.lineage();
+            member.setPeers(2, 3, 4 + i);
+        }
+        int entries = member.log().size();
+        assertTrue(entries < 10, member::terms);
+
+        member.peer(2).acknowledge(3);
+
+        Members listed = (Members) member.log().get(entries).payload();
+        assertEquals(23, listed.processes().lastKey().nodeId());
     }
 
     @Test
