@@ -22,6 +22,7 @@ import java.util.Set;
  * @param voters the voters of that lineage, as far as the sender knows them
  * @param configured the first addresses of the members in the sender's builder
  * @param lineage the lineage of the sender's own state
+ * @param domain the DNS domain to which the sender's names are relative, or empty; see {@link Discovery#domain}
  */
 @SuppressWarnings("EnumOrdinal") // The order of the flags is part of the wire format.
 record Announcement(
@@ -32,7 +33,8 @@ record Announcement(
         List<Integer> voters,
         List<String> configured,
         Lineage lineage,
-        Set<Flag> flags) {
+        Set<Flag> flags,
+        String domain) {
     /** The constants are bits on the wire, so add new ones at the end. */
     enum Flag {
         /** A majority of the voters of the sender's state is present, even if it does not serve. */
@@ -58,7 +60,7 @@ record Announcement(
     }
 
     static Announcement ofOlderRelease(MemberList list) {
-        return new Announcement(0, "", list, 0, List.of(), List.of(), Lineage.NONE, Set.of());
+        return new Announcement(0, "", list, 0, List.of(), List.of(), Lineage.NONE, Set.of(), "");
     }
 
     boolean isOfOlderRelease() {
@@ -109,6 +111,7 @@ record Announcement(
         out.writeLong(lineage.origin());
         out.writeLong(lineage.generation());
         out.writeInt(flags.stream().mapToInt(flag -> 1 << flag.ordinal()).sum());
+        out.writeUTF(domain);
         return bytes.toByteArray();
     }
 
@@ -137,6 +140,6 @@ record Announcement(
         int bits = in.readInt();
         Set<Flag> flags = EnumSet.allOf(Flag.class);
         flags.removeIf(flag -> (bits & 1 << flag.ordinal()) == 0);
-        return new Announcement(id, name, list, listOrigin, voters, configured, lineage, flags);
+        return new Announcement(id, name, list, listOrigin, voters, configured, lineage, flags, in.readUTF());
     }
 }

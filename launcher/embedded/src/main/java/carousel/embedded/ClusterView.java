@@ -35,8 +35,12 @@ final class ClusterView {
     /** A pod that loses its vote and its address within this time has been removed by an operator. */
     private static final long DISMISSAL_MILLIS = 60_000;
 
-    /** @param voters see {@link NodeBuilder#voters} */
-    record Settings(boolean hasKey, @Nullable Discovery discovery, Optional<SortedSet<Integer>> voters) {}
+    /**
+     * @param domain see {@link Discovery#domain}
+     * @param voters see {@link NodeBuilder#voters}
+     */
+    record Settings(
+            boolean hasKey, @Nullable Discovery discovery, String domain, Optional<SortedSet<Integer>> voters) {}
 
     /**
      * The status of the node's replica.
@@ -146,7 +150,15 @@ final class ClusterView {
         }
         Member self = own.self();
         return new Announcement(
-                self.id(), self.name(), list, listOrigin, voters, own.members().names(), local.lineage(), flags);
+                self.id(),
+                self.name(),
+                list,
+                listOrigin,
+                voters,
+                own.members().names(),
+                local.lineage(),
+                flags,
+                settings.domain());
     }
 
     /** Returns whether a node has another state, or has no member in common with this one. */
@@ -154,9 +166,17 @@ final class ClusterView {
         Set<String> names = new TreeSet<>(list.names());
         names.addAll(own.members().names());
         names.add(own.self().name());
-        return theirs.lineage().isUnrelatedTo(local.lineage())
+        return isInAnotherDomain(theirs)
+                || theirs.lineage().isUnrelatedTo(local.lineage())
                 || (Announcement.countCommon(names, theirs.list().names()) == 0
                         && Announcement.countCommon(names, theirs.configured()) == 0);
+    }
+
+    /** Two pods with outdated DNS records can both verify each other's short name, although it means another pod. */
+    private boolean isInAnotherDomain(Announcement theirs) {
+        return !settings.domain().isEmpty()
+                && !theirs.domain().isEmpty()
+                && !settings.domain().equals(theirs.domain());
     }
 
     /** Returns whether a node without state may take its members from this announcement. */
@@ -167,6 +187,9 @@ final class ClusterView {
 
     synchronized void learn(Contact contact) {
         Announcement theirs = contact.theirs();
+        if (isInAnotherDomain(theirs)) {
+            return;
+        }
         rivals.heard(contact, announcement(), clockMillis.getAsLong());
         if (isStranger(theirs)) {
             contacts.remove(theirs.name());

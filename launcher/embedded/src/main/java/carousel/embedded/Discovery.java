@@ -1,7 +1,12 @@
 package carousel.embedded;
 
 import carousel.framework.ConfigurationText.Member;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -14,6 +19,9 @@ import java.util.regex.Pattern;
  */
 record Discovery(String service, int initialSize) {
     static final int MAX_PODS = 128;
+    static final Path RESOLVER_FILE = Path.of("/etc/resolv.conf");
+    private static final Pattern NAMESPACE_DOMAIN =
+            Pattern.compile("(?m)^[ \\t]*search[ \\t]+([a-z0-9-]{1,63}\\.svc)\\.");
     private static final Pattern POD = Pattern.compile("([^.]+)-(0|[1-9][0-9]{0,3})(\\..*)?");
 
     Discovery {
@@ -23,6 +31,23 @@ record Discovery(String service, int initialSize) {
         if (initialSize < 1 || initialSize > MAX_PODS) {
             throw new IllegalArgumentException(
                     "The initial size is " + initialSize + ", expected 1 to " + MAX_PODS + ".");
+        }
+    }
+
+    /**
+     * Returns the domain of the pod's namespace, such as {@code shop.svc}, if the service's name has none. Kubernetes
+     * writes it to the start of the resolver's search list. The result is empty if the domain is unknown or not needed.
+     */
+    String domain(Path resolverFile) {
+        if (service.contains(".")) {
+            return "";
+        }
+        try {
+            Matcher search = NAMESPACE_DOMAIN.matcher(
+                    Files.readString(resolverFile, StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT));
+            return search.find() ? search.group(1) : "";
+        } catch (IOException e) {
+            return ""; // Not every system has this file, and the nodes still verify each other's names.
         }
     }
 

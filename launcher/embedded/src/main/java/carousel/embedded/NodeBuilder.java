@@ -489,7 +489,11 @@ public final class NodeBuilder {
             RingMembers ring = new RingMembers(
                     new NodeIds(configured, self.member(), hasAutomaticIds, idFile),
                     options,
-                    new ClusterView.Settings(clusterKey != null, discovery, options.voters()),
+                    new ClusterView.Settings(
+                            clusterKey != null,
+                            discovery,
+                            discovery == null ? "" : discovery.domain(Discovery.RESOLVER_FILE),
+                            options.voters()),
                     files,
                     listPort,
                     new ListFrames(clusterKey),

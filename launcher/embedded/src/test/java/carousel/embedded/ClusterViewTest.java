@@ -35,7 +35,7 @@ class ClusterViewTest {
 
     private ClusterView view(Lineage lineage) {
         return new ClusterView(
-                new ClusterView.Settings(false, null, Optional.empty()),
+                new ClusterView.Settings(false, null, "", Optional.empty()),
                 new Assignment(STORED, STORED.members().get(0)),
                 Optional.of(STORED),
                 lineage,
@@ -49,7 +49,7 @@ class ClusterViewTest {
 
     private static Contact fromOlderState(MemberList list, Flag... flags) {
         return new Contact(
-                new Announcement(3, "c", list, OLDER.origin(), List.of(), list.names(), OLDER, Set.of(flags)),
+                new Announcement(3, "c", list, OLDER.origin(), List.of(), list.names(), OLDER, Set.of(flags), ""),
                 true,
                 true);
     }
@@ -90,5 +90,24 @@ class ClusterViewTest {
         view.learn(fromOlderState(STORED));
         clockMillis.addAndGet(60_000);
         assertTrue(view.restriction().mustYield());
+    }
+
+    @Test
+    void podWithoutStateTakesNoListFromAnUnverifiedPodOfAnUnknownDomain() {
+        MemberList initial = list("a");
+        ClusterView view = new ClusterView(
+                new ClusterView.Settings(false, new Discovery("orders", 1), "", Optional.empty()),
+                new Assignment(initial, initial.members().get(0)),
+                Optional.empty(),
+                Lineage.NONE,
+                clockMillis::get);
+        Contact verified = fromOlderState(STORED, Flag.MAJORITY, Flag.SERVING);
+
+        view.learn(new Contact(verified.theirs(), true, false));
+        assertEquals(initial, view.list());
+        assertEquals(Set.of(), view.founders());
+
+        view.learn(verified);
+        assertEquals(STORED, view.list());
     }
 }

@@ -22,7 +22,15 @@ class ListExchangeTest {
     private static final MemberList LIST = MemberList.empty("orders").add(1, List.of("a", "b"));
 
     private static final Announcement OWN = new Announcement(
-            1, "127.0.0.1", LIST, 7, List.of(1), List.of("a"), new Lineage(7, 8), Set.of(Flag.MAJORITY, Flag.LEAVING));
+            1,
+            "127.0.0.1",
+            LIST,
+            7,
+            List.of(1),
+            List.of("a"),
+            new Lineage(7, 8),
+            Set.of(Flag.MAJORITY, Flag.LEAVING),
+            "shop.svc");
 
     private final List<Contact> callers = new CopyOnWriteArrayList<>();
 
@@ -51,7 +59,8 @@ class ListExchangeTest {
 
     @Test
     void bothSidesLearnWhetherTheNamesMatchTheAddresses() throws IOException {
-        Announcement moved = new Announcement(2, "127.0.0.9", LIST, 0, List.of(), List.of(), Lineage.NONE, Set.of());
+        Announcement moved =
+                new Announcement(2, "127.0.0.9", LIST, 0, List.of(), List.of(), Lineage.NONE, Set.of(), "");
         try (ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
                 ListExchange exchange = server(null)) {
             exchange.serve(server);

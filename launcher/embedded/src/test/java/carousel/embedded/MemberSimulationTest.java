@@ -30,7 +30,7 @@ class MemberSimulationTest {
 
     @Test
     void eachClusterKeepsOneServingStateAndItsOwnMembers() {
-        for (int seed : Seeds.range(1, 100)) {
+        for (int seed : Seeds.range(1, 100, 1368059316, 1368061542, 1368062256)) {
             try {
                 new Run(seed).run();
             } catch (AssertionError | RuntimeException e) {
@@ -62,7 +62,12 @@ class MemberSimulationTest {
             for (String namespace : List.of("shop", "test")) {
                 Discovery discovery =
                         new Discovery(hasShortNames ? "orders" : "orders." + namespace, random.nextBoolean() ? 1 : 3);
-                sets.add(new SimulatedPods(discovery, hasKey, () -> clockMillis, () -> random.nextLong(1, 1L << 62)));
+                sets.add(new SimulatedPods(
+                        discovery,
+                        hasShortNames ? namespace + ".svc" : "",
+                        hasKey,
+                        () -> clockMillis,
+                        () -> random.nextLong(1, 1L << 62)));
             }
             if (!hasShortNames) {
                 sets.get(0).otherRecords = sets.get(1).records;

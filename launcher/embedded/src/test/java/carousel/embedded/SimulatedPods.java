@@ -71,7 +71,7 @@ final class SimulatedPods {
             this.address = address;
             volume = volumes.computeIfAbsent(id, unused -> new Volume());
             view = new ClusterView(
-                    new ClusterView.Settings(hasKey, discovery, Optional.empty()),
+                    new ClusterView.Settings(hasKey, discovery, domain, Optional.empty()),
                     new Assignment(discovery.initialMembers("orders", name(id)), discovery.self(name(id))),
                     Optional.ofNullable(volume.members),
                     volume.lineage(),
@@ -100,12 +100,14 @@ final class SimulatedPods {
     final Map<String, Integer> records = new HashMap<>();
     Map<String, Integer> otherRecords = Map.of();
 
+    private final String domain;
     private final boolean hasKey;
     private final LongSupplier clockMillis;
     private final LongSupplier origins;
 
-    SimulatedPods(Discovery discovery, boolean hasKey, LongSupplier clockMillis, LongSupplier origins) {
+    SimulatedPods(Discovery discovery, String domain, boolean hasKey, LongSupplier clockMillis, LongSupplier origins) {
         this.discovery = discovery;
+        this.domain = domain;
         this.hasKey = hasKey;
         this.clockMillis = clockMillis;
         this.origins = origins;
