@@ -290,6 +290,8 @@ final class SatelliteRing implements Totem {
             if (message.senderNodeId() != nodeId || OwnProcesses.isList(bytes) || unreturned.take(bytes)) {
                 delivered++;
                 listener.delivered(MessageGroup.EXECUTIVE, message.senderNodeId(), bytes);
+            } else if (RequestHeader.function(RequestHeader.id(bytes)) == CpgWireFormat.PROCLEAVE) {
+                unreturned.expectResends();
             }
         } else if (frame instanceof Frame.Ring next) {
             change(next.transitional(), next.members(), next.ring());

@@ -47,4 +47,18 @@ class UnreturnedMessagesTest {
         assertFalse(messages.take(message(7)));
         assertEquals(List.of(message(1)), left());
     }
+
+    @Test
+    void keepsOvertakenMessagesUntilTheParentHasResentThem() {
+        messages.add(message(1));
+        messages.add(message(2));
+        messages.add(message(3));
+        messages.expectResends();
+        messages.add(message(4));
+        assertTrue(messages.take(message(3)));
+        assertTrue(messages.take(message(1)));
+        assertEquals(List.of(message(2), message(4)), left());
+        assertTrue(messages.take(message(4)));
+        assertEquals(List.of(), left());
+    }
 }
