@@ -16,8 +16,10 @@ import carousel.totem.internal.wire.Join;
 import carousel.totem.internal.wire.MessageType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /** Checks the properties of failure detection that concern rings and deliveries: W-1 to W-5, W-7 and W-9. */
 public final class FailoverChecker implements RunObserver {
@@ -36,6 +38,10 @@ public final class FailoverChecker implements RunObserver {
     private final QuorumChecker quorum;
     private final boolean hasDominantNode;
     private final List<Straggler> stragglers = new ArrayList<>();
+
+    /** The nodes whose latest ring had a majority. */
+    private final Set<Integer> inMajority = new HashSet<>();
+
     private RingId majorityRing = RingId.NONE;
     private List<Integer> majority = List.of();
     private long progressMillis;
@@ -92,8 +98,13 @@ public final class FailoverChecker implements RunObserver {
     public void installed(SimulatedNode node, ConfigurationChange ring) {
         history.update();
         if (!layer.isMajority(ring.members())) {
-            checkBlame(node, "lost its majority in", ring);
-        } else if (!ring.ring().equals(majorityRing)) {
+            if (inMajority.remove(node.id())) {
+                checkBlame(node, "lost its majority in", ring);
+            }
+            return;
+        }
+        inMajority.add(node.id());
+        if (!ring.ring().equals(majorityRing)) {
             for (SimulatedNode other : simulation.nodes()) {
                 if (other.isRunning() && !ring.members().contains(other.id())) {
                     leftOut(other, ring);
