@@ -2,6 +2,7 @@ package carousel.totem.internal.failover;
 
 import carousel.api.totem.QuarantinedNode;
 import carousel.api.totem.QuarantinedNode.Reason;
+import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,9 +34,6 @@ final class Readmission {
         /** Whether the node left a ring that stayed quorate, so that this node may request its quarantine. */
         boolean isJudged;
 
-        /** Whether only some members could reach the node when it was separated (protocol rule U-13). */
-        boolean wasPartlyReachable;
-
         /** Why this node requests the quarantine, or null if it does not. */
         @Nullable
         Reason reason;
@@ -53,6 +51,12 @@ final class Readmission {
     private final RingContext context;
     private final PeerMeasurements peers;
     private final Map<Integer, History> histories = new TreeMap<>();
+
+    /**
+     * The nodes that only some members could reach when the ring was installed (protocol rule U-13). That is a fault of
+     * the network, so it outlasts a node's restart.
+     */
+    private NodeSet partlyReachable = new NodeSet();
 
     Readmission(RingContext context, PeerMeasurements peers) {
         this.context = context;
@@ -81,7 +85,6 @@ final class Readmission {
         history.isSeparated = true;
         history.separatedNanos = nowNanos;
         history.isJudged = stayedQuorate;
-        history.wasPartlyReachable = stayedQuorate && peers.isResponsive(nodeId) && isSilentForAMember(nodeId);
         history.unreachableNanos = nowNanos;
         history.reachableNanos = nowNanos;
         history.unhealthyNanos = nowNanos;
@@ -120,6 +123,12 @@ final class Readmission {
 
     /** Ends the separation from the members of the ring that was just installed. */
     void installed() {
+        boolean isMajority = peers.isMajority(context.members);
+        partlyReachable = peers.select(id -> isMajority
+                && !context.members.contains(id)
+                && !peers.isLegacy(id)
+                && peers.isResponsive(id)
+                && isSilentForAMember(id));
         for (Map.Entry<Integer, History> entry : histories.entrySet()) {
             if (context.members.contains(entry.getKey()) && entry.getValue().isSeparated) {
                 entry.getValue().rejoinedNanos = context.loop.nanoTime();
@@ -204,7 +213,7 @@ final class Readmission {
                 && (history.reason == Reason.LOSES_MESSAGES || hasLeftForLostMessages(nodeId, history))) {
             return false;
         }
-        if (history != null && history.isSeparated && history.wasPartlyReachable && isSilentForAMember(nodeId)) {
+        if (partlyReachable.contains(nodeId) && isSilentForAMember(nodeId)) {
             return false;
         }
         // Under heavy loss, a path looks healthy now and then.
@@ -250,5 +259,6 @@ final class Readmission {
 
     void clear() {
         histories.clear();
+        partlyReachable.clear();
     }
 }

@@ -104,6 +104,13 @@ final class LinkRun implements RunObserver {
                 .millis();
     }
 
+    /** Returns how many rings a node has installed in a period. */
+    long countRings(int node, long fromMillis, long toMillis) {
+        return rings.stream()
+                .filter(ring -> ring.node() == node && ring.millis() >= fromMillis && ring.millis() < toMillis)
+                .count();
+    }
+
     boolean hadRingChange() {
         return !rings.isEmpty();
     }

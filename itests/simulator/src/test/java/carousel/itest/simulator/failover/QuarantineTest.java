@@ -99,6 +99,23 @@ class QuarantineTest {
     }
 
     @Test
+    void nodeBeyondTheRangeOfOneRelayStaysOutAfterItsRestart() throws PlanFormatException {
+        LinkRun run = LinkRun.of("nodes 9; seconds 100; at 20 separate 1 | 3 4 5 6 7 8 9; at 25 separate 2 | 7 8 9;"
+                + " at 40 restart 1; at 90 mend");
+
+        assertEquals(0, run.countRings(9, 40_000, 90_000), run::toString);
+        assertTrue(run.ringMillis(90_000, 1, 2, 3, 4, 5, 6, 7, 8, 9) < 90_000 + RETURN_MILLIS, run::toString);
+    }
+
+    @Test
+    void nodeThatStartsBeyondTheRangeOfOneRelayDisturbsTheRingOnlyOnce() throws PlanFormatException {
+        LinkRun run = LinkRun.of("nodes 9; seconds 100; at 20 crash 1; at 30 separate 1 | 3 4 5 6 7 8 9;"
+                + " at 30 separate 2 | 7 8 9; at 40 start 1; at 90 mend");
+
+        assertTrue(run.countRings(9, 40_000, 90_000) <= 1, run::toString);
+    }
+
+    @Test
     void repeatedPlannedOutagesChangeNothing() throws PlanFormatException {
         StringBuilder steps = new StringBuilder("nodes 3; seconds 50");
         for (int second = 20; second < 44; second += 3) {
