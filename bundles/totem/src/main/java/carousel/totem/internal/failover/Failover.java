@@ -199,12 +199,12 @@ public final class Failover {
         return isTokenHeartbeat && isMessageMissing;
     }
 
-    /** Returns whether a member keeps missing a message, and this node's path to it is lossy (protocol rule U-12). */
+    /** Returns whether a member keeps missing a message that the next one should resend too (protocol rule U-12). */
     public boolean mayLoseRetransmissionTo(int nodeId) {
         return isTokenHeartbeat
                 && isMessageStuck
                 && nodeId != context.nodeId
-                && peers.links().isLossy(nodeId);
+                && (peers.links().isLossy(nodeId) || gap.concernsAnotherSender());
     }
 
     /** Records that this node has forwarded a token, or has released the one that it held. */

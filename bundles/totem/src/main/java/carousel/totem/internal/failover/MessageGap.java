@@ -54,6 +54,12 @@ final class MessageGap {
     /** The duration at which the gap outlasted {@code fail_recv_const} visits, or its whole duration until then. */
     private long countedNanos;
 
+    /** For how much of the duration the reports of a majority have shown this node to be at fault. */
+    private long blamedNanos;
+
+    /** The blamed time of gaps that a ring change has interrupted, since a ring last worked. */
+    private long interruptedNanos;
+
     private int visits;
     private boolean isStuck;
     private boolean isMissingHere;
@@ -83,6 +89,12 @@ final class MessageGap {
     void visited(int aru, int visitsWithSameGap, boolean hasOutlastedRetransmissions, long nowNanos) {
         // The time for which the token is late does not count, because nothing is retransmitted then.
         long elapsedNanos = Math.min(nowNanos - visitNanos, peers.timing().lateNanos());
+        if (ringSequence != context.ringId.sequence()) {
+            interruptedNanos += blamedNanos;
+        }
+        if (visitsWithSameGap == 0 && !context.isChangingRing()) {
+            interruptedNanos = 0;
+        }
         durationNanos = visitsWithSameGap == 0 ? 0 : durationNanos + elapsedNanos;
         visitNanos = nowNanos;
         visits = visitsWithSameGap;
@@ -96,6 +108,7 @@ final class MessageGap {
             ringSequence = context.ringId.sequence();
             affected.setTo(context.newMembers);
         }
+        blamedNanos = isBlamed() ? blamedNanos + elapsedNanos : 0;
     }
 
     private boolean isOpen() {
@@ -103,7 +116,8 @@ final class MessageGap {
     }
 
     Report report() {
-        if (hasLeft) {
+        // A node that is returning to a majority must be a witness too, or a gap would block that ring's recovery.
+        if (hasLeft && !(isOpen() && peers.isMajority(context.newMembers))) {
             return Report.LEFT;
         }
         if (!isOpen()) {
@@ -112,19 +126,25 @@ final class MessageGap {
         return isMissingHere ? Report.MISSING : Report.RECEIVED;
     }
 
-    /** Returns whether this node must leave: it lacks a message that a majority has, or a majority lacks its message. */
+    /** Returns whether this node lacks a message that a majority has, or a majority lacks its message. */
+    private boolean isBlamed() {
+        return isOpen() && (isMissingHere || isOwnMessage) && peers.isMajority(witnesses());
+    }
+
+    /** Returns whether this node must leave. Members that have only just got the message may still pass it on. */
     boolean isAtFault() {
-        return isOpen()
-                && durationNanos >= limitNanos()
-                && (isMissingHere || isOwnMessage)
-                && peers.isMajority(witnesses());
+        return durationNanos >= limitNanos() && blamedNanos >= REPORT_NANOS && isBlamed();
+    }
+
+    /** Returns whether the ring keeps retransmitting a message that another node has sent. */
+    boolean concernsAnotherSender() {
+        return isOpen() && !isOwnMessage;
     }
 
     /** Returns whether a majority lacks another node's message, which this node's paths cannot explain. */
     boolean isFaultOfAnotherSender() {
         NodeSet lacking = peers.select(context.newMembers, id -> peers.note(id).gap() == Report.MISSING);
-        return isOpen()
-                && !isOwnMessage
+        return concernsAnotherSender()
                 && (isMissingHere ? peers.isMajorityWithSelf(lacking) : peers.isMajority(lacking));
     }
 
@@ -148,7 +168,7 @@ final class MessageGap {
         }
         return visits > context.settings.failReceiveConst()
                 ? ADAPTATION_NANOS
-                : Math.max(ADAPTATION_NANOS, peers.timing().evictionNanos());
+                : Math.max(ADAPTATION_NANOS, peers.timing().evictionNanos() - interruptedNanos);
     }
 
     /** Returns whether the node at fault has had the time to leave. Call it after fail_recv_const visits. */
