@@ -82,11 +82,12 @@ public final class MergeRules {
     /**
      * Returns whether a majority forms its ring without a non-member that accuses another candidate. The two could
      * never agree, so the majority would stall until its consensus timeout (protocol rule U-6). A silent candidate does
-     * not count, because the majority has to wait for it anyway, and will agree with the accuser if it evicts it.
+     * not count, because the majority has to wait for it anyway, and will agree with the accuser if it evicts it. A
+     * node that leaves accuses itself, which always counts.
      */
-    public boolean dropsAccuser(NodeSet candidates, NodeSet accused) {
+    public boolean dropsAccuser(int sender, NodeSet candidates, NodeSet accused) {
         return mode.isFast()
-                && !peers.select(accused, id -> candidates.contains(id) && !peers.isSilent(id))
+                && !peers.select(accused, id -> candidates.contains(id) && (id == sender || !peers.isSilent(id)))
                         .isEmpty()
                 && peers.isMajorityWithSelf(
                         peers.select(context.members, id -> candidates.contains(id) && peers.isResponsive(id)));

@@ -348,7 +348,7 @@ public final class Gathering {
             failed.add(sender);
         } else if (context.members.contains(sender) && !failover.accusers().hasMovedOn(sender, theirRingSequence)) {
             failed.addAll(theirFailed);
-        } else if (failover.mergeRules().dropsAccuser(candidates(), theirFailed)) {
+        } else if (failover.mergeRules().dropsAccuser(sender, candidates(), theirFailed)) {
             failed.add(sender);
         } else {
             failed.addAll(failover.mergeRules().failuresToAdopt(theirProc, theirFailed));
