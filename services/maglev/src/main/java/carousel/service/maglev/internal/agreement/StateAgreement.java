@@ -43,6 +43,16 @@ public final class StateAgreement {
     private static final long EPOCHS_PER_VIEW = 1000;
 
     /**
+     * While a ring breaks up, one node may complete a state exchange and apply a change, although the others have never
+     * received its epoch. They then repeat the exchange, which must end at a higher epoch. Each state therefore has at
+     * least this multiple of the ring's sequence.
+     */
+    private static final long EPOCHS_PER_RING = 1000 * EPOCHS_PER_VIEW;
+
+    /** Keeps the epoch from overflowing, whatever ring a peer proposes. */
+    private static final long MAX_RING_SEQUENCE = 1L << 32;
+
+    /**
      * Orders the balancers' states by configuration version, then by whether they have valid keys, then by age. The
      * longer-running configuration wins, because adopting the hash key of a node that has just started alone would move
      * all flows to other backends.
@@ -102,6 +112,9 @@ public final class StateAgreement {
      * complete an exchange, and the other could arrive outdated in a later exchange of the same members.
      */
     private boolean isStateInFlight;
+
+    /** The lowest sequence that the current ring can have. */
+    private long ringSequence;
 
     /**
      * Creates the state of a node that has not joined the group yet.
@@ -207,6 +220,16 @@ public final class StateAgreement {
         return isWaiting;
     }
 
+    /** Records a new ring, which is reported after the membership change that it has caused. */
+    public void ringChanged(long sequence) {
+        ringSequence = Math.min(Math.max(sequence, 0), MAX_RING_SEQUENCE);
+    }
+
+    /** Records that the next membership change belongs to a newer ring, because it lacks a failed node. */
+    public void nodeFailed() {
+        ringSequence++;
+    }
+
     /**
      * Applies a membership change of the process group.
      *
@@ -233,8 +256,9 @@ public final class StateAgreement {
             return;
         }
         isStateInFlight = true;
-        group.accept(BalancerMessages.encode(new State(
-                view(), agreed.epoch(), agreed.version(), ageMillis(), agreed.keys(), agreed.steps(), localVote)));
+        long epoch = Math.max(agreed.epoch(), ringSequence * EPOCHS_PER_RING);
+        group.accept(BalancerMessages.encode(
+                new State(view(), epoch, agreed.version(), ageMillis(), agreed.keys(), agreed.steps(), localVote)));
     }
 
     /** Returns a state message for observing clients, without the configuration, backends and health results. */

@@ -7,6 +7,7 @@ import carousel.api.cmap.Icmap;
 import carousel.api.config.NodeConfiguration;
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.CpgSession;
+import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.InternalGroup;
 import carousel.api.cpg.InternalGroupChange;
@@ -14,6 +15,7 @@ import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.JoinRequest;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
+import carousel.api.totem.RingId;
 import carousel.common.group.RejoiningSession;
 import carousel.common.log.Futures;
 import carousel.service.maglev.internal.agreement.AgreedState;
@@ -233,6 +235,9 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
                     .membershipChanged(
                             balancers.stream().map(GroupMember::nodeId).collect(Collectors.toSet()));
             elector.membershipChanged(balancers);
+            if (change.all().left().stream().anyMatch(left -> left.reason() == Reason.NODEDOWN)) {
+                current.nodeFailed();
+            }
             current.membershipChanged(balancers, change.startsStateExchange());
             stateTimeout.start(STATE_TIMEOUT_NANOS);
         } else if (!change.all().joined().isEmpty() && !stateForObservers.isRunning()) {
@@ -247,6 +252,13 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
         if (agreement != null && current != null) {
             Futures.logFailureAtDebug(
                     current.multicastToObservers(agreement.publicState()), LOG, "Sending the state to observers");
+        }
+    }
+
+    @Override
+    public void ringChanged(RingId ring, List<Integer> members) {
+        if (agreement != null) {
+            agreement.ringChanged(ring.sequence());
         }
     }
 

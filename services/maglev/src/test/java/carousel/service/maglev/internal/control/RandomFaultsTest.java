@@ -32,7 +32,7 @@ class RandomFaultsTest {
 
     @Test
     void balancersOfEachPartitionAgreeAndRecover() {
-        for (int seed : Seeds.range(0, SEEDS, 1121915052)) {
+        for (int seed : Seeds.range(0, SEEDS, 1121915052, 882478634)) {
             try {
                 new Run(seed).play();
             } catch (AssertionError | RuntimeException e) {
