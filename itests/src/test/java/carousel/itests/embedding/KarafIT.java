@@ -49,6 +49,8 @@ class KarafIT {
                 "aes256/sha256");
         karaf = new Karaf(directory.resolve("karaf"), cluster.inside(3));
         karaf.start();
+        // Karaf can forget a feature that is installed while it still installs its boot features.
+        awaitLog("| Done.");
         karaf.await("feature:repo-add " + System.getProperty("karaf.features"), "Adding feature url");
         assertEquals("", karaf.shell("feature:install carousel"));
     }
