@@ -14,6 +14,7 @@ import java.io.OutputStreamWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -101,7 +102,10 @@ class CmapIT {
     @Test
     @Order(3)
     void theToolsShowTheSameLinks() throws Exception {
-        assertEquals(swapped(real("corosync-cfgtool", "-n")), output("carousel:cfgtool -n"));
+        Await.untilAsserted(
+                "both nodes have discovered the MTU of their links",
+                Duration.ofSeconds(60),
+                () -> assertEquals(swapped(real("corosync-cfgtool", "-n")), output("carousel:cfgtool -n")));
         String expected = """
                 Local node ID 2, transport knet
                 LINK ID 0 udp
