@@ -39,14 +39,17 @@ final class RetransmitList {
         int sent = 0;
         int kept = 0;
         for (int i = 0; i < entries; i++) {
-            DatagramFrame frame = sent < allowed && RingIdField.matches(token, OrfToken.rtrItem(0, i), context.ringId)
-                    ? window.get(OrfToken.rtrSeq(token, 0, i))
-                    : null;
+            int seq = OrfToken.rtrSeq(token, 0, i);
+            boolean isOfThisRing = RingIdField.matches(token, OrfToken.rtrItem(0, i), context.ringId);
+            if (isOfThisRing && !SequenceNumber.precedes(window.lastReleased(), seq)) {
+                continue; // All members have the message, and none could ever serve the request once it is released.
+            }
+            DatagramFrame frame = sent < allowed && isOfThisRing ? window.get(seq) : null;
             if (frame != null) {
                 context.network.broadcast(frame.datagram(), false);
                 sent++;
             }
-            if (frame == null || (keepsOldest && OrfToken.rtrSeq(token, 0, i) == OrfToken.aru(token, 0) + 1)) {
+            if (frame == null || (keepsOldest && seq == OrfToken.aru(token, 0) + 1)) {
                 if (kept != i) {
                     token.put(OrfToken.rtrItem(0, kept), token, OrfToken.rtrItem(0, i), OrfToken.RTR_ITEM_LENGTH);
                 }
