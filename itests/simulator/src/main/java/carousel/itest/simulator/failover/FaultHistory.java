@@ -222,12 +222,10 @@ final class FaultHistory {
         now.addAll(cutsAndPauses);
         healthyNow = select(now.healthyMajority());
         healthyThroughout = select(recordedWithPauses().healthyMajority());
-        now.addAll(restarts); // A new process makes no promises for the ring of its predecessor.
-        BitSet renewable = now.healthyMajority();
         for (int node = 0; node < nodes.size(); node++) {
             if (simulation.nowMillis() < renewingUntilMillis[node]
                     && !nodes.get(node).clock().isSuspended()
-                    && !renewable.get(node)) {
+                    && !healthyNow.contains(nodes.get(node))) {
                 interruptedRenewals.set(node);
             }
         }
