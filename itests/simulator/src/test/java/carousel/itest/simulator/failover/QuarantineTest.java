@@ -101,7 +101,7 @@ class QuarantineTest {
     @Test
     void nodeBeyondTheRangeOfOneRelayStaysOutAfterItsRestart() throws PlanFormatException {
         LinkRun run = LinkRun.of("nodes 9; seconds 100; at 20 separate 1 | 3 4 5 6 7 8 9; at 25 separate 2 | 7 8 9;"
-                + " at 40 restart 1; at 90 mend");
+                + " at 40 restart 1; at 90 restore");
 
         assertEquals(0, run.countRings(9, 40_000, 90_000), run::toString);
         assertTrue(run.ringMillis(90_000, 1, 2, 3, 4, 5, 6, 7, 8, 9) < 90_000 + RETURN_MILLIS, run::toString);
@@ -110,7 +110,7 @@ class QuarantineTest {
     @Test
     void nodeThatStartsBeyondTheRangeOfOneRelayDisturbsTheRingOnlyOnce() throws PlanFormatException {
         LinkRun run = LinkRun.of("nodes 9; seconds 100; at 20 crash 1; at 30 separate 1 | 3 4 5 6 7 8 9;"
-                + " at 30 separate 2 | 7 8 9; at 40 start 1; at 90 mend");
+                + " at 30 separate 2 | 7 8 9; at 40 start 1; at 90 restore");
 
         assertTrue(run.countRings(9, 40_000, 90_000) <= 1, run::toString);
     }
