@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param workingDirectory an absolute path, or null for the application's own directory, which also holds its output
  * @param environment variables that are added to the inherited environment
  * @param health how the supervisor checks the application's health
- * @param intervalMillis the longest time without a successful health check. The application then gets the warning
- *     signal, and SIGKILL after another interval. It is 0 for {@link Health.Alive}
+ * @param intervalMillis the longest time without a heartbeat, or the timeout of a command or URL, which is checked twice
+ *     per interval. A failed application gets the warning signal, and SIGKILL after another interval. It is 0 for
+ *     {@link Health.Alive}
  * @param startTimeoutMillis the time allowed until the first successful health check; 0 for no limit
  * @param recovery the action after a failure
  * @param needsQuorum whether the application may run only while the node is quorate
@@ -33,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  *     as {@code srv-db.mount postgresql@15-main.service}; empty for none. With a unit, {@code command} is empty
  * @param limits the limits of memory and tasks
  * @param allowsMountWithoutWatchdog whether a singleton may mount a file system on a node without an armed watchdog
+ * @param fall the number of consecutive failed checks of a command or URL after which the application has failed
+ * @param diskTimeoutMillis how long a singleton's disk may be unreadable before its owner gives way to another node
  */
 public record Application(
         String name,
@@ -54,10 +57,65 @@ public record Application(
         boolean isSingleton,
         String unit,
         ResourceLimits limits,
-        boolean allowsMountWithoutWatchdog) {
+        boolean allowsMountWithoutWatchdog,
+        int fall,
+        long diskTimeoutMillis) {
 
     /** The default for {@link #stopTimeoutMillis}: 5 seconds. */
     public static final long STOP_TIMEOUT_MILLIS = 5000;
+
+    /** The default for {@link #fall}. */
+    public static final int DEFAULT_FALL = 3;
+
+    /** The default for {@link #diskTimeoutMillis}: twice Linux's timeout of a SCSI command, which a path switch awaits. */
+    public static final long DEFAULT_DISK_TIMEOUT_MILLIS = 60_000;
+
+    /** Creates settings with the defaults for {@link #fall} and {@link #diskTimeoutMillis}. */
+    public Application(
+            String name,
+            List<String> command,
+            @Nullable Path workingDirectory,
+            Map<String, String> environment,
+            Health health,
+            long intervalMillis,
+            long startTimeoutMillis,
+            Recovery recovery,
+            boolean needsQuorum,
+            boolean publishesKeys,
+            String warningSignal,
+            long stopTimeoutMillis,
+            RestartRules restarts,
+            boolean hasSpare,
+            String user,
+            String group,
+            boolean isSingleton,
+            String unit,
+            ResourceLimits limits,
+            boolean allowsMountWithoutWatchdog) {
+        this(
+                name,
+                command,
+                workingDirectory,
+                environment,
+                health,
+                intervalMillis,
+                startTimeoutMillis,
+                recovery,
+                needsQuorum,
+                publishesKeys,
+                warningSignal,
+                stopTimeoutMillis,
+                restarts,
+                hasSpare,
+                user,
+                group,
+                isSingleton,
+                unit,
+                limits,
+                allowsMountWithoutWatchdog,
+                DEFAULT_FALL,
+                DEFAULT_DISK_TIMEOUT_MILLIS);
+    }
 
     /** Creates the settings of an application whose listed mounts need a watchdog. */
     public Application(
@@ -221,6 +279,20 @@ public record Application(
         return builder.build();
     }
 
+    /** Returns a copy that fails after this many consecutive failed checks, from 1 to 1000. */
+    public Application withFall(int newFall) {
+        Builder builder = new Builder(this);
+        builder.fall = newFall;
+        return builder.build();
+    }
+
+    /** Returns a copy with a different {@link #diskTimeoutMillis}, which must be at least 10 seconds. */
+    public Application withDiskTimeout(long newMillis) {
+        Builder builder = new Builder(this);
+        builder.diskTimeoutMillis = newMillis;
+        return builder.build();
+    }
+
     /** Returns a copy with different limits. */
     public Application withLimits(ResourceLimits newLimits) {
         Builder builder = new Builder(this);
@@ -318,6 +390,8 @@ public record Application(
         private String unit;
         private ResourceLimits limits;
         private boolean allowsMountWithoutWatchdog;
+        private int fall;
+        private long diskTimeoutMillis;
 
         Builder(Application before) {
             this.before = before;
@@ -334,6 +408,8 @@ public record Application(
             unit = before.unit;
             limits = before.limits;
             allowsMountWithoutWatchdog = before.allowsMountWithoutWatchdog;
+            fall = before.fall;
+            diskTimeoutMillis = before.diskTimeoutMillis;
         }
 
         Application build() {
@@ -357,7 +433,9 @@ public record Application(
                     isSingleton,
                     unit,
                     limits,
-                    allowsMountWithoutWatchdog);
+                    allowsMountWithoutWatchdog,
+                    fall,
+                    diskTimeoutMillis);
         }
     }
 }

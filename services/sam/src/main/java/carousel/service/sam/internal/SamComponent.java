@@ -118,6 +118,9 @@ public final class SamComponent implements Sam, ProblemSource {
 
     private final NodeLease lease = new NodeLease(System::nanoTime, SuspendClock.system()::suspendedNanos);
 
+    private final QuorumNotifications notifications =
+            new QuorumNotifications(this::onLoop, this::currentQuorum, this::applyQuorum);
+
     /** The tracker that is open on each bound service. */
     private final Map<Object, AutoCloseable> tracks = new ConcurrentHashMap<>();
 
@@ -201,6 +204,7 @@ public final class SamComponent implements Sam, ProblemSource {
         return new SupervisorServices(
                 () -> map,
                 this::currentQuorum,
+                notifications::mayStart,
                 lease,
                 () -> cpg,
                 () -> HandoverStore.highestToken(framework.getBundleContext()),
@@ -407,7 +411,9 @@ public final class SamComponent implements Sam, ProblemSource {
         });
         QuorumTrack stateTrack = newQuorum.track(state -> {
             notifyPlacement();
-            onLoop(() -> applyQuorum(state.quorate()));
+            if (newQuorum.equals(quorumService)) {
+                notifications.add(state);
+            }
         });
         tracks.put(newQuorum, () -> {
             try (leaseTrack) {
@@ -435,19 +441,17 @@ public final class SamComponent implements Sam, ProblemSource {
             quorumService = null;
             lease.end();
             notifyPlacement();
-            onLoop(() -> applyQuorum(false));
+            notifications.add(QuorumState.UNDECIDED);
         }
         closeTrack(oldQuorum);
     }
 
-    /** Applies a notification, which may be out of date. A loss of quorum counts even if it is already over. */
-    private void applyQuorum(boolean wasQuorate) {
+    private void applyQuorum(boolean isQuorate) {
         if (isNodeStopping()) {
             // The node is shutting down. Stop the applications, because reporting lost quorum would restart them.
             drain();
         } else {
-            ifStarted(started -> started.supervisor()
-                    .quorumChanged(wasQuorate && currentQuorum().quorate()));
+            ifStarted(started -> started.supervisor().quorumChanged(isQuorate));
         }
     }
 

@@ -40,6 +40,7 @@ final class Supervision {
                         probes,
                         services.map(),
                         () -> services.quorum().get().quorate(),
+                        services.mayStart(),
                         services.lease()::current,
                         userSockets,
                         services.beforeStart(),

@@ -8,6 +8,7 @@ import carousel.api.quorum.Votequorum;
 import carousel.service.sam.internal.singleton.NodeLease;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The services of the node, each of which may be absent or replaced at any time. The suppliers are thread-safe.
  *
  * @param quorum the current quorum, which each call checks against the lease
+ * @param mayStart see {@link QuorumNotifications#mayStart}; only for the event loop
  * @param lease the current lease
  * @param highestToken the highest fencing token that this or a previous supervisor of this process has seen
  * @param balancer queries the load balancer
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 record SupervisorServices(
         Supplier<@Nullable Icmap> map,
         Supplier<QuorumState> quorum,
+        BooleanSupplier mayStart,
         NodeLease lease,
         Supplier<@Nullable Cpg> cpg,
         Supplier<AtomicLong> highestToken,

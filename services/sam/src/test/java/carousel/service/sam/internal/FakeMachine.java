@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,7 @@ final class FakeMachine implements ProcessHost, HealthProbes, ChildEndpoints {
     List<String> lastCommand = List.of();
 
     boolean isQuorate;
+    BooleanSupplier mayStart = () -> isQuorate;
     boolean isHealthy;
     boolean canCheck = true;
 
@@ -66,7 +68,16 @@ final class FakeMachine implements ProcessHost, HealthProbes, ChildEndpoints {
 
     SupervisorContext context() {
         return new SupervisorContext(
-                loop, this, this, () -> map, () -> isQuorate, () -> Lease.NOT_REQUIRED, this, () -> {}, () -> {});
+                loop,
+                this,
+                this,
+                () -> map,
+                () -> isQuorate,
+                () -> mayStart.getAsBoolean(),
+                () -> Lease.NOT_REQUIRED,
+                this,
+                () -> {},
+                () -> {});
     }
 
     private FakeProcess start(Consumer<String> reader) {

@@ -119,7 +119,7 @@ class HostTroubleTest {
         machine.canCheck = true;
         machine.isHealthy = false;
         machine.loop.advanceMillis(1500);
-        assertEquals("passed no health check for 1000 ms (last result: HTTP status 503)", status().lastFailure());
+        assertEquals("failed 3 health checks in a row (last result: HTTP status 503)", status().lastFailure());
         assertEquals(List.of(), problemKinds());
     }
 
@@ -153,9 +153,9 @@ class HostTroubleTest {
         machine.loop.advanceMillis(100);
         machine.isHealthy = false;
         machine.probeMillis = 50;
-        machine.lacksThreads = true; // the deadline expires 10 ms after the third check was submitted
-        machine.loop.advanceMillis(1000);
-        assertEquals("passed no health check for 1000 ms (last result: HTTP status 503)", status().lastFailure());
+        machine.lacksThreads = true;
+        machine.loop.advanceMillis(1500);
+        assertEquals("failed 3 health checks in a row (last result: HTTP status 503)", status().lastFailure());
     }
 
     @Test

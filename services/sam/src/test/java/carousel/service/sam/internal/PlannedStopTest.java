@@ -33,6 +33,7 @@ class PlannedStopTest {
         SupervisorServices services = new SupervisorServices(
                 () -> null,
                 () -> QuorumState.UNDECIDED,
+                () -> false,
                 new NodeLease(machine.loop::nanoTime),
                 () -> null,
                 AtomicLong::new,

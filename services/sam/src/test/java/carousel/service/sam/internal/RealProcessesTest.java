@@ -75,6 +75,7 @@ class RealProcessesTest {
                             probes,
                             () -> null,
                             () -> isQuorate,
+                            () -> isQuorate,
                             () -> Lease.NOT_REQUIRED,
                             new UserSockets(host, loop, () -> fixture.supervisor),
                             () -> {},

@@ -61,6 +61,7 @@ final class RealSupervision {
         SupervisorServices services = new SupervisorServices(
                 () -> null,
                 () -> new QuorumState(true, isQuorate, new RingId(1, ringSequence), List.of(1)),
+                () -> isQuorate,
                 lease,
                 () -> cpg,
                 () -> highestToken,

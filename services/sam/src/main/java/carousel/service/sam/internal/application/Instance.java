@@ -8,15 +8,11 @@ import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus.State;
 import carousel.api.sam.Health;
 import carousel.api.sam.Recovery;
-import carousel.common.log.Futures;
 import carousel.service.sam.internal.host.ExitReport;
 import carousel.service.sam.internal.host.Guard;
-import carousel.service.sam.internal.host.HealthProbes;
 import carousel.service.sam.internal.host.ReapedProcess;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,11 +24,6 @@ public final class Instance {
 
     /** The minimum health check timeout after the supervisor was replaced, so that the process can reconnect. */
     private static final long RESUME_MILLIS = 5000;
-
-    private static final int PROBES_PER_INTERVAL = 2;
-
-    /** The period of the checks that wait for systemd units to become active. They only read a file. */
-    private static final long UNIT_PROBE_MILLIS = 100;
 
     /** After this time, an instance that has never passed a health check is reported. */
     private static final long SLOW_START_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -74,20 +65,24 @@ public final class Instance {
     private final Owner owner;
     private final InstanceSession session;
     private final LoopTimer deadline;
-    private final LoopTimer nextProbe;
+    private final RunningTime time;
     private final long startedNanos;
     private final ExitWatch exit;
-    private final CheckResults results;
+    private final HealthChecks checks;
 
     private boolean isMonitored;
     private boolean wasReady;
     private boolean isStopping;
     private long killNanos;
-    private long probedNanos;
-    private boolean isProbing;
+
     private boolean failsWhileFrozen;
-    private String checkProblem = "";
+
     private ExitReport report = ExitReport.NONE;
+
+    // Values of the running time
+    private long startDeadlineMillis;
+    private long firstHealthyMillis;
+    private long lastHealthyMillis;
 
     /** Null until the main process has exited. */
     private @Nullable Cleanup cleanup;
@@ -105,18 +100,27 @@ public final class Instance {
         this.owner = owner;
         this.session = new InstanceSession(settings, context, this, owner);
         this.deadline = loop.newTimer(this::deadlineExpired);
-        this.nextProbe = loop.newTimer(this::probe);
+        this.time = new RunningTime(loop);
         this.startedNanos = loop.nanoTime();
-        this.results = new CheckResults(settings.name());
+        this.checks = new HealthChecks(settings, context, guard.pid(), this::checked);
         guard.guard(process);
         this.exit = new ExitWatch(process, context, this::mainExited);
     }
 
     /** Notices an exit that the JDK has not reported. */
     void poll() {
+        observe();
         exit.poll();
         if (process instanceof ReapedProcess reaped && reaped.isAlive() && reaped.hasMainExited()) {
             mainExited(); // the subreaper still waits for other processes
+        }
+    }
+
+    /** Advances the running time. Without a health check, an instance is healthy for as long as it runs. */
+    private void observe() {
+        long nowMillis = time.millis();
+        if (wasReady && !isStopping && settings.health() instanceof Health.Alive) {
+            lastHealthyMillis = nowMillis;
         }
     }
 
@@ -124,6 +128,7 @@ public final class Instance {
         if (cleanup != null) {
             return;
         }
+        observe();
         boolean isUnrequested = !isStopping;
         // When one unit of a chain fails, the others still stop cleanly, unless no guard is left to enforce the lease.
         long leftMillis = isUnrequested
@@ -133,7 +138,7 @@ public final class Instance {
         isStopping = true;
         killNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(graceMillis);
         deadline.cancel();
-        nextProbe.cancel();
+        checks.stop();
         report = context.host().inspect(settings.name(), guard.pid(), number, process);
         guard.instanceExited(process);
         cleanup = new Cleanup(settings, context, process, owner::spareId, graceMillis, () -> allExited(isUnrequested));
@@ -175,14 +180,14 @@ public final class Instance {
         if (cleanup != null && !cleanup.problems().isEmpty()) {
             return cleanup.problems();
         }
-        if (checkProblem.isEmpty()) {
+        if (checks.obstacle().isEmpty()) {
             return isStopping ? List.of() : healthProblems();
         }
         return List.of(new Problem(
                 Severity.WARNING,
                 "application_unchecked",
                 settings.name(),
-                "The health check of application " + settings.name() + " cannot be run: " + checkProblem + ".",
+                "The health check of application " + settings.name() + " cannot be run: " + checks.obstacle() + ".",
                 "The node notices no failure other than an exit until you correct this."));
     }
 
@@ -200,7 +205,7 @@ public final class Instance {
     }
 
     private Problem unhealthy(String symptom, String advice) {
-        String message = "Application " + settings.name() + " " + symptom + results.suffix(isProbing) + ".";
+        String message = "Application " + settings.name() + " " + symptom + checks.resultSuffix() + ".";
         return new Problem(Severity.WARNING, "application_unhealthy", settings.name(), message, advice);
     }
 
@@ -212,12 +217,13 @@ public final class Instance {
         }
         awaitStart();
         if (isProbed()) {
-            probe();
+            checks.start(false);
         }
     }
 
     private void awaitStart() {
         if (settings.startTimeoutMillis() > 0) {
+            startDeadlineMillis = time.millis() + settings.startTimeoutMillis();
             deadline.start(TimeUnit.MILLISECONDS.toNanos(settings.startTimeoutMillis()));
         }
     }
@@ -235,7 +241,7 @@ public final class Instance {
             resetDeadline(Math.max(settings.intervalMillis(), RESUME_MILLIS));
         }
         if (isProbed()) {
-            probe();
+            checks.start(wasMonitored);
         }
     }
 
@@ -247,7 +253,7 @@ public final class Instance {
             cleanup.cancel();
         }
         deadline.cancel();
-        nextProbe.cancel();
+        checks.stop();
     }
 
     int number() {
@@ -279,8 +285,9 @@ public final class Instance {
         return isStopping;
     }
 
-    long ranMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - startedNanos);
+    /** Returns the time from the first to the last sign of health, which includes neither the start nor the stop. */
+    long healthyMillis() {
+        return lastHealthyMillis - firstHealthyMillis;
     }
 
     /** Returns whether the process has exited by itself in a way that does not count as a failure. */
@@ -321,8 +328,12 @@ public final class Instance {
 
     // ---- health checks
 
-    /** Marks the instance as ready and starts its health deadline. */
+    /** Marks the instance as ready and starts the deadline of its heartbeats. */
     void startMonitoring() {
+        lastHealthyMillis = time.millis();
+        if (!wasReady) {
+            firstHealthyMillis = lastHealthyMillis;
+        }
         isMonitored = true;
         wasReady = true;
         owner.instanceReady();
@@ -349,6 +360,7 @@ public final class Instance {
 
     void beat() {
         if (isMonitored && !isStopping) {
+            lastHealthyMillis = time.millis();
             resetDeadline(settings.intervalMillis());
         }
     }
@@ -359,71 +371,27 @@ public final class Instance {
     }
 
     private void startDeadline(long millis) {
-        if (settings.intervalMillis() > 0) {
+        if (settings.health() instanceof Health.Heartbeat) {
             deadline.start(TimeUnit.MILLISECONDS.toNanos(millis));
         }
     }
 
-    private void probe() {
-        probedNanos = loop.nanoTime();
-        isProbing = true;
-        Futures.whenDone(
-                context.probes().check(settings, guard.pid()),
-                LOG,
-                "Handling a health check",
-                (result, failure) -> context.onLoop(() -> probed(result, failure)));
-    }
-
-    /** Extends the deadline, because a check that did not run shows nothing about the application. */
-    private void checkNotRun(String reason) {
-        boolean isNew = checkProblem.isEmpty();
-        checkProblem = Secrets.mask(reason, settings);
-        if (isNew) {
-            LOG.warn(
-                    "Cannot run the health check of {}: {}. The application keeps running unchecked.",
-                    settings.name(),
-                    checkProblem);
-        }
-        owner.statusPublisher().recordActivity(); // or the watchdog would reset the machine
-        if (isMonitored) {
-            startDeadline(settings.intervalMillis());
-        } else {
-            awaitStart();
-        }
-    }
-
-    private void probed(@Nullable String result, @Nullable Throwable failure) {
-        if (isStopping) {
-            return;
-        }
-        isProbing = false;
-        if (failure != null) {
-            Throwable cause =
-                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-            checkNotRun(Objects.toString(cause.getMessage(), cause.toString()));
-        } else if (!checkProblem.isEmpty()) {
-            checkProblem = "";
-            LOG.info("The health check of {} runs again.", settings.name());
-        }
-        if (result != null) {
-            results.add(result);
-        }
-        if ("".equals(result)) {
-            owner.statusPublisher().recordActivity();
-            if (isMonitored) {
-                beat();
-            } else {
+    private void checked(HealthChecks.Verdict verdict) {
+        owner.statusPublisher().recordActivity(); // or the watchdog would reset the machine before the last failure
+        if (verdict == HealthChecks.Verdict.PASSED) {
+            if (!isMonitored) {
                 startMonitoring();
             }
+            beat();
+        } else if (verdict == HealthChecks.Verdict.FAILED && isMonitored) {
+            String count = settings.fall() == 1 ? "a health check" : settings.fall() + " health checks in a row";
+            failUnlessFrozen("failed " + count + checks.resultSuffix());
+        } else if (verdict == HealthChecks.Verdict.UNKNOWN && !isMonitored) {
+            awaitStart(); // a check that did not run shows nothing about the application
         }
         if (!isProbed()) {
-            return;
+            checks.stop();
         }
-        // The period is measured between the starts of two probes, so that a slow probe does not delay the next one.
-        long periodNanos = settings.intervalMillis() == 0 || HealthProbes.UNITS_STARTING.equals(result)
-                ? TimeUnit.MILLISECONDS.toNanos(UNIT_PROBE_MILLIS)
-                : TimeUnit.MILLISECONDS.toNanos(settings.intervalMillis()) / PROBES_PER_INTERVAL;
-        nextProbe.start(Math.max(0, probedNanos + periodNanos - loop.nanoTime()));
     }
 
     /** Applies the quorum. It is also called for each renewal of the lease. */
@@ -448,34 +416,31 @@ public final class Instance {
     // ---- termination
 
     private void deadlineExpired() {
+        long leftMillis = startDeadlineMillis - time.millis();
         if (isStopping) {
             kill();
-        } else if (owner.isFrozen()) {
-            failsWhileFrozen = true;
-            owner.statusPublisher().recordActivity(); // or the watchdog would reset the machine
-            deadline.start(TimeUnit.MILLISECONDS.toNanos(
-                    wasReady ? settings.intervalMillis() : settings.startTimeoutMillis()));
-        } else if (lacksThreadForCheck()) {
-            checkNotRun("the node cannot start a thread");
+        } else if (!wasReady && leftMillis > 0) {
+            deadline.start(TimeUnit.MILLISECONDS.toNanos(leftMillis)); // the supervisor was paused
+        } else if (isMonitored) {
+            startDeadline(settings.intervalMillis());
+            failUnlessFrozen("passed no health check for " + settings.intervalMillis() + " ms");
         } else {
-            String symptom = wasReady
-                    ? "passed no health check for " + settings.intervalMillis() + " ms"
-                    : "did not become ready within " + settings.startTimeoutMillis() + " ms";
-            // A unit is often a database, which needs a recovery if it is killed during its shutdown.
-            long unitMillis = settings.unit().isEmpty() ? 0 : settings.stopTimeoutMillis();
-            fail(symptom + results.suffix(isProbing), Math.max(warningMillis(), unitMillis));
+            awaitStart();
+            failUnlessFrozen(
+                    "did not become ready within " + settings.startTimeoutMillis() + " ms" + checks.resultSuffix());
         }
     }
 
-    /**
-     * Returns whether a shortage of threads explains the missing result. Each check waits briefly for its thread, and the
-     * deadline usually expires just after one was submitted, so a brief wait does not excuse a failed check.
-     */
-    private boolean lacksThreadForCheck() {
-        long briefNanos = TimeUnit.MILLISECONDS.toNanos(settings.intervalMillis()) / PROBES_PER_INTERVAL;
-        return isProbing
-                && context.probes().isWaitingForThread()
-                && (!results.hasFailed() || loop.nanoTime() - probedNanos >= briefNanos);
+    /** Stops the instance as failed. A frozen one is only reported. */
+    void failUnlessFrozen(String reason) {
+        if (owner.isFrozen()) {
+            failsWhileFrozen = true;
+            owner.statusPublisher().recordActivity(); // or the watchdog would reset the machine
+        } else {
+            // A unit is often a database, which needs a recovery if it is killed during its shutdown.
+            long unitMillis = settings.unit().isEmpty() ? 0 : settings.stopTimeoutMillis();
+            fail(reason, Math.max(warningMillis(), unitMillis));
+        }
     }
 
     /** Returns the time between the warning signal and SIGKILL, which is one interval in libsam. */
@@ -500,12 +465,14 @@ public final class Instance {
             guard.signal(settings.warningSignal(), process);
         }
         isStopping = true;
+        checks.stop();
         killNanos = untilNanos;
         deadline.start(TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
     }
 
     void kill() {
         isStopping = true;
+        checks.stop();
         killNanos = loop.nanoTime();
         if (cleanup == null) {
             guard.signal("KILL", process);

@@ -89,7 +89,7 @@ public final class InstanceSession implements ChildListener {
     private void start(Child sender) {
         if (settings.needsQuorum()) {
             instance.awaitQuorum();
-            if (!context.isQuorate().getAsBoolean()) {
+            if (!context.mayStart().getAsBoolean()) {
                 waiting = sender;
                 return;
             }
@@ -118,7 +118,7 @@ public final class InstanceSession implements ChildListener {
 
     void quorumChanged(boolean isQuorate) {
         Child starter = waiting;
-        if (isQuorate && starter != null) {
+        if (isQuorate && starter != null && context.mayStart().getAsBoolean()) {
             waiting = null;
             owner.statusPublisher().recordActivity(); // the cmap key last_updated went stale while waiting for quorum
             instance.startMonitoring();

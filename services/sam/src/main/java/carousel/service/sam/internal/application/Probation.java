@@ -49,7 +49,7 @@ final class Probation {
     }
 
     /** Records a failure that has followed another one. */
-    void failedAgain(long ranMillis) {
-        requiredMillis = ranMillis + MIN_UPTIME_MILLIS;
+    void failedAgain(long healthyMillis) {
+        requiredMillis = healthyMillis + MIN_UPTIME_MILLIS;
     }
 }

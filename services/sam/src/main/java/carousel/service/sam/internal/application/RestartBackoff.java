@@ -17,9 +17,9 @@ final class RestartBackoff {
         return count;
     }
 
-    /** Records a failure. The count restarts at 1 if the process ran long enough to count as stable. */
-    void add(long ranMillis) {
-        count = ranMillis >= rules.settlingMillis() ? 1 : count + 1;
+    /** Records a failure. The count restarts at 1 if the process was healthy long enough to count as stable. */
+    void add(long healthyMillis) {
+        count = healthyMillis >= rules.settlingMillis() ? 1 : count + 1;
     }
 
     /** Records an attempt that started no process. */

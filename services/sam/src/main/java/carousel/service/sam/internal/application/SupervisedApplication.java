@@ -414,7 +414,7 @@ public final class SupervisedApplication implements Instance.Owner {
             if (settings.needsQuorum()
                     && permit == null
                     && !(settings.health() instanceof Health.Heartbeat)
-                    && !context.isQuorate().getAsBoolean()) {
+                    && !context.mayStart().getAsBoolean()) {
                 statusPublisher.setState(State.WAITING_FOR_QUORUM);
                 return;
             }
@@ -490,9 +490,7 @@ public final class SupervisedApplication implements Instance.Owner {
             if (settings.recovery() == Recovery.QUIT && ended.hasStoppedCleanlyWhenWarned()) {
                 statusPublisher.unregister();
             }
-            // A long start that fails is no stable run, or a singleton that hangs in its start would never move.
-            long ranMillis = settings.isSingleton() && !ended.wasReady() ? 0 : ended.ranMillis();
-            failed(ended.failure(), ranMillis, ended.hasFinalStatus(), 0);
+            failed(ended.failure(), ended.healthyMillis(), ended.hasFinalStatus(), 0);
         }
         List<CompletableFuture<Void>> awaiting = List.copyOf(pendingStops);
         pendingStops.clear();
@@ -503,14 +501,14 @@ public final class SupervisedApplication implements Instance.Owner {
         }
     }
 
-    private void failed(String reason, long ranMillis, boolean isFinal, long minDelayMillis) {
+    private void failed(String reason, long healthyMillis, boolean isFinal, long minDelayMillis) {
         lastFailure = reason;
-        failures.add(ranMillis);
+        failures.add(healthyMillis);
         isCrashLooping = failures.count() >= CRASH_LOOP_FAILURES;
         boolean isLast = settings.recovery() == Recovery.QUIT || isFinal || failures.isOverLimit();
         hasGivenUp = isCrashLooping || isLast;
         if (failures.count() > 1) {
-            probation.failedAgain(ranMillis);
+            probation.failedAgain(healthyMillis);
         }
         if (isLast) {
             becomeIdle(State.FAILED);

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param loop the supervisor's event loop
  * @param map supplies the configuration map, or null while it is unavailable
  * @param isQuorate supplies whether the node is quorate at the time of the call
+ * @param mayStart supplies whether the node is quorate, and no notification of an earlier loss can still arrive
  * @param lease supplies the node's current lease
  * @param endpoints the sockets of applications that run as another user
  * @param beforeStart lets other bundles prepare the host before each start of an instance
@@ -27,6 +28,7 @@ public record SupervisorContext(
         HealthProbes probes,
         Supplier<@Nullable Icmap> map,
         BooleanSupplier isQuorate,
+        BooleanSupplier mayStart,
         Supplier<Lease> lease,
         ChildEndpoints endpoints,
         Runnable beforeStart,

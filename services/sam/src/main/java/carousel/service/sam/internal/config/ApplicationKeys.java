@@ -110,6 +110,13 @@ public final class ApplicationKeys {
         if (application.allowsMountWithoutWatchdog()) {
             keys.put(SamKeys.MOUNT_WITHOUT_WATCHDOG.name(), "yes");
         }
+        // An older supervisor that takes the application over does not know these two keys.
+        if (application.fall() != Application.DEFAULT_FALL) {
+            keys.put(SamKeys.FALL.name(), Integer.toString(application.fall()));
+        }
+        if (application.diskTimeoutMillis() != Application.DEFAULT_DISK_TIMEOUT_MILLIS) {
+            keys.put(SamKeys.DISK_TIMEOUT.name(), Long.toString(application.diskTimeoutMillis()));
+        }
         LimitKeys.write(application.limits(), keys);
         Path workingDirectory = application.workingDirectory();
         if (workingDirectory != null) {
@@ -191,11 +198,15 @@ public final class ApplicationKeys {
                 isSingleton(),
                 UnitKeys.normalise(SamKeys.UNIT.valueIn(keys)),
                 LimitKeys.read(values),
-                values.flag(SamKeys.MOUNT_WITHOUT_WATCHDOG));
+                values.flag(SamKeys.MOUNT_WITHOUT_WATCHDOG),
+                fall(health),
+                values.longNumber(SamKeys.DISK_TIMEOUT));
         if (keys.containsKey("unit")) {
             UnitKeys.check(application);
         } else if (application.allowsMountWithoutWatchdog()) {
             throw new IllegalArgumentException("the key mount_without_watchdog requires the key unit");
+        } else if (keys.containsKey(SamKeys.DISK_TIMEOUT.name())) {
+            throw new IllegalArgumentException("the key disk_timeout requires the key unit");
         }
         return application;
     }
@@ -333,6 +344,15 @@ public final class ApplicationKeys {
                     "interval has no effect with health: alive; set a health check or remove interval");
         }
         return 0;
+    }
+
+    private int fall(Health health) {
+        if (keys.containsKey(SamKeys.FALL.name())
+                && (health instanceof Health.Alive || health instanceof Health.Heartbeat)) {
+            throw new IllegalArgumentException(
+                    "fall has no effect with health: " + text(health) + "; check a command or URL, or remove fall");
+        }
+        return values.number(SamKeys.FALL);
     }
 
     private String signal() {

@@ -44,6 +44,10 @@ final class SamKeys {
      */
     static final Key MOUNT_WITHOUT_WATCHDOG = TABLE.add(Key.flag("mount_without_watchdog", false));
 
+    /** How long the disk of a singleton may be unreadable before its owner gives way. Let it outlast a path switch. */
+    static final Key DISK_TIMEOUT =
+            TABLE.add(Key.number("disk_timeout", Application.DEFAULT_DISK_TIMEOUT_MILLIS, 10_000, MAX_MILLIS));
+
     /** The name or id of the user who runs the application. */
     static final Key USER = TABLE.add(Key.text("user").defaultIs("the node's user"));
 
@@ -60,8 +64,14 @@ final class SamKeys {
     /** The health check: {@code alive}, {@code heartbeat}, {@code command ARGUMENTS}, or an HTTP or HTTPS URL. */
     static final Key HEALTH = TABLE.add(Key.text("health", "alive"));
 
-    /** The longest time between two successful health checks. It cannot be used with {@code health: alive}. */
+    /**
+     * The timeout of a health command or URL, which is checked twice per interval, or the longest time between two
+     * heartbeats. It cannot be used with {@code health: alive}.
+     */
     static final Key INTERVAL = TABLE.add(Key.number("interval", 2000, 100, MAX_MILLIS));
+
+    /** The number of consecutive failed checks of a command or URL after which the application has failed. */
+    static final Key FALL = TABLE.add(Key.number("fall", Application.DEFAULT_FALL, 1, 1000));
 
     /** The time allowed until the first successful health check. 0 means unlimited. */
     static final Key START_TIMEOUT = TABLE.add(Key.number("start_timeout", 0, 0, MAX_MILLIS));
@@ -96,7 +106,7 @@ final class SamKeys {
     static final Key RESTART_MAX_DELAY =
             TABLE.add(Key.number("restart_max_delay", RestartRules.DEFAULT.maxDelayMillis(), 0, MAX_MILLIS));
 
-    /** If the application runs this long, the restart delay and count are reset. */
+    /** If the application is healthy for this long, the restart delay and count are reset. */
     static final Key RESTART_SETTLING =
             TABLE.add(Key.number("restart_settling", RestartRules.DEFAULT.settlingMillis(), 0, MAX_MILLIS));
 
