@@ -201,7 +201,7 @@ class SupervisorTest {
         advance(10_000);
         assertEquals(1, status().instance());
         machine.isHealthy = false;
-        advance(1000);
+        advance(1500);
         assertEquals(2, status().instance());
     }
 

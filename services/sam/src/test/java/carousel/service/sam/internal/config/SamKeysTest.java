@@ -19,6 +19,12 @@ class SamKeysTest {
         if (key.equals("interval")) {
             keys.put("health", "heartbeat");
         }
+        if (key.equals("fall")) {
+            keys.put("health", "command true");
+        } else if (key.equals("disk_timeout")) {
+            keys.remove("command");
+            keys.put("unit", "srv.mount");
+        }
         return keys;
     }
 
