@@ -145,7 +145,7 @@ final class LinkSurvey {
             problems.add(new Problem(
                     subject,
                     "This node is cut off from the network on " + name + ", which " + names.describe(better.get())
-                            + " reaches, and owns no address there." + REMEDY));
+                            + " reaches." + REMEDY));
         } else if (watch.isIsolated()) {
             problems.add(new Problem(
                     subject, "No host responds on " + name + ", and no other node can do better." + REMEDY));

@@ -81,16 +81,23 @@ final class Reachability {
                 InetAddress address = each.address();
                 candidacies.forEach((member, candidacy) -> {
                     Bid bid = candidacy.bids().get(floating.name());
-                    if (bid == null || !bid.isEligible()) {
+                    // A node that waits for a singleton is not eligible. It can show that this node is cut off, and the
+                    // supervisor then moves the singleton.
+                    if (bid == null
+                            || !(bid.isEligible()
+                                    || (bid.priority() > 0
+                                            && !floating.application().isEmpty()))) {
                         return;
                     }
                     LinkReport other = reports.getOrDefault(member, LinkReport.NONE);
                     boolean isCutOff = isCutOff(address, own, member.nodeId(), other);
-                    if (isCutOff || hasWorseFirewall(address, own, other)) {
+                    if (isCutOff || (bid.isEligible() && hasWorseFirewall(address, own, other))) {
                         long sinceNanos = outrankedSinceNanos.getOrDefault(address, nowNanos);
                         since.put(address, sinceNanos);
                         if (nowNanos - sinceNanos >= HOLD_NANOS) {
-                            newYielded.putIfAbsent(address, member.nodeId());
+                            if (bid.isEligible()) {
+                                newYielded.putIfAbsent(address, member.nodeId());
+                            }
                             if (isCutOff) {
                                 newCutOff.putIfAbsent(address, member.nodeId());
                             }

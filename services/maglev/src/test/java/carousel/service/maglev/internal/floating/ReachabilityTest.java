@@ -144,6 +144,23 @@ class ReachabilityTest {
     }
 
     @Test
+    void ownerOfASingletonLearnsThatItIsCutOffButKeepsTheAddress() throws IOException {
+        network = new TestElectors(1, 1, List.of(TestElectors.parse("a", "addr: 192.0.2.10", "application: db")));
+        gatewayOfNode.put(2, GATEWAY);
+        neighbourOfNode.put(1, NEARBY);
+        startNode(1);
+        run(3000);
+        startNode(2);
+        network.node(2).fitness.put("a", new Fitness(0, 1, false));
+        run(3000);
+        history.clear();
+        segments.putAll(Map.of(1, 1, NEARBY, 1));
+        run(10_000);
+        assertEquals(Map.of(FLOATING, 2), network.node(1).assignment.links().cutOff());
+        assertOwners(1);
+    }
+
+    @Test
     void ownerYieldsToNodeThatReachesItsClientAndReturnsWhenRepaired() throws IOException {
         neighbourOfNode.put(1, CLIENT);
         start(1, 2, "yes");
