@@ -33,6 +33,7 @@ final class SectionReview {
     private final List<String> warnings = new ArrayList<>();
     private final List<ChangeEffect> effects = new ArrayList<>();
     private final List<Findings.Rejection> rejections = new ArrayList<>();
+    private final List<Findings.Resource> resources = new ArrayList<>();
 
     SectionReview(ClusterConfiguration running, ClusterConfiguration next) {
         this.running = running;
@@ -89,6 +90,11 @@ final class SectionReview {
         rejected.forEach((subject, reason) ->
                 rejections.add(new Findings.Rejection(subject, reason, !reason.equals(known.get(subject)))));
         effects.addAll(validator.effects(running, next));
+        warnings.addAll(
+                added(validator.warningsOfHost(running), validator.warningsOfHost(next), UnaryOperator.identity()));
+        validator
+                .newExclusiveResources(running, next)
+                .forEach((name, consequence) -> resources.add(new Findings.Resource(name, consequence)));
     }
 
     /** Returns the new mistakes, for which a change needs --force. */
@@ -96,7 +102,7 @@ final class SectionReview {
         return mistakes;
     }
 
-    /** Returns the other new warnings of the configuration reader. */
+    /** Returns the other new warnings of the configuration reader and the validators. */
     List<String> warnings() {
         return warnings;
     }
@@ -108,6 +114,6 @@ final class SectionReview {
             shown.add(new ChangeEffect(
                     "There are " + rest.size() + " more effects.", rest.stream().anyMatch(ChangeEffect::isDisruptive)));
         }
-        return new Findings(shown, rejections);
+        return new Findings(shown, rejections, resources);
     }
 }

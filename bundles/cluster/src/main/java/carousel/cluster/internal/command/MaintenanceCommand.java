@@ -160,8 +160,8 @@ public final class MaintenanceCommand {
                 .forEach(name -> notes.add(
                         "Note: singleton " + name + " is frozen, so it starts or restarts only after \"unfreeze\"."));
         state.disabled()
-                .forEach(name ->
-                        notes.add("Note: singleton " + name + " is disabled, so it starts only after \"enable\"."));
+                .forEach(name -> notes.add("Note: singleton " + name
+                        + " is disabled, so it starts only after \"enable\", or if it loses \"singleton: yes\"."));
         return notes;
     }
 }

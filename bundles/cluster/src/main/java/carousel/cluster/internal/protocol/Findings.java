@@ -9,7 +9,8 @@ import java.io.IOException;
 import java.util.List;
 
 /** One node's result of validating a change. The coordinator compares the results of all nodes. */
-public record Findings(List<ChangeEffect> effects, List<Rejection> rejections) implements ClusterCodec.Writer {
+public record Findings(List<ChangeEffect> effects, List<Rejection> rejections, List<Resource> resources)
+        implements ClusterCodec.Writer {
     public static final Findings NONE = new Findings(List.of(), List.of());
 
     /**
@@ -19,6 +20,13 @@ public record Findings(List<ChangeEffect> effects, List<Rejection> rejections) i
      * @param isNew false if the host rejects the running configuration for the same reason
      */
     public record Rejection(String subject, String reason, boolean isNew) {}
+
+    /** Something that the change makes this host use, and that no second node may use. */
+    public record Resource(String name, String consequence) {}
+
+    public Findings(List<ChangeEffect> effects, List<Rejection> rejections) {
+        this(effects, rejections, List.of());
+    }
 
     @Override
     public void write(DataOutputStream out) throws IOException {
@@ -42,5 +50,26 @@ public record Findings(List<ChangeEffect> effects, List<Rejection> rejections) i
                         in,
                         data -> new Rejection(
                                 ClusterCodec.readText(data), ClusterCodec.readText(data), data.readBoolean())));
+    }
+
+    /** Writes the resources. They end a reply, where releases before 0.6.0 ignore them. */
+    void writeResources(DataOutputStream out) throws IOException {
+        out.writeShort(resources.size());
+        for (Resource resource : resources) {
+            ClusterCodec.writeBytes(out, Bytes.of(resource.name()));
+            ClusterCodec.writeBytes(out, Bytes.of(resource.consequence()));
+        }
+    }
+
+    /** Returns a copy with the resources that end a reply, if it has any. */
+    Findings readResources(DataInputStream in) throws IOException {
+        if (!ClusterCodec.hasExtension(in)) {
+            return this;
+        }
+        return new Findings(
+                effects,
+                rejections,
+                ClusterCodec.readList(
+                        in, data -> new Resource(ClusterCodec.readText(data), ClusterCodec.readText(data))));
     }
 }

@@ -84,6 +84,7 @@ public record MemberReply(
         Revision.writeOrigin(out, revision);
         if (knowsWitnesses) {
             Revision.writeSignature(out, revision);
+            findings.writeResources(out);
         }
     }
 
@@ -99,6 +100,7 @@ public record MemberReply(
         Findings findings = Findings.read(in);
         revision = Revision.readOrigin(in, revision);
         boolean knowsWitnesses = ClusterCodec.hasExtension(in);
-        return new MemberReply(result, text, progress, Revision.readSignature(in, revision), findings, knowsWitnesses);
+        revision = Revision.readSignature(in, revision);
+        return new MemberReply(result, text, progress, revision, findings.readResources(in), knowsWitnesses);
     }
 }

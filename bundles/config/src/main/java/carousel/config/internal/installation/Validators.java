@@ -44,6 +44,7 @@ public final class Validators implements AutoCloseable {
         return run(SectionValidator.class, validator -> {
             validator.errors(configuration).forEach(errors);
             List<String> warnings = new ArrayList<>(validator.validate(configuration));
+            warnings.addAll(validator.warningsOfHost(configuration));
             validator
                     .rejectedByHost(configuration)
                     .forEach((subject, reason) -> warnings.add("this host rejects " + subject + ": " + reason));
