@@ -61,18 +61,30 @@ files_on_device() {
 
 # The kernel denies an exclusive open for as long as a file system uses the device, whatever keeps it alive.
 is_device_in_use() {
-    if command -v perl > /dev/null; then
-        perl -MFcntl -e 'exit(sysopen(my $device, $ARGV[0], O_RDONLY | O_EXCL) || !$!{EBUSY} ? 1 : 0)' "$source" && return
-    else
-        [ -z "$(files_on_device)" ] || return 0
-    fi
+    error=$(perl -MFcntl -e 'print sysopen(my $device, $ARGV[0], O_RDONLY | O_EXCL) ? 0 : 0 + $!' "$source" 2> /dev/null)
+    case $?:$error in
+        0:0) ;;
+        0:16) return 0 ;; # EBUSY
+        # The device is gone or cannot be opened, or the host has no perl.
+        0:* | 127:) ! has_superblock && [ -z "$(files_on_device)" ] || return 0 ;;
+        *) return 0 ;;
+    esac
     [ -n "$(namespaces_with_device)" ]
 }
 
+# ext4, XFS and Btrfs name their devices in sysfs until the file system has been shut down.
+has_superblock() {
+    kernel_name=$(readlink "/sys/dev/block/$number") || kernel_name=$source
+    for entry in /sys/fs/*/"${kernel_name##*/}" /sys/fs/btrfs/*/devices/"${kernel_name##*/}"; do
+        [ ! -e "$entry" ] || return 0
+    done
+    return 1
+}
+
 is_unmounted() {
-    [ -n "$where" ] || return 0
-    read_mount
-    [ -z "$device" ] && ! each_device is_device_in_use
+    # systemd has no mount point for a unit whose file has been deleted.
+    [ -n "$where" ] || where=$(systemd-escape --unescape --path "${unit%.mount}") || return
+    read_mount && [ -z "$device" ] && ! each_device is_device_in_use
 }
 
 # Prints the id of each process that has a file, directory or socket below the mount point. It reads only /proc, so a

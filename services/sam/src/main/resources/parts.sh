@@ -1,65 +1,20 @@
 #!/bin/sh
 # Functions that stop the systemd units of an application. unit.sh and the guard read this file, and mounts.sh.
 # The caller sets "record" to DIRECTORY/NAME, where NAME is the application's. The files in that directory are:
-#   NAME.parts      a line "KIND UNIT" for each part, in the order of their stop. KIND is service, oneshot or mount. The
-#                   file exists from before the first start until all parts are released
+#   NAME.parts      a line "KIND UNIT" for each part, in the order of their stop. KIND is service, container, oneshot
+#                   or mount. The file exists from before the first start until all parts are released
 #   NAME.lock       held exclusively while an instance runs, and shared while the parts are released without one
 #   UNIT.env        the fencing token. The unit's drop-in allows a start only while this file exists
 #   UNIT.stopping   forbids a start, while the unit's stop commands can still read the token
+#   UNIT.killed     the service's own processes have been killed, and another kill of its cgroup would hit ExecStopPost
 # shellcheck disable=SC2154 # the caller sets "record", and mounts.sh uses the properties of a unit
 
 # How long one call of release_parts waits for a part after the grace time, in hundredths of a second.
 WAIT_TICKS=300
 MAX_UNMOUNT_ATTEMPTS=4
 
-read_state() {
-    active='' sub='' job='' result='' unit_cgroup='' type='' remains='' where='' main_code='' main_status=''
-    properties=$(systemctl show \
-        --property=ActiveState,SubState,Job,Result,ControlGroup,Type,RemainAfterExit,Where,ExecMainCode,ExecMainStatus \
-        -- "$unit") || return
-    # shellcheck disable=SC2034 # unit.sh reads some of the variables
-    while IFS= read -r property; do
-        case $property in
-            ActiveState=*) active=${property#*=} ;;
-            SubState=*) sub=${property#*=} ;;
-            Job=[1-9]*) job=yes ;;
-            Result=*) result=${property#*=} ;;
-            ControlGroup=*) unit_cgroup=${property#*=} ;;
-            Type=*) type=${property#*=} ;;
-            RemainAfterExit=*) remains=${property#*=} ;;
-            Where=*) where=${property#*=} ;;
-            ExecMainCode=*) main_code=${property#*=} ;;
-            ExecMainStatus=*) main_status=${property#*=} ;;
-        esac
-    done << END
-$properties
-END
-}
-
-is_inactive() {
-    [ -z "$job" ] && { [ "$active" = inactive ] || [ "$active" = failed ]; }
-}
-
-has_no_processes() {
-    [ -n "$unit_cgroup" ] || return 0
-    ! grep -qrs --include=cgroup.procs . \
-        "/sys/fs/cgroup$unit_cgroup" "/sys/fs/cgroup/unified$unit_cgroup" "/sys/fs/cgroup/systemd$unit_cgroup"
-}
-
-# A oneshot unit whose start succeeded and whose stop failed may still hold what it has set up.
-has_failed_to_stop() {
-    [ "$kind" = oneshot ] && [ "$remains:$active:$main_code:$main_status" = yes:failed:1:0 ]
-}
-
-is_released() {
-    read_state || return
-    if [ "$kind" = mount ]; then
-        is_unmounted && is_inactive
-    else
-        # With KillMode=process, an inactive unit can still have processes.
-        is_inactive && has_no_processes && ! has_failed_to_stop
-    fi
-}
+# shellcheck source=services/sam/src/main/resources/evidence.sh
+. "${0%/*}/.evidence.sh"
 
 read_clock() {
     read -r ticks _ < /proc/uptime
@@ -68,18 +23,32 @@ read_clock() {
 
 # This does not wait for systemd, which does not respond while it reloads its units.
 kill_cgroup_of_unit() {
+    ! is_marked killed || return 0
     for hierarchy in /sys/fs/cgroup /sys/fs/cgroup/unified; do
         for file in "$hierarchy"/*.slice/"$unit"/cgroup.kill "$hierarchy"/*.slice/*.slice/"$unit"/cgroup.kill; do
-            [ ! -e "$file" ] || echo 1 > "$file"
+            [ ! -e "$file" ] || { mark killed; echo 1 > "$file"; }
         done
     done
 } 2> /dev/null
 
+# Succeeds while ExecStopPost runs, if systemd has ended the other processes before it.
+is_cleaning_up() {
+    [ "$sub" = stop-post ] && [ "$kill_mode" != process ] && [ "$kill_mode" != none ] && mark killed
+}
+
 kill_unit() {
-    kill_cgroup_of_unit
     # The stop job cancels a start, and keeps systemd from restarting the unit.
     systemctl stop --no-block -- "$unit"
-    systemctl kill --signal=KILL -- "$unit"
+    if read_state && [ -n "$has_post" ]; then
+        mark killed
+        # The list is older than the state, so it cannot contain an ExecStopPost that the state does not show.
+        read_processes
+        # shellcheck disable=SC2086 # one id a word
+        { read_state && is_cleaning_up; } || kill -s KILL $processes
+    else
+        kill_cgroup_of_unit
+        systemctl kill --signal=KILL -- "$unit"
+    fi
 } > /dev/null 2>&1
 
 forbid_starts() {
@@ -90,6 +59,7 @@ forbid_starts() {
 }
 
 # Kills the processes of all services immediately, whatever their order. The first pass needs no fork.
+# Killing the client of a container would leave the container running, so such a unit is only stopped.
 kill_services() {
     [ -e "$record.parts" ] || return 0
     forbid_starts
@@ -98,6 +68,9 @@ kill_services() {
             [ "$kind" != service ] || $action
         done < "$record.parts"
     done
+    while read -r kind unit; do
+        [ "$kind" != container ] || systemctl stop --no-block -- "$unit"
+    done < "$record.parts"
 }
 
 request_stop() {
@@ -108,11 +81,13 @@ request_stop() {
     fi
 } > /dev/null 2>&1
 
-# Killing a oneshot unit would interrupt the commands that release its resource.
+# Killing a oneshot unit or a container's client would interrupt the commands that release its resource. The start of a
+# oneshot unit may finish, because only then does systemd run its ExecStop.
 stop_service() {
-    if is_inactive || { [ "$ticks" -ge "$grace_end" ] && { [ "$kind" = service ] || [ "$active" = activating ]; }; }; then
+    if is_inactive || { [ "$ticks" -ge "$grace_end" ] && [ "$kind" = service ]; }; then
         kill_unit
-    else
+    elif [ "$kind:$active" != oneshot:activating ] || [ "$ticks" -ge $((grace_end + 100)) ]; then
+        [ "$active" != active ] || mark requested
         request_stop
     fi
 }
@@ -136,10 +111,10 @@ release_part() {
     next_request=0 attempts=0 polls=0
     until is_released; do
         read_clock
-        if [ "$ticks" -ge "$give_up" ] || has_failed_to_stop; then
+        if [ "$ticks" -ge "$give_up" ] || { has_failed_to_stop && has_no_processes; }; then
             return 1
         elif [ "$kind" != mount ]; then
-            # The interval lets ExecStopPost finish, which another kill would interrupt.
+            is_cleaning_up # for its mark, which the guard reads
             if [ "$ticks" -ge "$next_request" ]; then
                 stop_service
                 next_request=$((ticks + 100))
@@ -160,7 +135,7 @@ release_part() {
 # release_parts TICKS: stops the parts in reverse order, and kills services after TICKS hundredths of a second. If a part
 # remains, it prints a line "Not released: UNIT" and fails, and the earlier parts, which that one may need, stay.
 release_parts() {
-    parts=$(cat "$record.parts" 2> /dev/null) || return 0
+    parts=$(cat "$record.parts" 2> /dev/null) || { [ ! -e "$record.parts" ]; return; }
     read_clock
     grace_end=$((ticks + $1))
     forbid_starts
@@ -173,8 +148,8 @@ release_parts() {
 $parts
 END
     printf '%s\n' "$parts" | while read -r _ unit; do
-        rm -f "${record%/*}/$unit.env" "${record%/*}/$unit.ready"
-        rm -f "${record%/*}/$unit.stopping"
+        rm -f "${record%/*}/$unit.env"
+        clear_marks
     done
     rm -f "$record.devices" "$record.parts"
 }

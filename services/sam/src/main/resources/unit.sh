@@ -5,7 +5,8 @@
 #                                         failed. "release" must follow
 #   unit.sh release RECORD TICKS PART...  stops the recorded parts, or else these, unless "run" holds them. It kills
 #                                         services after TICKS hundredths of a second. Status 0: all are released
-# A PART is a unit, or +UNIT for a mount that systemd starts for the next unit.
+# A PART is a unit, +UNIT for a mount that systemd starts for the next unit, or @UNIT for a service whose container runs
+# outside its cgroup.
 set -u
 # shellcheck source=services/sam/src/main/resources/parts.sh
 . "${0%/*}/.parts.sh"
@@ -19,9 +20,10 @@ FIRST_FAILURE_STATUS=64
 write_parts() {
     lines=''
     for part; do
-        unit=${part#+}
-        case $unit in
+        unit=${part#[+@]}
+        case $part in
             *.mount) kind=mount ;;
+            @*) kind=container ;;
             *)
                 read_state || return
                 if [ "$type" = oneshot ]; then kind=oneshot; else kind=service; fi
@@ -42,8 +44,18 @@ require_guard() {
     exit 1
 }
 
+# Leaves the free space for disk.sh, because a service on a full disk can fail before the next probe.
+record_space() (
+    while read -r unit _; do
+        if read_state && read_mount && [ -n "$device" ]; then
+            stat --file-system --format='%a %b %S %d %c' "/proc/1/root$where" > "${record%/*}/$unit.probe.space"
+        fi
+    done < "$record.devices"
+) 2> /dev/null
+
 # end_with RESULT TEXT: exits, because the part at "index" no longer runs.
 end_with() {
+    record_space
     printf '%s %s. See "journalctl -u %s".\n' "$unit" "$2" "$unit"
     [ "$1" = success ] || exit $((FIRST_FAILURE_STATUS + index))
     exit 0
@@ -67,7 +79,7 @@ check_part() {
 
 start_part() {
     echo "CAROUSEL_SAM_FENCING_TOKEN=${CAROUSEL_SAM_FENCING_TOKEN:-0}" > "${record%/*}/$unit.env" || exit 1
-    rm -f "${record%/*}/$unit.stopping"
+    clear_marks
     systemctl reset-failed -- "$unit" 2> /dev/null
     # A copy of a service that already runs has not got this token.
     case $unit in
@@ -80,6 +92,7 @@ start_part() {
         sleep 0.03
     done
     wait $starter || end_with failure "has failed to start"
+    mark active
     check_part
 }
 
@@ -124,16 +137,17 @@ run_parts() {
     index=0
     for unit; do
         if [ "$unit" = "${unit#+}" ]; then
+            unit=${unit#@}
             start_part
+            record_devices "$@"
             index=$((index + 1))
         fi
     done
-    record_devices "$@"
     for part; do
         shift
-        [ "$part" != "${part#+}" ] || set -- "$@" "$part"
+        [ "$part" != "${part#+}" ] || set -- "$@" "${part#@}"
     done
-    echo "$guard" > "${record%/*}/$part.ready"
+    echo "$guard" > "${record%/*}/${part#@}.ready"
     watch_parts "$@"
 }
 

@@ -91,6 +91,7 @@ public final class LocalHost implements ProcessHost {
                 ApplicationCgroups.locate(Integer.toHexString(directoryId.hashCode())));
         unpack("/parts.sh", ".parts.sh");
         unpack("/mounts.sh", ".mounts.sh");
+        unpack("/evidence.sh", ".evidence.sh");
         units = new SystemdUnits(
                 this.directory, new UnitScript(unpack("/unit.sh", ".unit.sh"), runtimeDirectory.resolve("units")));
     }

@@ -63,6 +63,7 @@ record UnitDropIns(Path stateDirectory, UnitScript script) {
     boolean write(String application, String unit, String listedUnit) throws IOException {
         Path permit = script.directory().resolve(listedUnit);
         String content = header() + application + "\n[Unit]\n"
+                + "CollectMode=inactive\n" // systemd must remember a failed stop
                 + "ConditionPathExists=" + permit + ".env\n"
                 + "ConditionPathExists=!" + permit + ".stopping\n";
         if (read(unit).equals(content)) {

@@ -1,0 +1,117 @@
+#!/bin/sh
+# Functions that decide whether a part is released, by the table in docs/protocol/singletons.md. An observation that
+# fails leaves the part held. parts.sh calls them with "record", "kind" and "unit" set.
+# systemd forgets the results of commands at a reload, so these files next to the record keep what has been observed:
+#   UNIT.active     the unit has been active
+#   UNIT.requested  it was still active when its stop was requested
+#   UNIT.held       its stop has failed
+#   UNIT.released   it has been released
+# shellcheck disable=SC2154,SC2034 # the callers set and read variables
+
+mark() {
+    true > "${record%/*}/$unit.$1"
+}
+
+is_marked() {
+    [ -e "${record%/*}/$unit.$1" ]
+}
+
+clear_marks() {
+    set -- "${record%/*}/$unit"
+    rm -f "$1.active" "$1.requested" "$1.held" "$1.released" "$1.killed" "$1.ready" "$1.stopping"
+}
+
+# add_command SO-FAR: sets "outcome" to the worse of SO-FAR and the result of the command in "property". From best to
+# worst, the values are none, ok, skipped and failed. A command with the prefix "-" does not count.
+add_command() {
+    case $1:$property in
+        failed:* | *' ; ignore_errors=yes ; '*) outcome=$1 ;;
+        skipped:* | *' ; pid=0 ; code='*) outcome=skipped ;;
+        *' ; code=exited ; status=0'*) outcome=ok ;;
+        *) outcome=failed ;;
+    esac
+}
+
+read_state() {
+    active='' sub='' job='' result='' unit_cgroup='' type='' remains='' where='' main_code='' kill_mode=''
+    stop_outcome=none post_outcome=none has_post=''
+    properties=$(systemctl show --property=ActiveState,SubState,Job,Result,ControlGroup,Type,RemainAfterExit,Where \
+        --property=ExecMainCode,KillMode,ExecStop,ExecStopPost -- "$unit") || return
+    while IFS= read -r property; do
+        case $property in
+            ActiveState=*) active=${property#*=} ;;
+            SubState=*) sub=${property#*=} ;;
+            Job=[1-9]*) job=yes ;;
+            Result=*) result=${property#*=} ;;
+            ControlGroup=*) unit_cgroup=${property#*=} ;;
+            Type=*) type=${property#*=} ;;
+            RemainAfterExit=*) remains=${property#*=} ;;
+            Where=*) where=${property#*=} ;;
+            ExecMainCode=*) main_code=${property#*=} ;;
+            KillMode=*) kill_mode=${property#*=} ;;
+            ExecStop=*MAINPID*) ;; # It stops a process that the cgroup shows.
+            ExecStop=?*) add_command "$stop_outcome" && stop_outcome=$outcome ;;
+            ExecStopPost=?*) add_command "$post_outcome" && post_outcome=$outcome has_post=yes ;;
+        esac
+    done << END
+$properties
+END
+}
+
+is_inactive() {
+    [ -z "$job" ] && { [ "$active" = inactive ] || [ "$active" = failed ]; }
+}
+
+# Sets "processes" to the ids in the unit's cgroup. Fails if they are unknown.
+read_processes() {
+    processes=''
+    [ -n "$unit_cgroup" ] || return 0
+    for hierarchy in /sys/fs/cgroup /sys/fs/cgroup/unified /sys/fs/cgroup/systemd; do
+        if [ -d "$hierarchy$unit_cgroup" ]; then
+            processes=$(grep -hrs --include=cgroup.procs . "$hierarchy$unit_cgroup") || [ $? = 1 ]
+            return
+        fi
+    done
+}
+
+has_no_processes() {
+    read_processes && [ -z "$processes" ]
+}
+
+# Succeeds if a failed unit may have left something outside its cgroup.
+lacks_evidence() {
+    [ "$post_outcome" = none ] || [ "$post_outcome" = ok ] || return 0
+    case $kind:$type in
+        oneshot:*)
+            # systemd runs no ExecStop after a start that was interrupted, although that start may have had its effect.
+            is_marked active || [ "$stop_outcome" = failed ] ||
+                { [ "$stop_outcome:$post_outcome" = skipped:none ] && [ "$result" != exit-code ]; }
+            ;;
+        container:*)
+            # Code 1 means that the client was not killed, but exited with its container.
+            [ "$post_outcome" != ok ] && [ "$stop_outcome" != ok ] &&
+                { [ "$stop_outcome" = failed ] || [ "$main_code" -gt 1 ]; }
+            ;;
+        # With these types, the daemon itself is the main process. Otherwise that may be a client of the real service.
+        service:forking | service:notify* | service:dbus) return 1 ;;
+        *) is_marked requested && [ "$stop_outcome" = failed ] ;;
+    esac
+}
+
+# A unit whose stop has failed stays in the state "failed". "systemctl reset-failed" is the administrator's evidence.
+has_failed_to_stop() {
+    [ "$kind" != mount ] && [ "$active" = failed ] && ! is_marked released || return
+    is_marked held || { { is_marked env || is_marked active; } && lacks_evidence; } || return
+    mark held
+    return 0
+}
+
+is_released() {
+    read_state || return
+    [ "$active" != active ] || mark active
+    [ "$kind" != mount ] || is_unmounted || return
+    # An inactive unit can have processes: with KillMode=process, or if they wait for a disk, as the command mount can.
+    is_inactive && ! has_failed_to_stop && has_no_processes || return
+    mark released
+    return 0
+}
