@@ -7,9 +7,13 @@ import carousel.api.sam.Application;
 import carousel.service.sam.internal.config.ConfigurationSection;
 import carousel.service.sam.internal.config.SamConfiguration;
 import carousel.service.sam.internal.host.HostRequirements;
+import carousel.service.sam.internal.host.UnitHazards;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Validates the section {@code sam} for {@code carousel check} and {@code carousel cluster apply}. */
@@ -38,6 +42,40 @@ public final class SamValidator implements SectionValidator {
             }
         }
         return reasons;
+    }
+
+    @Override
+    public List<String> warningsOfHost(ClusterConfiguration configuration) {
+        try {
+            return UnitHazards.of(
+                            read(configuration).applications(), ConfigurationSection.withoutSingletonKey(configuration))
+                    .stream()
+                    .map(problem -> "sam: " + problem.message() + " " + problem.advice())
+                    .toList();
+        } catch (IOException e) {
+            return List.of("sam: the units of the applications cannot be checked: " + e.getMessage());
+        }
+    }
+
+    /** Leaves out the units that already run on all nodes, because the separate disks of cloned hosts have one UUID. */
+    @Override
+    public Map<String, String> newExclusiveResources(ClusterConfiguration running, ClusterConfiguration next) {
+        List<String> everywhere = read(running).applications().stream()
+                .filter(application -> !application.isSingleton())
+                .map(Application::unit)
+                .toList();
+        Set<String> undecided = ConfigurationSection.withoutSingletonKey(next);
+        Map<String, String> resources = new TreeMap<>();
+        try {
+            for (Application application : read(next).applications()) {
+                if (undecided.contains(application.name()) && !everywhere.contains(application.unit())) {
+                    resources.putAll(UnitHazards.fileSystems(application));
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return resources;
     }
 
     @Override

@@ -5,9 +5,9 @@ import carousel.api.loop.LoopTimer;
 import carousel.api.maglev.BalancerStatus;
 import carousel.api.maglev.LoadBalancer;
 import carousel.common.log.Futures;
-import java.util.List;
+import carousel.service.sam.internal.application.Fitness;
+import carousel.service.sam.internal.application.RunningTime;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -15,15 +15,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks whether this node serves the floating addresses of the singletons that it runs. The owner checks this and
+ * Tracks whether this node serves the floating addresses of its singletons, or could do so. Each node checks this and
  * reports it, because the node on which a command waits may have no load balancer. Use only on the supervisor's event
  * loop.
  */
@@ -31,7 +29,7 @@ final class SingletonAddresses {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
     private static final Pattern APPLICATION_KEY = Pattern.compile("maglev\\.floating\\.([^.]+)\\.application");
     private static final long MISSING_POLL_MILLIS = 200;
-    private static final long SERVED_POLL_MILLIS = 1000;
+    private static final long USUAL_POLL_MILLIS = 1000;
 
     private final EventLoop loop;
     private final Supplier<CompletableFuture<BalancerStatus>> balancer;
@@ -41,18 +39,17 @@ final class SingletonAddresses {
     /** The application of each floating section that names one. */
     private final SortedMap<String, String> applications = new TreeMap<>();
 
-    private Set<String> running = Set.of();
-
-    /** The floating sections that this node serves for a running singleton. */
-    private Set<String> served = Set.of();
-
+    private final Map<String, AddressFitness> sections = new TreeMap<>();
+    private final RunningTime time;
+    private Map<String, AddressFitness.Role> roles = Map.of();
     private boolean isPolling;
 
-    /** @param changed called when the result of {@link #pending} may have changed */
+    /** @param changed called when the result of {@link #fitness} may have changed */
     SingletonAddresses(EventLoop loop, Supplier<CompletableFuture<BalancerStatus>> balancer, Runnable changed) {
         this.loop = loop;
         this.balancer = balancer;
         this.changed = changed;
+        time = new RunningTime(loop);
         nextPoll = loop.newTimer(this::poll);
     }
 
@@ -81,56 +78,67 @@ final class SingletonAddresses {
         });
     }
 
-    /** Sets the singletons that have an instance on this node. */
-    void setRunning(Set<String> names) {
-        running = names;
-        served = served.stream().filter(this::isNeeded).collect(Collectors.toSet());
-        if (!isPolling && !nextPoll.isRunning()) {
+    /** Sets the state of each singleton on this node. */
+    void setRoles(Map<String, AddressFitness.Role> next) {
+        boolean isChanged = !next.equals(roles);
+        roles = next;
+        sections.keySet().removeIf(section -> !next.containsKey(applications.getOrDefault(section, "")));
+        applications.forEach((section, name) -> {
+            AddressFitness.Role role = next.get(name);
+            if (role != null) {
+                sections.computeIfAbsent(section, AddressFitness::new).setRole(role, time.millis());
+            }
+        });
+        if (isChanged || !nextPoll.isRunning()) {
             poll();
         }
     }
 
-    /** Returns a sentence about the addresses that a running singleton lacks, or an empty string. */
-    String pending(String name) {
-        List<String> missing = applications.keySet().stream()
-                .filter(section ->
-                        name.equals(applications.get(section)) && isNeeded(section) && !served.contains(section))
-                .toList();
-        return missing.isEmpty()
-                ? ""
-                : "That node does not serve its floating address " + String.join(", ", missing)
-                        + ". \"carousel maglev\" there shows why.";
-    }
-
-    private boolean isNeeded(String section) {
-        return running.contains(applications.getOrDefault(section, ""));
+    Fitness fitness(String name) {
+        return sections.entrySet().stream()
+                .filter(section -> name.equals(applications.get(section.getKey())))
+                .map(section -> section.getValue().fitness())
+                .reduce(Fitness.FIT, Fitness::worse);
     }
 
     private void poll() {
-        if (applications.keySet().stream().anyMatch(this::isNeeded)) {
-            isPolling = true;
-            Futures.whenDone(
-                    CompletableFuture.completedFuture(balancer).thenCompose(Supplier::get),
-                    LOG,
-                    "Checking the floating addresses",
-                    (status, failure) -> loop.tryExecute(() -> polled(status)));
+        if (sections.isEmpty()) {
+            return;
         }
+        nextPoll.start(TimeUnit.MILLISECONDS.toNanos(USUAL_POLL_MILLIS));
+        if (isPolling) {
+            apply(BalancerStatus.NONE); // the last report is no longer recent
+            return;
+        }
+        isPolling = true;
+        Map<String, AddressFitness.Role> polledRoles = roles;
+        Futures.whenDone(
+                CompletableFuture.completedFuture(balancer).thenCompose(Supplier::get),
+                LOG,
+                "Checking the floating addresses",
+                (status, failure) -> loop.tryExecute(() -> {
+                    isPolling = false;
+                    // A report from before a start or a stop says nothing about the time after it.
+                    if (polledRoles.equals(roles)) {
+                        apply(status == null ? BalancerStatus.NONE : status);
+                    } else {
+                        poll();
+                    }
+                }));
     }
 
-    private void polled(@Nullable BalancerStatus status) {
-        isPolling = false;
-        Set<String> now = (status == null ? BalancerStatus.NONE : status)
-                .floating().stream()
-                        .filter(floating -> floating.role().equals("owner")
-                                && floating.blockedAddresses().isEmpty())
-                        .map(BalancerStatus.Floating::name)
-                        .filter(this::isNeeded)
-                        .collect(Collectors.toSet());
-        if (!now.equals(served)) {
-            served = now;
-            changed.run();
+    private void apply(BalancerStatus status) {
+        for (AddressFitness section : sections.values()) {
+            Fitness before = section.fitness();
+            section.reported(status, time.millis());
+            if (!before.equals(section.fitness())) {
+                changed.run();
+            }
         }
-        boolean isComplete = running.stream().allMatch(name -> pending(name).isEmpty());
-        nextPoll.start(TimeUnit.MILLISECONDS.toNanos(isComplete ? SERVED_POLL_MILLIS : MISSING_POLL_MILLIS));
+        if (roles.keySet().stream()
+                .anyMatch(name -> roles.get(name) == AddressFitness.Role.SERVING
+                        && fitness(name).level() == Fitness.Level.DOUBTFUL)) {
+            nextPoll.start(TimeUnit.MILLISECONDS.toNanos(MISSING_POLL_MILLIS));
+        }
     }
 }

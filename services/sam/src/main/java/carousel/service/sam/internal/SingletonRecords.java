@@ -18,14 +18,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What this node remembers about its singletons across restarts: that it gave one up, and that it was the last owner of
- * a frozen one. The loss of these records cannot cause a second instance, so an error of the file is only logged. Use
- * only on the supervisor's event loop.
+ * What this node remembers about its singletons across restarts: that it gave one up, that it was reset for one, and
+ * that it was the last owner of a frozen one. The loss of these records cannot cause a second instance, so an error of
+ * the file is only logged. Use only on the supervisor's event loop.
  */
 final class SingletonRecords {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
     private static final String GAVE_UP = "gave_up.";
     private static final String OWNED = "owned.";
+    private static final String RESET = "reset.";
 
     private final Path file;
     private final Properties records = new Properties();
@@ -77,6 +78,15 @@ final class SingletonRecords {
         set(OWNED + name, token == 0 ? null : Long.toString(token));
     }
 
+    /** Records that this host is reset for a singleton. Returns false if that was recorded before, or cannot be. */
+    boolean addReset(String name) {
+        return set(RESET + name, "yes");
+    }
+
+    void clearReset(String name) {
+        set(RESET + name, null);
+    }
+
     /** Forgets the singletons that no longer exist. */
     void retain(Predicate<String> exists) {
         records.stringPropertyNames().stream()
@@ -84,17 +94,20 @@ final class SingletonRecords {
                 .forEach(key -> set(key, null));
     }
 
-    private void set(String key, @Nullable String value) {
+    /** Returns whether the file has changed. */
+    private boolean set(String key, @Nullable String value) {
         boolean isChanged = value == null ? records.remove(key) != null : !value.equals(records.put(key, value));
         if (!isChanged) {
-            return;
+            return false;
         }
         try {
             ByteArrayOutputStream content = new ByteArrayOutputStream();
             records.store(content, null);
             AtomicFiles.writeDurable(file, content.toByteArray());
+            return true;
         } catch (IOException e) {
             LOG.warn("Cannot write {}, so a restart of this node loses a change of it: {}", file, e.toString());
+            return false;
         }
     }
 }

@@ -9,6 +9,7 @@ import carousel.api.maintenance.MaintenanceState;
 import carousel.api.node.NodeNames;
 import carousel.api.sam.SingletonStatus;
 import carousel.api.sam.SingletonStatus.Phase;
+import carousel.service.sam.internal.application.Fitness;
 import carousel.service.sam.internal.application.SupervisedApplication;
 import carousel.service.sam.internal.application.UnitWatch;
 import carousel.service.sam.internal.config.SamConfiguration;
@@ -63,6 +64,7 @@ final class Singletons {
     private final SingletonAddresses addresses;
     private final OwnerKeys ownerKeys;
     private final UnitWatch units;
+    private final OwnerFaults faults;
     private final LoopTimer vacancyLog;
     private final List<CompletableFuture<PlacementService>> awaitingStart = new ArrayList<>();
     private final Set<Long> grantedTokens = new HashSet<>();
@@ -95,6 +97,7 @@ final class Singletons {
         ownerKeys = new OwnerKeys(services.map());
         units = new UnitWatch(
                 loop, hostUnits, supervisor::applications, services.lease()::resetMillis, this::applicationsChanged);
+        faults = new OwnerFaults(loop, supervisor, units, addresses, records, services.lease());
         vacancyLog = loop.newTimer(() -> statuses.forEach(this::log));
     }
 
@@ -214,10 +217,9 @@ final class Singletons {
                 && (isRequested || isJoinRequested || supervisor.hasSingletons())) {
             start(settings);
         }
-        addresses.setRunning(singletons()
-                .filter(each -> each.fencingToken() != 0)
-                .map(each -> each.settings().name())
-                .collect(Collectors.toSet()));
+        addresses.setRoles(
+                singletons().collect(Collectors.toMap(each -> each.settings().name(), AddressFitness.Role::of)));
+        faults.check();
         Running present = running;
         if (present != null) {
             Set<Long> returned = new HashSet<>(grantedTokens);
@@ -253,11 +255,13 @@ final class Singletons {
         }
     }
 
-    /** Returns what a healthy instance lacks before a command may report success, or an empty string. */
+    /** Returns {@link Progress#pending}. */
     private String pending(String name) {
-        return frozenSettings.isDeferred(name)
-                ? "It has yet to restart with its new settings."
-                : addresses.pending(name);
+        if (frozenSettings.isDeferred(name)) {
+            return "It has yet to restart with its new settings.";
+        }
+        String reason = faults.fitness(name).reason();
+        return reason.isEmpty() ? "" : "That node " + reason + ". \"carousel cluster status\" shows why.";
     }
 
     private Map<String, LocalState> localStates() {
@@ -276,7 +280,8 @@ final class Singletons {
                                 state.availability(),
                                 state.isCrashLooping(),
                                 application.progress(pending(name)),
-                                records.ownedToken(name)));
+                                records.ownedToken(name),
+                                faults.fitness(name).level() == Fitness.Level.UNFIT));
             }
         }
         units.availability()
@@ -361,6 +366,7 @@ final class Singletons {
 
     /** Stops the placement. Call it after the supervisor's event loop has stopped. */
     void close() {
+        units.disks().close();
         Running present = running;
         if (present != null) {
             present.service().close();
@@ -413,6 +419,16 @@ final class Singletons {
         }
 
         @Override
+        public void successorsChanged(Set<String> names) {
+            loop.tryExecute(() -> faults.setSuccessors(names));
+        }
+
+        @Override
+        public boolean mayUseDiskOf(String name) {
+            return units.disks().mayBeInUseNow(name);
+        }
+
+        @Override
         public void maintenanceChanged(MaintenanceState now) {
             maintenanceListener.accept(now); // not through the supervisor, which may be waiting for a disk
             loop.tryExecute(() -> {
@@ -443,6 +459,9 @@ final class Singletons {
                 now.forEach((name, status) -> {
                     if (status.ownerNodeId() != 0 || isLeaving) {
                         log(name, status);
+                    }
+                    if (status.phase() == Phase.RUNNING) {
+                        records.clearReset(name);
                     }
                     if (status.fencingToken() > ownedTokens.getOrDefault(name, records.ownedToken(name))
                             && settings != null

@@ -26,6 +26,7 @@ final class Supervision {
     private final UserSockets userSockets;
     private final Singletons singletons;
     private final PlannedStop plannedStop;
+    private final HazardWatch hazards;
 
     /** Prepares the directory and opens the socket for the applications. */
     Supervision(Path directory, Path runtimeDirectory, SupervisorLoop loop, SupervisorServices services)
@@ -44,9 +45,10 @@ final class Supervision {
                         services.lease()::current,
                         userSockets,
                         services.beforeStart(),
-                        () -> singletons().applicationsChanged()),
+                        this::applicationsChanged),
                 host::javaCommand);
         singletons = new Singletons(loop, supervisor, services, new TokenFile(host.directory()), host.units());
+        hazards = new HazardWatch(loop, host.units(), supervisor);
         plannedStop = new PlannedStop(loop, supervisor, singletons, services.votes());
         try {
             server = new ChildServer(host.directory(), loop, supervisor);
@@ -54,6 +56,11 @@ final class Supervision {
             probes.close();
             throw e;
         }
+    }
+
+    private void applicationsChanged() {
+        singletons.applicationsChanged();
+        hazards.check();
     }
 
     Supervisor supervisor() {
@@ -73,6 +80,7 @@ final class Supervision {
         supervisor.nodesChanged(NodeNames.of(configuration));
         singletons.configureAddresses(configuration.keys());
         singletons.configureApplications(ConfigurationSection.read(configuration, host::javaCommand));
+        hazards.configure(ConfigurationSection.withoutSingletonKey(configuration));
         // A witness takes part, because the servers would wait for the takeover delay of a silent ring member.
         singletons.configure(
                 PlacementSettings.of(configuration),
@@ -83,6 +91,7 @@ final class Supervision {
     List<Problem> problems() {
         List<Problem> problems = new ArrayList<>(supervisor.problems());
         problems.addAll(singletons.problems());
+        problems.addAll(hazards.problems());
         return problems;
     }
 

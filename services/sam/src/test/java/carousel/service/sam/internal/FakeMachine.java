@@ -64,6 +64,9 @@ final class FakeMachine implements ProcessHost, HealthProbes, ChildEndpoints {
     /** Whether applications exit on the warning signal. */
     boolean exitsOnWarning = true;
 
+    /** A real process whose input stands for that of a singleton's guard, or 0. */
+    long guardPid;
+
     private long lastPid = 100;
 
     SupervisorContext context() {
@@ -140,7 +143,8 @@ final class FakeMachine implements ProcessHost, HealthProbes, ChildEndpoints {
 
     @Override
     public Process startGuard(Application application) {
-        FakeProcess guard = start(this::guardReads);
+        FakeProcess guard = guardPid == 0 ? start(this::guardReads) : new FakeProcess(guardPid, this::guardReads);
+        processes.put(guard.pid(), guard);
         guards.add(guard.pid());
         return guard;
     }

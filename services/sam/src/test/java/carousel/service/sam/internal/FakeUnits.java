@@ -1,12 +1,17 @@
 package carousel.service.sam.internal;
 
+import carousel.api.diagnosis.Problem;
 import carousel.api.sam.Application;
+import carousel.service.sam.internal.host.Disk;
+import carousel.service.sam.internal.host.DiskProbe;
 import carousel.service.sam.internal.host.UnitChain;
 import carousel.service.sam.internal.host.Units;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -28,6 +33,7 @@ final class FakeUnits implements Units {
     String failure = "";
     String fingerprint = "";
     int restrictions;
+    final FakeDisk disk = new FakeDisk();
 
     /** The argument of the latest release. */
     long graceMillis = -1;
@@ -70,5 +76,46 @@ final class FakeUnits implements Units {
     @Override
     public String fingerprint() {
         return fingerprint;
+    }
+
+    @Override
+    public DiskProbe probe(String name, Disk probed) {
+        return disk;
+    }
+
+    @Override
+    public CompletableFuture<List<Problem>> hazards(List<Application> applications, Set<String> undecided) {
+        return CompletableFuture.completedFuture(List.of());
+    }
+
+    static final class FakeDisk implements DiskProbe {
+        final List<CompletableFuture<Reading>> blocked = new ArrayList<>();
+        State state = State.READABLE;
+        boolean hangs;
+        Optional<String> mountPoint = Optional.empty();
+
+        void resume() {
+            hangs = false;
+            blocked.forEach(read -> read.complete(new Reading(state, "")));
+            blocked.clear();
+        }
+
+        @Override
+        public CompletableFuture<Reading> read(boolean isHeld) {
+            CompletableFuture<Reading> read = new CompletableFuture<>();
+            blocked.add(read);
+            if (!hangs) {
+                resume();
+            }
+            return read;
+        }
+
+        @Override
+        public Optional<String> mountPoint() {
+            return mountPoint;
+        }
+
+        @Override
+        public void close() {}
     }
 }

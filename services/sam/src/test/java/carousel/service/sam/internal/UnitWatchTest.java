@@ -116,7 +116,8 @@ class UnitWatchTest {
     void impliedMountWithoutAWatchdogIsOnlyAWarning() {
         resetMillis = 0;
         units.chains.put(
-                "db", new UnitChain(List.of("+srv.mount", "db.service"), Map.of(), true, List.of(), List.of()));
+                "db",
+                new UnitChain(List.of("+srv.mount", "db.service"), Map.of(), true, List.of(), List.of(), List.of()));
         configure(WEB);
         assertState(Availability.READY, "watchdog_missing");
         resetMillis = 6000;

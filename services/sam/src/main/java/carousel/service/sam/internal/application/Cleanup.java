@@ -92,7 +92,8 @@ final class Cleanup {
                         "application_unkillable",
                         settings.name(),
                         "Processes of application " + settings.name() + " have not exited after SIGKILL.",
-                        "It does not restart or move until they are gone. Check its disks, or reboot the node."))
+                        "It does not restart or move until they are gone. Check its disks. "
+                                + UnitProblems.LAST_RESORT))
                 : List.of();
     }
 

@@ -73,6 +73,7 @@ public final class Instance {
     private boolean isMonitored;
     private boolean wasReady;
     private boolean isStopping;
+    private boolean hasExitedUnrequested;
     private long killNanos;
 
     private boolean failsWhileFrozen;
@@ -130,6 +131,7 @@ public final class Instance {
         }
         observe();
         boolean isUnrequested = !isStopping;
+        hasExitedUnrequested = isUnrequested;
         // When one unit of a chain fails, the others still stop cleanly, unless no guard is left to enforce the lease.
         long leftMillis = isUnrequested
                 ? settings.stopTimeoutMillis()
@@ -279,6 +281,11 @@ public final class Instance {
     /** Returns whether the instance would have been stopped for its health checks if it were not frozen. */
     boolean failsWhileFrozen() {
         return failsWhileFrozen;
+    }
+
+    /** Returns whether the instance ends because of a fault, and not on request. */
+    boolean hasFailed() {
+        return hasExitedUnrequested || !fault.isEmpty();
     }
 
     boolean isStopping() {

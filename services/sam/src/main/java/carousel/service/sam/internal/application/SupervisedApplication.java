@@ -15,6 +15,7 @@ import carousel.api.sam.SingletonStatus.Phase;
 import carousel.common.log.Futures;
 import carousel.service.sam.internal.host.Guard;
 import carousel.service.sam.internal.singleton.Availability;
+import carousel.service.sam.internal.singleton.InstanceLease;
 import carousel.service.sam.internal.singleton.LocalState;
 import carousel.service.sam.internal.singleton.Permit;
 import carousel.service.sam.internal.singleton.Progress;
@@ -61,6 +62,9 @@ public final class SupervisedApplication implements Instance.Owner {
 
     /** The right to run the current instance of a singleton. Each instance needs a new one. */
     private @Nullable Permit permit;
+
+    /** Whether the current instance was stopped for a fault of its node, or marked as failed. */
+    private boolean isForcedToStop;
 
     private boolean isCrashLooping;
 
@@ -122,6 +126,29 @@ public final class SupervisedApplication implements Instance.Owner {
         return instance != null;
     }
 
+    /** Returns whether the instance has become ready, and is not stopping. */
+    public boolean isServing() {
+        return wasReady() && !isStopping();
+    }
+
+    public boolean wasReady() {
+        return instance != null && instance.wasReady();
+    }
+
+    public boolean isStopping() {
+        return instance != null && instance.isStopping();
+    }
+
+    /** Returns whether the instance is stopping for a fault, and not for planned work. */
+    public boolean hasFailed() {
+        return instance != null && (isForcedToStop || instance.hasFailed());
+    }
+
+    /** Returns whether the stopping instance has survived SIGKILL or an unmount. */
+    boolean isStuck() {
+        return isStopping() && !problems().isEmpty();
+    }
+
     // ---- requests and events
 
     /** Checks the processes. Call it once per second. */
@@ -177,6 +204,7 @@ public final class SupervisedApplication implements Instance.Owner {
     public CompletableFuture<Void> markFailed() {
         LOG.warn("{} is marked as failed.", settings.name());
         lastFailure = "was marked as failed";
+        isForcedToStop = true;
         return terminate(State.FAILED, 0);
     }
 
@@ -297,6 +325,7 @@ public final class SupervisedApplication implements Instance.Owner {
     public void granted(Permit next) {
         if (isStandby() && !next.isExpired()) {
             permit = next;
+            isForcedToStop = false;
             isCrashLooping = false;
             hasGivenUp = false;
             isFrozenStartRequested = false;
@@ -307,8 +336,23 @@ public final class SupervisedApplication implements Instance.Owner {
     /** Stops the instance of a singleton within the timeout. This is not a failure, so the node stays a candidate. */
     public void revoked(long timeoutMillis) {
         if (permit != null) {
+            isForcedToStop |= timeoutMillis <= InstanceLease.STOP_MILLIS;
             boolean staysCandidate = stateAfter == null || restartRequested;
             stopSingleton(staysCandidate ? null : stateAfter, Math.min(timeoutMillis, settings.stopTimeoutMillis()));
+        }
+    }
+
+    /** Stops a singleton so that another node can serve it. {@code reason} is a predicate about this node. */
+    public void giveWay(String reason) {
+        lastFailure = "gave way, because its node " + reason;
+        isForcedToStop = true;
+        stopSingleton(null, settings.stopTimeoutMillis());
+    }
+
+    /** Stops the instance as after failed health checks. */
+    public void fail(String reason) {
+        if (instance != null) {
+            instance.failUnlessFrozen(reason);
         }
     }
 

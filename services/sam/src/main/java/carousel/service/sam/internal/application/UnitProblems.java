@@ -7,6 +7,9 @@ import java.util.List;
 
 /** Describes the problems of applications that consist of systemd units. */
 final class UnitProblems {
+    /** Without a watchdog, a reboot would let a successor start while this host still waits for its disk. */
+    static final String LAST_RESORT = "If that fails, cut this host's power.";
+
     private UnitProblems() {}
 
     static Problem notReleased(String name, String unit) {
@@ -22,7 +25,7 @@ final class UnitProblems {
                                 ? "look for a stalled disk, or an NFS export, loop device or swap file on it."
                                 : "check its disks. If its stop command has failed, undo what it set up, and run"
                                         + " \"systemctl reset-failed " + unit + "\".")
-                        + " A reboot of the node also releases it.");
+                        + " " + LAST_RESORT);
     }
 
     static Problem releaseUnknown(String name, String reason) {
@@ -31,17 +34,7 @@ final class UnitProblems {
                 "application_unkillable",
                 name,
                 "The node cannot make sure that the units of application " + name + " have stopped: " + reason + ".",
-                "It does not restart or move until then. Check that \"systemctl status\" works, or reboot the node.");
-    }
-
-    static Problem mountedWithoutInstance(String name, String mount) {
-        return new Problem(
-                Severity.CRITICAL,
-                "mount_without_singleton",
-                name,
-                mount + " is mounted, although this node does not run singleton " + name + ".",
-                "No node starts the singleton until you unmount it. If another node has had it mounted meanwhile,"
-                        + " disable the singleton and check the file system.");
+                "It does not restart or move until then. Check that \"systemctl status\" works. " + LAST_RESORT);
     }
 
     static Problem notRestricted(String name, String reason) {
@@ -72,7 +65,8 @@ final class UnitProblems {
                 "watchdog_missing",
                 name,
                 mounted + (isRequired ? "it cannot run on this node." : "a failed unmount can corrupt a shared disk."),
-                "Set resources.watchdog_device, check that the device exists, and restart the node. To accept the risk,"
-                        + " set mount_without_watchdog: yes.");
+                "Set resources.watchdog_device, check that the device exists and that systemd does not hold it for"
+                        + " RuntimeWatchdogSec, and restart the node. If the disk is not shared, you can set"
+                        + " mount_without_watchdog: yes instead.");
     }
 }

@@ -91,6 +91,10 @@ final class UnitRelease {
         timer.start(Math.min(MAX_DELAY_NANOS, Math.max(MIN_DELAY_NANOS, elapsedNanos / 4)));
     }
 
+    boolean isOfEarlierInstance() {
+        return parts.isEmpty();
+    }
+
     /** Returns what has remained for seconds. It has been logged. */
     List<Problem> problems() {
         return problems;

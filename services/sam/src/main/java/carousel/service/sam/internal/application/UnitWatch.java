@@ -75,6 +75,7 @@ public final class UnitWatch {
     private final Runnable changed;
     private final LoopTimer timer;
     private final LoopTimer retry;
+    private final SingletonDisks disks;
     private final SortedMap<String, Entry> entries = new TreeMap<>();
 
     private @Nullable SamConfiguration configuration;
@@ -90,7 +91,7 @@ public final class UnitWatch {
      * Creates a watch that does nothing until it is configured.
      *
      * @param resetMillis supplies the time in which the watchdog would reset the host, or 0 if it is not armed
-     * @param changed called when {@link #availability} or {@link #resources} may have changed
+     * @param changed called when {@link #availability}, {@link #resources} or the fitness of the disks may have changed
      */
     public UnitWatch(
             EventLoop loop,
@@ -105,6 +106,17 @@ public final class UnitWatch {
         this.changed = changed;
         timer = loop.newTimer(this::check);
         retry = loop.newTimer(this::restrictAgain);
+        disks = new SingletonDisks(loop, units, this::check);
+    }
+
+    public SingletonDisks disks() {
+        return disks;
+    }
+
+    /** Returns whether parts remain from an instance of an earlier supervisor. */
+    public boolean hasLeftovers(String name) {
+        Entry entry = entries.get(name);
+        return entry != null && entry.release != null && entry.release.isOfEarlierInstance();
     }
 
     public void configure(SamConfiguration next) {
@@ -143,6 +155,7 @@ public final class UnitWatch {
             if (unreleased.contains(name)) {
                 release(name, entry, List.of(), 0);
             }
+            pollDisks(name, entry);
         });
         entries.values().removeIf(entry -> entry.settings == null && entry.release == null);
         restrict(
@@ -180,6 +193,21 @@ public final class UnitWatch {
                                 other -> !Collections.disjoint(other.settings().units(), settings.units()));
     }
 
+    private void pollDisks(String name, Entry entry) {
+        if (entry.settings == null || !entry.settings.isSingleton() || entry.isShared) {
+            disks.remove(name);
+            return;
+        }
+        boolean isChanging = entry.running != null
+                ? !entry.running.isServing() && !entry.running.isStuck()
+                : entry.release != null && entry.release.problems().isEmpty();
+        disks.poll(
+                entry.settings,
+                entry.restriction == null ? null : entry.restriction.chain().disks(),
+                entry.running != null || entry.release != null,
+                isChanging);
+    }
+
     private void restrict(List<Application> wanted, Set<String> running, Set<String> rejected) {
         Set<String> kept = new HashSet<>(rejected);
         kept.addAll(entries.keySet());
@@ -188,7 +216,11 @@ public final class UnitWatch {
                 .flatMap(chain -> chain.unmovedMounts().stream())
                 .toList();
         // A start can change the chain, so the running applications are part of the basis.
-        List<Object> basis = List.of(wanted, Set.copyOf(running), kept, units.fingerprint(), units.mounted(unmoved));
+        // While a mount is active, systemd shows the actual device instead of the configured one.
+        List<List<String>> mounted =
+                entries.values().stream().map(entry -> entry.mounted).toList();
+        List<Object> basis =
+                List.of(wanted, Set.copyOf(running), kept, units.fingerprint(), units.mounted(unmoved), mounted);
         if (isRestricting || basis.equals(restrictedFor)) {
             return;
         }
@@ -243,7 +275,10 @@ public final class UnitWatch {
     }
 
     private void publish() {
-        List<Object> now = List.of(availability(), resources());
+        List<Object> now = List.of(
+                availability(),
+                resources(),
+                entries.keySet().stream().map(disks::fitness).toList());
         if (!now.equals(published)) {
             published = now;
             changed.run();
@@ -262,12 +297,18 @@ public final class UnitWatch {
             if (entry.settings != null && !entry.settings.isSingleton()) {
                 return;
             }
-            if (entry.release != null || entry.isShared || !entry.mounted.isEmpty()) {
+            Availability ofDisks = disks.availability(name);
+            if (entry.release != null
+                    || entry.isShared
+                    || !entry.mounted.isEmpty()
+                    || ofDisks == Availability.UNCOORDINATED) {
                 limits.put(name, Availability.UNCOORDINATED);
             } else if (entry.running == null && lacksRequiredWatchdog(entry)) {
                 limits.put(name, Availability.UNAVAILABLE);
             } else if (entry.running == null && entry.restriction == null) {
                 limits.put(name, Availability.BUSY);
+            } else if (ofDisks != Availability.READY) {
+                limits.put(name, ofDisks);
             }
         });
         return limits;
@@ -309,8 +350,12 @@ public final class UnitWatch {
         entries.forEach((name, entry) -> {
             Application settings = entry.settings;
             Restriction restriction = entry.restriction;
-            if (entry.release == null && restriction != null && !entry.isShared) {
-                entry.mounted.forEach(mount -> problems.add(UnitProblems.mountedWithoutInstance(name, mount)));
+            problems.addAll(disks.problems(name));
+            if (entry.release == null
+                    && restriction != null
+                    && !entry.isShared
+                    && disks.availability(name) != Availability.UNCOORDINATED) {
+                entry.mounted.forEach(mount -> problems.add(DiskProblems.withoutInstance(name, mount + " is mounted")));
             }
             if (settings == null || restriction == null) {
                 return;

@@ -93,6 +93,17 @@ public final class ConfigurationSection {
         return errors;
     }
 
+    /** Returns the names of the applications that have neither {@code singleton: yes} nor {@code singleton: no}. */
+    public static Set<String> withoutSingletonKey(ClusterConfiguration configuration) {
+        Set<String> names = new HashSet<>();
+        sections(configuration.keys()).forEach((number, keys) -> {
+            if (!keys.containsKey(SamKeys.SINGLETON.name())) {
+                names.add(name(number, keys));
+            }
+        });
+        return names;
+    }
+
     /** Returns whether any application is meant to be a singleton, even if its settings are rejected. */
     public static boolean requestsSingleton(ClusterConfiguration configuration) {
         return sections(configuration.keys()).values().stream()

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 /** Finds the mounts that the start of a singleton's units would activate. Use an object once. */
 final class ChainDiscovery {
     static final String PROPERTIES =
-            "LoadState,ActiveState,Type,What,FragmentPath,Requires,Wants,BindsTo,Upholds,RequiredBy,WantedBy,After";
+            "LoadState,ActiveState,Type,What,FragmentPath,Requires,Wants,BindsTo,Upholds,RequiredBy,WantedBy,After,"
+                    + "ExecStart,ExecStop,ExecStopPost";
 
     /** These services write to a mount's device, and systemd starts them even if it then skips the mount. */
     private static final Pattern DEVICE_WRITER = Pattern.compile("systemd-(fsck|makefs)@.*\\.service");
@@ -42,6 +43,7 @@ final class ChainDiscovery {
     private final Set<String> seen = new HashSet<>();
     private final List<String> parts = new ArrayList<>();
     private final Map<String, String> restricted = new LinkedHashMap<>();
+    private final List<Disk> disks = new ArrayList<>();
     private final List<String> unmoved = new ArrayList<>();
 
     /** The listed units that have been started without a record of the mounts that this activated. */
@@ -65,7 +67,7 @@ final class ChainDiscovery {
         seen.addAll(listed);
         List<Map<String, String>> all = query.show(listed);
         List<String> stoppedBeforeNode = new ArrayList<>();
-        boolean hasOneshot = false;
+        boolean needsStopCommands = false;
         for (int i = 0; i < listed.size(); i++) {
             String unit = listed.get(i);
             Map<String, String> properties = all.get(i);
@@ -76,15 +78,17 @@ final class ChainDiscovery {
             if (application.isSingleton()) {
                 addDependencies(properties, unit);
             }
-            parts.add(unit);
+            boolean isContainer =
+                    ServiceUnits.startsOutsideContainer(properties) && !"oneshot".equals(properties.get("Type"));
+            parts.add(isContainer ? UnitChain.CONTAINER + unit : unit);
             restrict(unit, properties, unit);
-            hasOneshot |= "oneshot".equals(properties.get("Type"));
+            needsStopCommands |= ServiceUnits.needsStopCommands(properties);
             if (names(properties, "After").anyMatch(Set.of(Systemd.NODE_UNIT, "multi-user.target")::contains)) {
                 stoppedBeforeNode.add(unit);
             }
         }
-        boolean needsRelease = hasOneshot || parts.stream().anyMatch(MountPoints::isMount);
-        return new UnitChain(parts, restricted, needsRelease, unmoved, stoppedBeforeNode);
+        boolean needsRelease = needsStopCommands || parts.stream().anyMatch(MountPoints::isMount);
+        return new UnitChain(parts, restricted, needsRelease, unmoved, stoppedBeforeNode, disks);
     }
 
     /** Adds the mounts that a unit needs directly or indirectly, each after those that it needs itself. */
@@ -137,6 +141,16 @@ final class ChainDiscovery {
             names(properties, "Requires", "Wants")
                     .filter(name -> DEVICE_WRITER.matcher(name).matches())
                     .forEach(name -> restricted.putIfAbsent(name, listedUnit));
+            addDisk(unit, properties);
+        }
+    }
+
+    private void addDisk(String unit, Map<String, String> properties) {
+        boolean isActivated = Stream.concat(parts.stream(), names(properties, "Requires", "Wants", "BindsTo"))
+                .anyMatch(name -> name.endsWith(".service")
+                        && !DEVICE_WRITER.matcher(name).matches());
+        if (!CLUSTER_FILE_SYSTEMS.contains(properties.getOrDefault("Type", ""))) {
+            Disk.of(unit, properties.getOrDefault("What", ""), isActivated).ifPresent(disks::add);
         }
     }
 

@@ -92,6 +92,7 @@ public final class LocalHost implements ProcessHost {
         unpack("/parts.sh", ".parts.sh");
         unpack("/mounts.sh", ".mounts.sh");
         unpack("/evidence.sh", ".evidence.sh");
+        unpack("/disk.sh", DiskScript.FILE);
         units = new SystemdUnits(
                 this.directory, new UnitScript(unpack("/unit.sh", ".unit.sh"), runtimeDirectory.resolve("units")));
     }

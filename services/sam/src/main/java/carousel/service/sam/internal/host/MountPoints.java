@@ -20,13 +20,24 @@ public final class MountPoints {
     /** The node has its own mount namespace, so the host's mounts are those of process 1. */
     private static final Path MOUNT_TABLE = Path.of("/proc/1/mountinfo");
 
-    private static final int MOUNT_POINT_FIELD = 4;
+    private static final Pattern MOUNT_LINE =
+            Pattern.compile("\\d+ \\d+ (\\S+) \\S+ (\\S+) (\\S+).* - \\S+ (\\S*) (\\S+).*", Pattern.DOTALL);
+
+    private static final Pattern ABORTED = Pattern.compile("(^|,)(ro|emergency_ro|shutdown)(,|$)");
 
     /** The host or the node needs these directories, and therefore also the mounts above them. */
     private static final List<String> NEEDED =
             List.of("/boot", "/etc/corosync", "/run", "/tmp", "/usr/lib", "/var/lib/corosync", "/var/log", "/var/tmp");
 
     private static final List<String> KERNEL_DIRECTORIES = List.of("/dev", "/proc", "/sys");
+
+    /**
+     * A line of the mount table.
+     *
+     * @param number the file system's device as MAJOR:MINOR
+     * @param isAborted whether it is mounted for writing, but the kernel no longer allows that
+     */
+    record Mount(String number, String point, String source, boolean isAborted) {}
 
     private MountPoints() {}
 
@@ -42,7 +53,10 @@ public final class MountPoints {
 
     /** Returns whether unmounting this unit, and ending the processes that use it, would break the host. */
     public static boolean belongsToHost(String unit) {
-        String point = of(unit);
+        return isPointOfHost(of(unit));
+    }
+
+    static boolean isPointOfHost(String point) {
         return NEEDED.stream().anyMatch(needed -> contains(point, needed))
                 || KERNEL_DIRECTORIES.stream().anyMatch(directory -> contains(directory, point));
     }
@@ -53,15 +67,24 @@ public final class MountPoints {
 
     /** Returns the host's current mount points. */
     static Set<String> mounted() throws IOException {
+        return table().stream().map(Mount::point).collect(Collectors.toSet());
+    }
+
+    static List<Mount> table() throws IOException {
         return parse(Files.readString(MOUNT_TABLE, StandardCharsets.ISO_8859_1));
     }
 
-    static Set<String> parse(String mountTable) {
+    static List<Mount> parse(String mountTable) {
         return Stream.of(mountTable.split("\n"))
-                .map(line -> line.split(" "))
-                .filter(fields -> fields.length > MOUNT_POINT_FIELD)
-                .map(fields -> unescape(fields[MOUNT_POINT_FIELD], KERNEL_ESCAPE, 8))
-                .collect(Collectors.toSet());
+                .map(MOUNT_LINE::matcher)
+                .filter(Matcher::matches)
+                .map(line -> new Mount(
+                        line.group(1),
+                        unescape(line.group(2), KERNEL_ESCAPE, 8),
+                        unescape(line.group(4), KERNEL_ESCAPE, 8),
+                        line.group(3).startsWith("rw")
+                                && ABORTED.matcher(line.group(5)).find()))
+                .toList();
     }
 
     private static String unescape(String text, Pattern escape, int radix) {

@@ -52,7 +52,7 @@ final class Systemd {
         return all;
     }
 
-    /** Parses the output of {@code systemctl show}, in which an empty line separates the units. */
+    /** Parses {@code systemctl show}, in which an empty line separates the units. Each command has a line. */
     static List<Map<String, String>> parse(String output) {
         List<Map<String, String>> all = new ArrayList<>();
         for (String block : output.strip().split("\n\n", -1)) {
@@ -60,7 +60,10 @@ final class Systemd {
             block.lines()
                     .map(line -> line.split("=", 2))
                     .filter(pair -> pair.length == 2)
-                    .forEach(pair -> properties.put(pair[0], pair[1]));
+                    .forEach(pair -> properties.merge(
+                            pair[0],
+                            pair[1],
+                            (earlier, next) -> pair[0].startsWith("Exec") ? earlier + "\n" + next : next));
             all.add(properties);
         }
         return all;

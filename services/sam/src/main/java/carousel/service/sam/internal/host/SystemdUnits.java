@@ -1,5 +1,6 @@
 package carousel.service.sam.internal.host;
 
+import carousel.api.diagnosis.Problem;
 import carousel.api.process.ThreadPools;
 import carousel.api.sam.Application;
 import java.io.File;
@@ -211,6 +212,16 @@ final class SystemdUnits implements Units {
                         .filter(unit -> !Files.exists(UnitDropIns.file(unit)))
                         .sorted()
                         .toList();
+    }
+
+    @Override
+    public DiskProbe probe(String name, Disk disk) {
+        return new DiskScript(name, disk, script, threads);
+    }
+
+    @Override
+    public CompletableFuture<List<Problem>> hazards(List<Application> applications, Set<String> undecided) {
+        return call(() -> UnitHazards.of(applications, undecided));
     }
 
     private <T> CompletableFuture<T> call(Task<T> task) {

@@ -11,23 +11,29 @@ import java.util.Map;
  * @param parts the arguments of {@code unit.sh}, in the order of their start: the listed units, and {@link #IMPLIED}
  *     followed by each mount that systemd starts for the next listed unit
  * @param restricted the units that only an instance may start, each with the listed unit whose start allows that
- * @param needsRelease whether a part holds something that killing its processes does not free: a mount or a oneshot unit
+ * @param needsRelease whether a part holds something that killing its processes does not free, such as a mount
  * @param unmovedMounts required mounts that stay because they were active before, although the boot does not mount them
  * @param stoppedBeforeNode the listed units that systemd stops before the node at a shutdown
+ * @param disks the block devices of the restricted mounts
  */
 public record UnitChain(
         List<String> parts,
         Map<String, String> restricted,
         boolean needsRelease,
         List<String> unmovedMounts,
-        List<String> stoppedBeforeNode) {
+        List<String> stoppedBeforeNode,
+        List<Disk> disks) {
     static final String IMPLIED = "+";
+
+    /** Precedes a listed service whose container runs outside its cgroup. */
+    static final String CONTAINER = "@";
 
     /** Returns the chain as far as it is known without asking systemd. */
     public static UnitChain listed(Application application) {
         Map<String, String> restricted = new LinkedHashMap<>();
         application.units().forEach(unit -> restricted.put(unit, unit));
-        return new UnitChain(application.units(), restricted, hasListedMount(application), List.of(), List.of());
+        return new UnitChain(
+                application.units(), restricted, hasListedMount(application), List.of(), List.of(), List.of());
     }
 
     /** Returns whether an application's units may run only while the node runs an instance. */
@@ -47,7 +53,7 @@ public record UnitChain(
     /** Returns the names of all parts. */
     public List<String> units() {
         return parts.stream()
-                .map(part -> part.startsWith(IMPLIED) ? part.substring(IMPLIED.length()) : part)
+                .map(part -> part.startsWith(IMPLIED) || part.startsWith(CONTAINER) ? part.substring(1) : part)
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package carousel.service.sam.internal.host;
 
+import carousel.api.diagnosis.Problem;
 import carousel.api.sam.Application;
 import java.util.List;
 import java.util.Map;
@@ -43,4 +44,10 @@ public interface Units {
 
     /** Returns a value that changes when systemd reloads its units or a restriction is deleted. It starts no process. */
     String fingerprint();
+
+    /** Returns a new probe of an application's disk. */
+    DiskProbe probe(String name, Disk disk);
+
+    /** Returns the warnings of {@link UnitHazards}. {@code undecided} names the applications without the key singleton. */
+    CompletableFuture<List<Problem>> hazards(List<Application> applications, Set<String> undecided);
 }

@@ -5,6 +5,7 @@ import carousel.api.maintenance.MaintenanceRequest.Action;
 import carousel.api.sam.SingletonStatus;
 import carousel.api.sam.SingletonStatus.Phase;
 import carousel.service.sam.internal.singleton.PlacementReport.Entry;
+import java.util.Optional;
 
 /**
  * How far one singleton has followed a stored maintenance request.
@@ -41,6 +42,12 @@ record ChangeOutcome(Stage stage, String explanation) {
             String explanation = state + " " + status.waitReason() + failures;
             if (placement.status().isStartExpected(name)) {
                 return new ChangeOutcome(Stage.MOVING, explanation);
+            }
+            // The success of "disable" is the signal to repair the disk.
+            Optional<Integer> absent = placement.awaitedNode(name);
+            if (request.action() == Action.DISABLE && absent.isPresent()) {
+                return new ChangeOutcome(
+                        Stage.MOVING, view.describe(absent.get()) + " is absent, and may still run " + name + ".");
             }
             return needsService ? new ChangeOutcome(Stage.FAILED, explanation) : DONE;
         }

@@ -5,9 +5,15 @@ package carousel.service.sam.internal.singleton;
  *
  * @param isCrashLooping whether the last instances failed in a row, so that another node should try
  * @param ownedToken the token of the last instance that this node ran, if it remembers one across a restart; otherwise 0
+ * @param isUnfit whether the node lacks a disk or an address, so that it is a candidate only if no other node has them
  */
-public record LocalState(Availability availability, boolean isCrashLooping, Progress progress, long ownedToken) {
+public record LocalState(
+        Availability availability, boolean isCrashLooping, Progress progress, long ownedToken, boolean isUnfit) {
     public static final LocalState ABSENT = new LocalState(Availability.UNAVAILABLE, false);
+
+    public LocalState(Availability availability, boolean isCrashLooping, Progress progress, long ownedToken) {
+        this(availability, isCrashLooping, progress, ownedToken, false);
+    }
 
     /** Creates a state without details. */
     public LocalState(Availability availability, boolean isCrashLooping) {
@@ -16,6 +22,8 @@ public record LocalState(Availability availability, boolean isCrashLooping, Prog
 
     /** Returns the state on a host that allows no more than this. Later constants allow less than earlier ones. */
     public LocalState limitedTo(Availability limit) {
-        return limit.compareTo(availability) > 0 ? new LocalState(limit, isCrashLooping, progress, ownedToken) : this;
+        return limit.compareTo(availability) > 0
+                ? new LocalState(limit, isCrashLooping, progress, ownedToken, isUnfit)
+                : this;
     }
 }

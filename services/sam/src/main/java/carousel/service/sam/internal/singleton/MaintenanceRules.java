@@ -176,7 +176,8 @@ final class MaintenanceRules {
             throw conflict(refusal + "that node is not reachable. Start it first.");
         } else if (entry == null || (entry.availability() != Availability.READY && !entry.isStarted())) {
             throw conflict(refusal + "it is missing, stopped or failing there. See \"carousel sam\" on that node."
-                    + view.lastFailures(name, Set.of(nodeId)));
+                    + view.lastFailures(name, Set.of(nodeId))
+                    + (" " + view.progress(name, nodeId).pending()).stripTrailing());
         }
     }
 

@@ -4,6 +4,7 @@ import carousel.api.os.HostWatchdog;
 import carousel.api.totem.Lease;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,12 @@ public final class NodeLease {
     public long resetMillis() {
         HostWatchdog present = watchdog;
         return present == null ? 0 : present.resetMillis();
+    }
+
+    /** Stops the watchdog's keepalives until the hold is released. Returns empty if no watchdog is armed. */
+    public Optional<HostWatchdog.Hold> stopKeepalives() {
+        HostWatchdog present = watchdog;
+        return present == null ? Optional.empty() : present.hold(() -> true);
     }
 
     /** Applies a lease, and returns when all guards have it. Returns false if it merely renews the previous one. */

@@ -3,6 +3,7 @@ package carousel.service.sam.internal.singleton;
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.loop.EventLoop;
+import carousel.api.loop.LoopTimer;
 import carousel.api.quorum.QuorumState;
 import carousel.api.totem.FailoverTimes.Guarantee;
 import carousel.api.totem.Lease;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -63,12 +65,18 @@ final class Placement {
 
         /** Signals that {@link #status} or {@link #isHandedOver} may have changed. */
         void updated();
+
+        /** Returns whether this host may be using a singleton's disk without an instance. It does not wait for a disk. */
+        default boolean mayUseDiskOf(String name) {
+            return false;
+        }
     }
 
     /** The timeout of a planned stop, which the application's own {@code stop_timeout} shortens. */
     static final long PLANNED_STOP_MILLIS = Integer.MAX_VALUE;
 
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
+    private static final long DISK_RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final String UNCOORDINATED = " runs it without \"singleton: yes\", or has one of its mounts active.";
 
     private final Actions actions;
@@ -77,6 +85,7 @@ final class Placement {
     private final Supplier<QuorumState> currentQuorum;
     private final Supplier<Lease> currentLease;
     private final TakeoverDelay takeoverDelay;
+    private final LoopTimer diskRecheck;
     private final SortedMap<String, Slot> slots = new TreeMap<>();
     private final Map<Integer, PlacementReport> reports = new TreeMap<>();
     private final ReportedResources reportedResources = new ReportedResources();
@@ -111,6 +120,7 @@ final class Placement {
         this.maintenance = maintenance;
         this.actions = actions;
         maintenance.onChange(this::update);
+        diskRecheck = loop.newTimer(this::update);
         takeoverDelay = new TakeoverDelay(loop, this::update);
     }
 
@@ -300,7 +310,7 @@ final class Placement {
         slots.forEach((name, slot) -> {
             learn(name, slot);
             decide(name, slot);
-            entries.put(name, entry(slot));
+            entries.put(name, entry(name, slot));
             progress.put(name, slot.progress());
         });
         PlacementReport report = new PlacementReport(
@@ -448,7 +458,7 @@ final class Placement {
                 .orElse(maintenance.isCurrent() ? "" : "This node waits for the other nodes' maintenance modes.");
     }
 
-    private Optional<Integer> awaitedNode(String name) {
+    Optional<Integer> awaitedNode(String name) {
         return takeoverDelay.awaitedNode(reportedResources.resetMillis(name));
     }
 
@@ -479,7 +489,7 @@ final class Placement {
 
     Optional<Integer> bestCandidate(String name, Slot slot) {
         if (startsFrozen(name, slot)) {
-            return view().bestCandidate(name, Map.of(settings.nodeId(), entry(slot)));
+            return view().bestCandidate(name, Map.of(settings.nodeId(), entry(name, slot)));
         }
         return view().bestCandidate(name, all(name, slot));
     }
@@ -499,7 +509,8 @@ final class Placement {
                     && !entry.isStarted()
                     && view().allowsClaim(name, nodeId)
                     && awaitedNode(name).isEmpty()
-                    && !isNeededForQuorum) {
+                    && !isNeededForQuorum
+                    && isDiskFree(name)) {
                 claims.add(new Claim(nodeId, entry.claimToken()));
             }
         }));
@@ -510,10 +521,23 @@ final class Placement {
         return claims;
     }
 
-    private Entry entry(Slot slot) {
+    /** Looks at the host now, because an administrator may have mounted the disk just before "enable". */
+    private boolean isDiskFree(String name) {
+        boolean isFree = !actions.mayUseDiskOf(name);
+        if (!isFree) {
+            diskRecheck.start(DISK_RECHECK_NANOS);
+        }
+        return isFree;
+    }
+
+    private Entry entry(String name, Slot slot) {
+        // An unfit node withdraws instead of ranking lower, because all releases must rank the candidates alike.
+        boolean givesWay =
+                slot.local.isUnfit() && !maintenance.modes().isOn(Kind.FROZEN, name) && view().hasFitPeer(name);
         Availability availability = slot.local.availability();
         if (availability != Availability.UNCOORDINATED
                 && (isLeaving
+                        || givesWay
                         || settings.isWitness()
                         || !isConnected()
                         || maintenance.modes().isStandby(settings.nodeId()))) {
@@ -532,7 +556,7 @@ final class Placement {
 
     Map<Integer, Entry> all(String name, Slot slot) {
         Map<Integer, Entry> entries = others(name);
-        entries.put(settings.nodeId(), entry(slot));
+        entries.put(settings.nodeId(), entry(name, slot));
         return entries;
     }
 

@@ -19,6 +19,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +48,14 @@ public final class PlacementService {
         void statusChanged(Map<String, SingletonStatus> statuses);
 
         void maintenanceChanged(MaintenanceState state);
+
+        /** Reports the singletons that another node would serve if this node released them. */
+        default void successorsChanged(Set<String> names) {}
+
+        /** Returns whether this host may be using a singleton's disk without an instance. */
+        default boolean mayUseDiskOf(String name) {
+            return false;
+        }
     }
 
     private final EventLoop loop;
@@ -62,6 +71,7 @@ public final class PlacementService {
     private final Map<String, Permit> newestPermits = new HashMap<>();
     private final CompletableFuture<Void> handedOver = new CompletableFuture<>();
     private Map<String, SingletonStatus> statuses = Map.of();
+    private Set<String> successors = Set.of();
     private MaintenanceModes modes = MaintenanceModes.NONE;
 
     public PlacementService(
@@ -226,6 +236,11 @@ public final class PlacementService {
         }
 
         @Override
+        public boolean mayUseDiskOf(String name) {
+            return listener.mayUseDiskOf(name);
+        }
+
+        @Override
         public void updated() {
             MaintenanceModes nowModes = placement.view().modes();
             if (!nowModes.equals(modes)) {
@@ -234,6 +249,13 @@ public final class PlacementService {
                 listener.maintenanceChanged(nowModes.state());
             }
             changes.placementChanged();
+            Set<String> nowSuccessors = placement.names().stream()
+                    .filter(placement.view()::hasSuccessor)
+                    .collect(Collectors.toSet());
+            if (!nowSuccessors.equals(successors)) {
+                successors = nowSuccessors;
+                listener.successorsChanged(nowSuccessors);
+            }
             Map<String, SingletonStatus> now = placement.status().all();
             if (!now.equals(statuses)) {
                 statuses = now;

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * What a node knows about the supervisors, and what the maintenance modes require of them. It is valid until the
@@ -113,6 +114,29 @@ record PlacementView(
                 .filter(node -> node.getValue().isCandidate())
                 .min(preference)
                 .map(Map.Entry::getKey);
+    }
+
+    /** Returns whether another candidate reports that it lacks nothing for a singleton. */
+    boolean hasFitPeer(String name) {
+        return fitPeers(name).anyMatch(Entry::isCandidate);
+    }
+
+    /** Returns whether another node would serve a singleton as soon as this node has released it, or already does. */
+    boolean hasSuccessor(String name) {
+        boolean isBlocked = entries(name).entrySet().stream()
+                .anyMatch(node -> node.getKey() != settings.nodeId()
+                        && node.getValue().availability() == Availability.UNCOORDINATED);
+        return quorum.quorate()
+                && !isBlocked
+                && !modes.forbidsStart(name)
+                && fitPeers(name).anyMatch(entry -> entry.availability() == Availability.READY || entry.isStarted());
+    }
+
+    private Stream<Entry> fitPeers(String name) {
+        return entries(name).entrySet().stream()
+                .filter(node -> node.getKey() != settings.nodeId()
+                        && progress(name, node.getKey()).pending().isEmpty())
+                .map(Map.Entry::getValue);
     }
 
     /** Returns the last move. */

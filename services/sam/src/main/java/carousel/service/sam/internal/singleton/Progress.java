@@ -7,14 +7,15 @@ import carousel.text.Printable;
 import java.util.stream.Stream;
 
 /**
- * What a node reports about a singleton for the status and for waiting commands. No rule that excludes a second
- * instance depends on it.
+ * What a node reports about a singleton for the status, for waiting commands and for the choice of a successor. No rule
+ * that excludes a second instance depends on it.
  *
  * @param phase the state of the node's instance
  * @param restartMillis how long a stop and a start may take together, according to the node's settings
  * @param lastFailure why the application last failed or cannot run on the node; empty if there is no such reason
  * @param blocker a sentence about a fault that keeps the instance from ending; empty if there is none
- * @param pending a sentence about what a healthy instance still lacks, such as its address; empty if it lacks nothing
+ * @param pending a sentence about what the node lacks for the service, such as its address; empty if it lacks nothing.
+ *     An idle node of release 0.5.0 never has one
  * @param isStartRequested whether an administrator has asked the node to start the singleton while it is frozen
  */
 public record Progress(

@@ -106,7 +106,72 @@ class ChainDiscoveryTest {
     @Test
     void matchesUnitNamesWithTheKernelsMountPoints() {
         assertEquals(
-                Set.of(MountPoints.of("srv-my\\x2ddb\\x201.mount")),
+                List.of(new MountPoints.Mount("8:16", MountPoints.of("srv-my\\x2ddb\\x201.mount"), "/dev/sdb", false)),
                 MountPoints.parse("36 25 8:16 / /srv/my-db\\0401 rw shared:1 - ext4 /dev/sdb rw\n"));
+    }
+
+    @Test
+    void findsTheBlockDevicesThatOnlyOneHostMayMount() throws IOException {
+        unit("a.mount", "What=UUID=12-ab", "Requires=systemd-fsck@a.service");
+        unit("nfs.mount", "What=server:/export");
+        unit("gfs.mount", "What=/dev/sdc", "Type=gfs2");
+        unit("lvm.service", "Type=oneshot");
+        unit("b.mount", "What=/dev/vg/db");
+        assertEquals(
+                List.of(new Disk("a.mount", "/dev/disk/by-uuid/12-ab", false), new Disk("b.mount", "/dev/vg/db", true)),
+                discover("a.mount nfs.mount gfs.mount lvm.service b.mount").disks());
+    }
+
+    @Test
+    void marksAContainerThatLeavesItsUnit() throws IOException {
+        Map<String, Boolean> commands = Map.of(
+                "docker run --rm db",
+                true,
+                "docker compose -f a.yml up",
+                true,
+                "sh -c exec podman start -a db",
+                true,
+                "podman run --cgroups=no-conmon db",
+                true,
+                "podman run --cgroups=split db",
+                false,
+                "dockerd run",
+                false,
+                "docker-registry serve",
+                false);
+        for (Map.Entry<String, Boolean> command : commands.entrySet()) {
+            unit(
+                    "db.service",
+                    "ExecStart={ argv[]=/usr/bin/" + command.getKey() + " ; ignore_errors=no ; start_time=[n/a] }");
+            UnitChain chain = discover("db.service");
+            assertEquals(List.of(command.getValue() ? "@db.service" : "db.service"), chain.parts(), command.getKey());
+            assertEquals(command.getValue(), chain.needsRelease());
+        }
+    }
+
+    @Test
+    void recognisesFullAndAbortedFileSystems() {
+        assertEquals(
+                DiskProbe.State.FULL,
+                DiskScript.parse("readable 49 1000 4096 90 100").state());
+        assertEquals(
+                DiskProbe.State.FULL,
+                DiskScript.parse("readable 500 1000 4096 0 100").state());
+        assertEquals(
+                DiskProbe.State.READABLE,
+                DiskScript.parse("readable 1000000 1000000000 4096 0 0").state());
+        Map.of(
+                        "rw - ext4 /dev/a ro",
+                        true,
+                        "rw - ext4 /dev/a rw,emergency_ro",
+                        true,
+                        "ro - ext4 /dev/a ro",
+                        false,
+                        "rw - ext4 /dev/a rw,errors=remount-ro",
+                        false)
+                .forEach((fields, isAborted) -> assertEquals(
+                        isAborted,
+                        MountPoints.parse("1 2 8:0 / /srv " + fields).get(0).isAborted(),
+                        fields));
     }
 }

@@ -27,6 +27,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.SortedMap;
@@ -515,5 +516,17 @@ class MaintenanceTest {
                         assertThrows(IOException.class, file::read).toString().contains("from another node"));
             }
         }
+    }
+
+    @Test
+    void disableWaitsUntilAnAbsentOwnerHasStopped() {
+        cluster.partition(2, 1, 1);
+        Placement placement = cluster.node(2).placement();
+        for (int millis = 0; placement.view().quorum().members().size() != 2 && millis < SETTLE_MILLIS; millis += 10) {
+            cluster.advance(10);
+        }
+        request(2, Action.DISABLE, 0);
+        assertEquals(Optional.empty(), placement.awaitedNode("web"));
+        assertOwners();
     }
 }

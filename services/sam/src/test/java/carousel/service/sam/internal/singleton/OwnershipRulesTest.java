@@ -46,6 +46,7 @@ class OwnershipRulesTest implements Placement.Actions {
     private QuorumState quorum = QuorumState.UNDECIDED;
     private Lease lease = new Lease(LEASED, Long.MAX_VALUE / 2, 4);
     private int delivered;
+    private boolean usesDisk;
     private long startedToken;
     private long storingToken;
     private Map<String, Resources> peerResources = Map.of();
@@ -83,6 +84,11 @@ class OwnershipRulesTest implements Placement.Actions {
 
     @Override
     public void updated() {}
+
+    @Override
+    public boolean mayUseDiskOf(String name) {
+        return usesDisk;
+    }
 
     /** Delivers this node's own reports. */
     private void settle() {
@@ -170,6 +176,16 @@ class OwnershipRulesTest implements Placement.Actions {
     }
 
     // ---- Rule 1: claims
+
+    @Test
+    void nodeThatUsesTheDiskAcknowledgesNoClaim() {
+        usesDisk = true;
+        report(2, claiming(NEWER));
+        assertEquals(Set.of(), lastReport().acknowledged());
+        usesDisk = false;
+        advance(200);
+        assertTrue(lastReport().acknowledged().contains(new Claim(2, NEWER)));
+    }
 
     @Test
     void startNeedsTheAcknowledgementOfEveryMember() {

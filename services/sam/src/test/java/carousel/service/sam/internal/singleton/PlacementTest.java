@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.maintenance.MaintenanceRequest;
 import carousel.api.maintenance.MaintenanceRequest.Action;
+import carousel.api.sam.SingletonStatus.Phase;
 import carousel.api.totem.FailoverTimes.Guarantee;
 import carousel.common.log.Futures;
 import carousel.itest.doubles.Seeds;
@@ -32,6 +33,9 @@ class PlacementTest {
             new PlacementReport.Modes(MaintenanceModes.NONE, true, true, false);
     private static final LocalState READY = new LocalState(Availability.READY, false);
     private static final LocalState CRASH_LOOP = new LocalState(Availability.READY, true);
+
+    private static final LocalState UNFIT = new LocalState(
+            Availability.READY, false, new Progress(Phase.DOWN, 0, "", "", "It has no address.", false), 0, true);
 
     private SimulatedCluster cluster = new SimulatedCluster(3, new Random(1));
     private boolean hasMaintenance;
@@ -200,6 +204,7 @@ class PlacementTest {
                     cluster.owners(name).forEach(id -> cluster.node(id).exit(name, CRASH_LOOP));
                     cluster.partition(random.ints(size, 1, 3).toArray());
                 }
+                case 12 -> node.exit(name, UNFIT);
                 default -> node.exit(name, READY);
             }
             cluster.advance(random.nextInt(random.nextBoolean() ? 60 : 15_000));
@@ -448,6 +453,26 @@ class PlacementTest {
         cluster.node(1).exit("db", READY);
         exit(1, READY);
         assertTrue(cluster.node(2).placement().isHandedOver());
+    }
+
+    @Test
+    void unfitNodeRunsTheSingletonOnlyIfAllAreUnfit() {
+        start(3);
+        exit(2, UNFIT);
+        assertTrue(hasSuccessor(1));
+        exit(1, UNFIT);
+        assertOwners(3);
+        assertFalse(hasSuccessor(3));
+        exit(3, UNFIT);
+        assertOwners(3);
+        exit(1, READY);
+        assertTrue(hasSuccessor(3));
+        exit(2, new LocalState(Availability.UNCOORDINATED, false));
+        assertFalse(hasSuccessor(3));
+    }
+
+    private boolean hasSuccessor(int nodeId) {
+        return cluster.node(nodeId).placement().view().hasSuccessor("web");
     }
 
     @Test

@@ -341,7 +341,8 @@ final class SimulatedCluster {
                             state.availability(),
                             state.isCrashLooping(),
                             progress.getOrDefault(name, state.progress()),
-                            state.ownedToken())));
+                            state.ownedToken(),
+                            state.isUnfit())));
             placement()
                     .setResources(
                             Map.of("db", new Resources(List.of("db.mount"), reportsWatchdog ? watchdogMillis : 0)));

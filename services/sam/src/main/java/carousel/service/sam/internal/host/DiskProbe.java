@@ -1,0 +1,39 @@
+package carousel.service.sam.internal.host;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Observes one disk of this host. Thread-safe; no method waits for the disk, and futures complete on any thread. */
+public interface DiskProbe {
+    /** What a probe has found. */
+    enum State {
+        READABLE,
+        /** The device is readable, but its file system has almost no free blocks or inodes. */
+        FULL,
+        /** The kernel has made the file system read-only, as it does after an error. */
+        ABORTED,
+        /** Something else has the device open exclusively, such as a file system. It was not read. */
+        IN_USE,
+        /** The device does not exist, and is not mounted. */
+        ABSENT,
+        UNREADABLE,
+        /** The node could not run the probe. */
+        UNKNOWN
+    }
+
+    /** The result of a probe. {@code detail} has no final period, and may be empty. */
+    record Reading(State state, String detail) {}
+
+    /**
+     * Reads from the device, past the page cache. The future stays pending for as long as the disk hangs, and must
+     * complete before the next call.
+     *
+     * @param isHeld whether the singleton may have mounted it on this host
+     */
+    CompletableFuture<Reading> read(boolean isHeld);
+
+    /** Returns where the host has the device mounted now, if anywhere. */
+    Optional<String> mountPoint();
+
+    void close();
+}

@@ -1,0 +1,316 @@
+package carousel.service.sam.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.api.diagnosis.Problem;
+import carousel.api.maglev.BalancerStatus;
+import carousel.api.os.HostWatchdog;
+import carousel.api.sam.Application;
+import carousel.service.sam.internal.application.Fitness;
+import carousel.service.sam.internal.application.SupervisedApplication;
+import carousel.service.sam.internal.application.UnitWatch;
+import carousel.service.sam.internal.config.SamConfiguration;
+import carousel.service.sam.internal.host.Disk;
+import carousel.service.sam.internal.host.DiskProbe;
+import carousel.service.sam.internal.host.UnitChain;
+import carousel.service.sam.internal.singleton.Availability;
+import carousel.service.sam.internal.singleton.NodeLease;
+import carousel.service.sam.internal.singleton.TestPermits;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests when an owner with a disk and an address gives way, and when its host is reset. */
+class OwnerFaultsRulesTest implements HostWatchdog {
+    private static final Application DB =
+            Application.ofUnit("db", "srv.mount db.service").asSingleton();
+    private static final long RESET_MILLIS = DB.stopTimeoutMillis() + OwnerFaults.RESET_MARGIN_MILLIS;
+
+    private final FakeMachine machine = new FakeMachine();
+    private final FakeUnits.FakeDisk disk = machine.units.disk;
+    private final NodeLease lease = new NodeLease(machine.loop::nanoTime);
+    private final Supervisor supervisor =
+            new Supervisor(machine.context(), (mainClass, classPath, options) -> List.of(mainClass));
+    private final UnitWatch units =
+            new UnitWatch(machine.loop, machine.units, supervisor::applications, this::resetMillis, () -> {});
+    private final SingletonAddresses addresses = new SingletonAddresses(machine.loop, this::balancer, () -> {});
+    private final List<BooleanSupplier> holds = new ArrayList<>();
+    private boolean isAddressBlocked;
+    private long token;
+    private Process guard;
+    private OwnerFaults faults;
+
+    @TempDir
+    Path directory;
+
+    @Override
+    public long resetMillis() {
+        return 12_000;
+    }
+
+    @Override
+    public Optional<Hold> hold(BooleanSupplier isOverdue) {
+        holds.add(isOverdue);
+        return Optional.of(new Hold() {
+            @Override
+            public long resetMillis() {
+                return 12_000;
+            }
+
+            @Override
+            public boolean isResetPending() {
+                return false;
+            }
+
+            @Override
+            public void release() {
+                holds.remove(isOverdue);
+            }
+        });
+    }
+
+    private CompletableFuture<BalancerStatus> balancer() {
+        String role = db().isServing() ? "owner" : "standby";
+        return CompletableFuture.completedFuture(new BalancerStatus(
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(new BalancerStatus.Floating("db", List.of(), 0, isAddressBlocked ? "blocked" : role))));
+    }
+
+    @BeforeEach
+    void configure() throws IOException {
+        guard = new ProcessBuilder("sleep", "600").start();
+        machine.guardPid = guard.pid();
+        machine.isHealthy = true;
+        machine.units.chains.put(
+                "db",
+                new UnitChain(
+                        DB.units(),
+                        Map.of(),
+                        true,
+                        List.of(),
+                        List.of(),
+                        List.of(new Disk("srv.mount", "/dev/sdb", false))));
+        lease.useWatchdog(this);
+        supervisor.add(DB);
+        units.configure(new SamConfiguration(List.of(DB), new TreeMap<>()));
+        addresses.configure(Map.of("maglev.floating.db.application", "db"));
+        boot();
+    }
+
+    @AfterEach
+    void endGuard() {
+        guard.destroy();
+    }
+
+    private void boot() {
+        faults = new OwnerFaults(machine.loop, supervisor, units, addresses, new SingletonRecords(directory), lease);
+        faults.setSuccessors(Set.of("db"));
+        advance(5000);
+    }
+
+    private SupervisedApplication db() {
+        return supervisor.find("db");
+    }
+
+    private void own() {
+        db().granted(TestPermits.grant(lease, ++token));
+        advance(5000);
+    }
+
+    private void advance(long millis) {
+        for (long passed = 0; passed < millis; passed += 500) {
+            addresses.setRoles(Map.of("db", AddressFitness.Role.of(db())));
+            faults.check();
+            machine.loop.advanceMillis(500);
+        }
+    }
+
+    private boolean isResetPending() {
+        return holds.stream().anyMatch(BooleanSupplier::getAsBoolean);
+    }
+
+    private void failWithStuckMount() {
+        machine.units.stuck = "srv.mount";
+        machine.exitLastInstance(65);
+    }
+
+    private void assertProblems(String... kinds) {
+        assertEquals(
+                List.of(kinds), units.problems().stream().map(Problem::kind).toList());
+    }
+
+    @Test
+    void failedSingletonThatStaysHeldStopsTheKeepalivesUntilItsRelease() {
+        own();
+        failWithStuckMount();
+        advance(RESET_MILLIS);
+        assertFalse(isResetPending());
+        advance(1000);
+        assertTrue(isResetPending());
+        machine.units.stuck = "";
+        advance(3000);
+        assertFalse(isResetPending());
+    }
+
+    @Test
+    void processThatSurvivesSigkillAlsoEndsInAReset() {
+        own();
+        machine.unkillable = 1;
+        machine.exitLastInstance(65);
+        advance(RESET_MILLIS + 1000);
+        assertTrue(isResetPending());
+    }
+
+    @Test
+    void resetNeedsASuccessorForTheWholeMargin() {
+        own();
+        failWithStuckMount();
+        for (int round = 0; round < 5; round++) {
+            faults.setSuccessors(Set.of());
+            advance(60_000);
+            faults.setSuccessors(Set.of("db"));
+            advance(OwnerFaults.RESET_MARGIN_MILLIS - 1000);
+        }
+        assertFalse(isResetPending());
+        advance(2000);
+        assertTrue(isResetPending());
+    }
+
+    @Test
+    void plannedStopResetsOnlyIfTheDiskFails() {
+        own();
+        machine.units.stuck = "srv.mount";
+        db().revoked(Integer.MAX_VALUE);
+        advance(600_000);
+        assertFalse(isResetPending());
+        disk.hangs = true;
+        advance(DB.diskTimeoutMillis() + RESET_MILLIS);
+        assertTrue(isResetPending());
+    }
+
+    @Test
+    void startThatAlwaysHangsResetsTheHostOnlyOnce() {
+        machine.isHealthy = false;
+        for (int boots = 0; boots < 3; boots++) {
+            own();
+            failWithStuckMount();
+            advance(600_000);
+            assertEquals(boots == 0, isResetPending());
+            machine.units.stuck = "";
+            advance(60_000);
+            boot();
+        }
+    }
+
+    @Test
+    void pathSwitchIsReportedButTolerated() {
+        own();
+        disk.hangs = true;
+        advance(DB.diskTimeoutMillis() - 1000);
+        assertProblems("disk_failed");
+        disk.resume();
+        advance(60_000);
+        assertTrue(db().isServing());
+        assertProblems();
+    }
+
+    @Test
+    void pauseOfTheSupervisorDoesNotUseUpTheDiskTimeout() {
+        own();
+        disk.hangs = true;
+        advance(4000);
+        machine.loop.sleepMillis(600_000);
+        advance(4000);
+        assertTrue(db().isServing());
+    }
+
+    @Test
+    void ownerWithAHungDiskStaysUntilThereIsASuccessorAndAddsNoProbes() {
+        own();
+        faults.setSuccessors(Set.of());
+        disk.hangs = true;
+        advance(600_000);
+        assertTrue(db().isServing());
+        faults.setSuccessors(Set.of("db"));
+        advance(OwnerFaults.SUCCESSOR_MILLIS + 2000);
+        assertTrue(db().isStandby());
+        assertEquals(Map.of("db", Availability.UNAVAILABLE), units.availability());
+        assertEquals(1, disk.blocked.size());
+    }
+
+    @Test
+    void readOnlyFileSystemRestartsTheInstanceWithoutASuccessor() {
+        own();
+        faults.setSuccessors(Set.of());
+        disk.state = DiskProbe.State.ABORTED;
+        advance(4000);
+        assertEquals(List.of("TERM"), machine.signals);
+    }
+
+    @Test
+    void idleNodeWithdrawsBeforeAnOwnerWouldBeResetForIt() {
+        disk.hangs = true;
+        advance(OwnerFaults.RESET_MARGIN_MILLIS - 2000);
+        assertEquals(Map.of("db", Availability.UNAVAILABLE), units.availability());
+        assertProblems("disk_unavailable");
+        disk.resume();
+        advance(500);
+        assertEquals(Map.of(), units.availability());
+    }
+
+    @Test
+    void deviceInUseOnAnIdleNodePreventsEveryStart() {
+        assertFalse(units.disks().mayBeInUseNow("db"));
+        disk.mountPoint = Optional.of("/mnt");
+        assertTrue(units.disks().mayBeInUseNow("db"));
+        disk.mountPoint = Optional.empty();
+        disk.state = DiskProbe.State.IN_USE;
+        advance(4000);
+        assertEquals(Map.of("db", Availability.UNCOORDINATED), units.availability());
+        assertProblems("mount_without_singleton");
+    }
+
+    @Test
+    void ownerGivesWayForALastingLossOfItsAddress() {
+        own();
+        isAddressBlocked = true;
+        advance(AddressFitness.BLOCKED_MILLIS - 1000);
+        isAddressBlocked = false;
+        advance(10_000);
+        assertTrue(db().isServing());
+        isAddressBlocked = true;
+        advance(20_000);
+        assertTrue(db().isStandby());
+        assertEquals(Fitness.Level.UNFIT, faults.fitness("db").level());
+        isAddressBlocked = false;
+        advance(2000);
+        assertEquals(Fitness.FIT, faults.fitness("db"));
+    }
+
+    @Test
+    void obstacleThatOnlyAnOwnerSeesIsRemembered() {
+        own();
+        isAddressBlocked = true;
+        advance(AddressFitness.BLOCKED_MILLIS + 2000);
+        isAddressBlocked = false;
+        advance(AddressFitness.RETRY_MILLIS - 10_000);
+        assertEquals(Fitness.Level.UNFIT, faults.fitness("db").level());
+        advance(20_000);
+        assertEquals(Fitness.FIT, faults.fitness("db"));
+    }
+}
