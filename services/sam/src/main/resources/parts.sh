@@ -40,7 +40,7 @@ kill_unit() {
     # The stop job cancels a start, and keeps systemd from restarting the unit.
     systemctl stop --no-block -- "$unit"
     if read_state && [ -n "$has_post" ]; then
-        mark killed
+        is_cleaning_up || kill_cgroup_of_unit
         # The list is older than the state, so it cannot contain an ExecStopPost that the state does not show.
         read_processes
         # shellcheck disable=SC2086 # one id a word
