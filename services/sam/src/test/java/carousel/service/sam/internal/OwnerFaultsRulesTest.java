@@ -17,6 +17,7 @@ import carousel.service.sam.internal.host.DiskProbe;
 import carousel.service.sam.internal.host.UnitChain;
 import carousel.service.sam.internal.singleton.Availability;
 import carousel.service.sam.internal.singleton.NodeLease;
+import carousel.service.sam.internal.singleton.Permit;
 import carousel.service.sam.internal.singleton.TestPermits;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -128,7 +129,9 @@ class OwnerFaultsRulesTest implements HostWatchdog {
     }
 
     private void own() {
-        db().granted(TestPermits.grant(lease, ++token));
+        Permit permit = TestPermits.grant(lease, ++token);
+        assertTrue(permit.holdWatchdog());
+        db().granted(permit);
         advance(5000);
     }
 
