@@ -2,9 +2,10 @@
 
 import contextlib
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 
+from cables import CLIENT_NETWORK, ClientCable, DiskPath
 from client import Client
 from hosts import Hosts
 from tasks import Failed, Tasks
@@ -34,7 +35,7 @@ mkfs.ext4 -q -E lazy_itable_init=0,lazy_journal_init=0 {DEVICE}
 mount {DEVICE} {MOUNT_POINT}
 pg_createcluster 15 main --datadir {MOUNT_POINT}/main --port 5432 --start-conf manual \\
     --pgoption listen_addresses='*' --pgoption ssl=off --pgoption max_wal_size=128MB
-echo 'host all postgres {CLIENT_ADDRESS}/32 trust' >> /etc/postgresql/15/main/pg_hba.conf
+echo 'host all postgres samenet trust' >> /etc/postgresql/15/main/pg_hba.conf
 echo 'CREATE TABLE numbers (number bigint PRIMARY KEY)' |
     runuser -u postgres -- {PROGRAMS}/postgres --single -D /etc/postgresql/15/main postgres
 umount {MOUNT_POINT}
@@ -50,12 +51,23 @@ class Disk:
 
     def __init__(self, hosts: Hosts) -> None:
         self._hosts = hosts
+        # The hosts on which a test mounts the disk for reading, which does not count as a second mount.
+        self.readers: set[str] = set()
         loops = {host: Path((hosts.directory / f"{host}.loop").read_text().strip()) for host in hosts.names}
         # The kernel lists a superblock as long as it exists, even after a lazy unmount or in a private namespace.
         self._superblocks = {host: Path("/sys/fs/ext4", loop.name) for host, loop in loops.items()}
 
     def is_mounted(self, host: str) -> bool:
+        return self._has_superblock(host) and (host not in self.readers or self._uses_journal(host))
+
+    def is_reading(self, host: str) -> bool:
+        return self._has_superblock(host) and not self._uses_journal(host)
+
+    def _has_superblock(self, host: str) -> bool:
         return self._superblocks[host].exists() and not self._hosts.is_off(host)
+
+    def _uses_journal(self, host: str) -> bool:
+        return Path("/proc/fs/jbd2", f"{self._superblocks[host].name}-8").exists()
 
     def users(self) -> list[str]:
         return [host for host in self._superblocks if self.is_mounted(host)]
@@ -84,11 +96,15 @@ class Disk:
 
 
 class Database:
-    def __init__(self, hosts: Hosts) -> None:
+    def __init__(self, hosts: Hosts, paths: Mapping[str, DiskPath]) -> None:
+        """With paths to the disk, the servers also get a separate network for the clients."""
+        self.paths = paths
+        self.cables = {server: ClientCable(hosts, server) for server in paths}
+        self.address = f"{CLIENT_NETWORK}.100" if paths else SERVICE_ADDRESS
         self.hosts = hosts
         self.tasks = hosts.tasks
         self.disk = Disk(hosts)
-        self.client = Client(hosts, SERVICE_ADDRESS)
+        self.client = Client(hosts, self.address)
 
     def create(self) -> None:
         """Creates the database, and leaves it stopped and unmounted. The client and the disk's observer start."""
@@ -105,15 +121,26 @@ class Database:
 
 
 @contextlib.contextmanager
-def booted_database(tasks: Tasks, logs: Path, watchdog_seconds: int = WATCHDOG_SECONDS) -> Iterator[Database]:
+def booted_database(
+    tasks: Tasks,
+    logs: Path,
+    watchdog_seconds: int = WATCHDOG_SECONDS,
+    has_cables: bool = False,
+    hardware: Mapping[str, str] | None = None,
+) -> Iterator[Database]:
     """Boots the hosts and creates the database. Finally stops the tasks, saves the logs and removes the hosts."""
     if not (PROGRAMS / "postgres").exists():
         raise Failed("PostgreSQL is not installed (Debian package postgresql-15)")
-    hosts = Hosts(tasks, ADDRESSES, {"BOOTED_DISK": DEVICE, "BOOTED_WATCHDOG": str(watchdog_seconds)})
-    with contextlib.closing(hosts):
+    variables = {"BOOTED_DISK": DEVICE, "BOOTED_WATCHDOG": str(watchdog_seconds), **(hardware or {})}
+    hosts = Hosts(tasks, ADDRESSES, variables)
+    with contextlib.closing(hosts), contextlib.ExitStack() as stack:
         hosts.boot(CLIENT_ADDRESS)
         try:
-            database = Database(hosts)
+            paths = {
+                server: stack.enter_context(contextlib.closing(DiskPath(hosts, server, DEVICE)))
+                for server in (SERVERS if has_cables else ())
+            }
+            database = Database(hosts, paths)
             database.create()
             yield database
         except Failed as failure:

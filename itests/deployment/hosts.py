@@ -158,6 +158,19 @@ class Hosts:
         self.control("unpin", host)
 
     @contextlib.contextmanager
+    def own_disk(self, host: str, device: str) -> Iterator[None]:
+        """Gives a host a small file system that no other host sees, until its next boot."""
+        image = self.directory / f"{host}.own"
+        subprocess.run(["mkfs.ext4", "-q", image, "8M"], stdout=subprocess.DEVNULL, check=True)
+        loop = subprocess.check_output(["losetup", "--find", "--show", image], text=True).strip()
+        try:
+            number = os.stat(loop).st_rdev
+            self.run(host, f"mknod {device} b {os.major(number)} {os.minor(number)}")
+            yield
+        finally:
+            subprocess.run(["losetup", "--detach", loop], check=False)
+
+    @contextlib.contextmanager
     def cut(self, paths: Iterable[tuple[str, str]]) -> Iterator[None]:
         """Makes the switch drop the frames from the first to the second host of each path."""
         cuts = Counter(paths)
@@ -170,7 +183,7 @@ class Hosts:
             self._apply_cuts()
 
     def _apply_cuts(self) -> None:
-        drops = "".join(f'iifname "{sender}" oifname "{receiver}" drop; ' for sender, receiver in self._cuts)
+        drops = "".join(f'iifname "{sender}*" oifname "{receiver}*" drop; ' for sender, receiver in self._cuts)
         chain = f"chain cuts {{ type filter hook forward priority 0; {drops}}}"
         rules = f"flush ruleset; table bridge cuts {{ {chain}; }}\n"
         subprocess.run(["ip", "netns", "exec", self._switch, "nft", "-f", "-"], input=rules, text=True, check=True)

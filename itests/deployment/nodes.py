@@ -11,7 +11,6 @@ from database import (
     MOUNT_POINT,
     PROGRAMS,
     SERVERS,
-    SERVICE_ADDRESS,
     UNIT,
     WATCHDOG_SECONDS,
     WITNESS,
@@ -23,6 +22,9 @@ from tasks import TIMEOUT_SECONDS, Failed
 
 MOUNT_UNIT = "srv-db.mount"
 CHECK = "carousel cluster status --check"
+# A hung disk takes both times to fail over, so the test shortens them.
+DISK_TIMEOUT_SECONDS = 10
+STOP_TIMEOUT_SECONDS = 15
 
 WATCHDOG = f"""
 resources {{
@@ -45,7 +47,7 @@ sam {{
 maglev {{
     floating {{
         db {{
-            addr: {SERVICE_ADDRESS}
+            addr: ADDRESS
             application: db
         }}
     }}
@@ -62,13 +64,15 @@ class Nodes:
         version = subprocess.check_output(["dpkg-deb", "--field", package, "Version"], text=True)
         # Release 0.4.0 has neither chains nor witnesses. The test must fail with it.
         self._is_old = version.startswith("0.4.")
+        self._probes_disks = not version.startswith(("0.4.", "0.5."))
 
     def set_up(self) -> None:
         """Returns when the client has committed a row."""
         hosts, first = self._hosts, SERVERS[0]
         self._tasks.concurrently(partial(self._prepare, host) for host in hosts.names)
         install(hosts, hosts.names, self._package)
-        tokens = re.findall(r"CRSL\S+", hosts.run(first, "carousel cluster init --cluster-name database"))
+        init = f"carousel cluster init --cluster-name database --address {ADDRESSES[first]}"
+        tokens = re.findall(r"CRSL\S+", hosts.run(first, init))
         join = f"carousel cluster join {ADDRESSES[first]}"
         hosts.run(SERVERS[1], f"{join} {tokens[0]}")
         hosts.run(WITNESS, f"{join} {tokens[1]}" if self._is_old else f"{join} {tokens[1]} --witness")
@@ -78,7 +82,11 @@ class Nodes:
         self.await_no_fault()
         if self._is_old:
             self.insist(f"standby {WITNESS}")
-        self._apply(APPLICATION.replace("UNITS", UNIT if self._is_old else f"{MOUNT_UNIT} {UNIT}"))
+        application = APPLICATION.replace("ADDRESS", self._database.address)
+        if self._database.paths and self._probes_disks:
+            timeouts = f"stop_timeout: {STOP_TIMEOUT_SECONDS}000\ndisk_timeout: {DISK_TIMEOUT_SECONDS}000"
+            application = application.replace("stop_timeout: 60000", timeouts)
+        self._apply(application.replace("UNITS", UNIT if self._is_old else f"{MOUNT_UNIT} {UNIT}"))
         self._database.client.await_commit("the database has started")
         self.await_no_fault()
 
@@ -117,6 +125,10 @@ class Nodes:
 
     def check(self, host: str) -> Result:
         return self._hosts.attempt(host, CHECK)
+
+    def await_report(self, host: str, pattern: str) -> None:
+        if not self._tasks.within(TIMEOUT_SECONDS, lambda: re.search(pattern, self.check(host).output), 1):
+            raise Failed(f'{host} does not report "{pattern}", but:\n{self.check(host).output}')
 
     def await_no_fault(self) -> None:
         """Waits until all nodes have joined and the monitoring check is OK."""

@@ -1,10 +1,10 @@
 """The faults of the database's deployment test, and what must hold during and after them."""
 
-import re
 from collections import Counter
 from collections.abc import Callable, Mapping
 from functools import partial
 
+from cablefaults import CableFaults
 from database import MOUNT_POINT, SERVERS, UNIT, WATCHDOG_SECONDS, WITNESS, Database, other_server
 from driver import Fault, Kind
 from hostfaults import HostFaults
@@ -71,6 +71,7 @@ class DatabaseScenario:
             Kind("pinned-pause", partial(self._pinned, host.pause), OWNER, weight=1, group="pin"),
             Kind("second-copy", planned(self._second_copy), ("spare",), weight=3),
             Kind("second-copy-without-node", planned(self._second_copy_without_node), ("spare", "owner"), weight=1),
+            *CableFaults(self._database, self._nodes).kinds(),
         ]
 
     def start(self) -> None:
@@ -86,12 +87,24 @@ class DatabaseScenario:
 
     def recover(self) -> None:
         self._client.await_commit("the service has returned by itself")
+        self._clear_warnings()
         self._nodes.await_no_fault()
         commit = self._client.await_commit("the service works, as the status claims")
         self._client.check_rows()
         outage_seconds = self._client.longest_outage_seconds(self._first_commit_of_round)
         self._first_commit_of_round = len(self._client.commits) - 1
         self._tasks.log(f"  recovered on {commit.server}; the longest outage was {outage_seconds:.1f} s")
+
+    def _clear_warnings(self) -> None:
+        """Follows the advice for a server on which the database has failed repeatedly, as with a failing path."""
+        for server in SERVERS:
+            records = self._hosts.file(server, "/var/lib/corosync/sam/.singletons")
+            if records.exists() and "gave_up" in records.read_text():
+                self._tasks.until(f"{server} clears its warning", partial(self._start_again, server), 1)
+                self.counts["warnings that a server had given the singleton up"] += 1
+
+    def _start_again(self, server: str) -> bool:
+        return self._hosts.attempt(server, "carousel sam start db").status == 0
 
     def finish(self) -> None:
         self._client.check_rows()
@@ -136,9 +149,8 @@ class DatabaseScenario:
 
     def _expect_outage(self, spare: str, severity: str) -> None:
         """Checks that the service stays down for longer than a failover takes, and that the spare reports that."""
-        line = re.compile(rf"^({severity}): .*Singleton db", re.MULTILINE)
         self._tasks.until("the service stays down", lambda: self._client.outage_seconds() > LASTING_OUTAGE_SECONDS)
-        self._tasks.until(f"{spare} reports {severity}", lambda: line.search(self._nodes.check(spare).output), 1)
+        self._nodes.await_report(spare, rf"(?m)^({severity}): .*Singleton db")
         if self._database.disk.is_mounted(spare):
             raise Failed(f"the singleton has moved to {spare}, but must stay where it is")
         self.counts["outages that had to last and be reported"] += 1

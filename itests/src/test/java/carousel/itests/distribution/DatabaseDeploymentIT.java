@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.ProgramRun;
+import carousel.itests.fixture.Soak;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,10 +30,30 @@ class DatabaseDeploymentIT {
     @Test
     @Timeout(TIMEOUT_SECONDS + 60)
     void losesNoRowAndNeverMountsTheDiskTwice(@TempDir Path directory) throws Exception {
+        run(directory, "./run", "--rounds", ROUNDS, "--allow-resets");
+    }
+
+    @Test
+    @Soak.Slice9
+    @Timeout(TIMEOUT_SECONDS + 60)
+    void ownerThatCannotServeGivesWay(@TempDir Path directory) throws Exception {
+        run(directory, "./run", "--rounds", "hung-path,failing-path,hung-storage,client-cables,mount-by-hand");
+    }
+
+    @Test
+    @Soak.Slice11
+    @Timeout(TIMEOUT_SECONDS + 60)
+    void releasesUnitsOnlyOnEvidenceAndReportsDangerousOnes(@TempDir Path directory) throws Exception {
+        Packages.assumeInstalled("/usr/bin/podman", "/bin/busybox");
+        run(directory, "./check-units");
+    }
+
+    private static void run(Path directory, String script, String... options) throws Exception {
         Packages.assumeInstalled("/usr/bin/python3", "/usr/bin/systemd-nspawn", "/usr/lib/postgresql/15/bin/postgres");
         assumeTrue("root".equals(System.getProperty("user.name")), "skipped: booting containers needs root");
         Path archive = Packages.buildFull("1.0.0", directory.resolve("carousel.deb"));
-        List<String> command = List.of("./run", archive.toString(), "--rounds", ROUNDS, "--allow-resets");
+        List<String> command = new ArrayList<>(List.of(script, archive.toString()));
+        command.addAll(List.of(options));
         ProgramRun run = ProgramRun.of(SCRIPTS, command, TIMEOUT_SECONDS);
         System.out.print(run.output());
         assumeTrue(run.status() != CANNOT_BOOT, () -> "skipped: no container can boot here: " + run.errors());

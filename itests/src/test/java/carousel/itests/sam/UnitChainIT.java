@@ -68,7 +68,7 @@ class UnitChainIT {
                     name: db
                     unit: %s
                     singleton: yes
-                    stop_timeout: 30000
+                    stop_timeout: 60000
                 }
             }
             """;
