@@ -12,7 +12,7 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface HostWatchdog {
     /**
      * Returns the longest time from the node's last keepalive to the reset, even if the node exits meanwhile. It is 0 if
-     * no device is armed.
+     * no device is armed, or if the reset cannot be relied on.
      */
     long resetMillis();
 
@@ -20,7 +20,7 @@ public interface HostWatchdog {
      * Keeps the device armed until the hold is released, even if the node or the watchdog's bundle stops.
      *
      * @param isOverdue no keepalive is sent while it returns true. The node's event loop calls it, so it must not block
-     * @return the hold, or empty if no device is armed
+     * @return the hold, or empty if {@link #resetMillis} is 0
      */
     Optional<Hold> hold(BooleanSupplier isOverdue);
 

@@ -2,6 +2,7 @@ package carousel.api.os;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -48,7 +49,35 @@ public interface Watchdogs {
             keepAlive();
         }
 
+        /**
+         * Starts a process that has this open device as its descriptor 3. The device stays open, and {@link #close} does
+         * not disarm it, until that process has exited. Its standard input ends when the JVM exits, and its environment
+         * has only {@code PATH}. This method accesses the disk.
+         *
+         * @param command the program and its arguments
+         * @throws IOException if the program cannot be started. The default implementation always throws it
+         */
+        default Keeper share(List<String> command) throws IOException {
+            throw new IOException("this watchdog cannot be shared with another process");
+        }
+
         /** Disarms and closes the device, using the driver's "magic close" feature. */
         void close() throws IOException;
+    }
+
+    /** A process that shares an open device. All methods are thread-safe, and only {@link #kill} blocks. */
+    @ProviderType
+    interface Keeper {
+        /** Returns the process id. */
+        long pid();
+
+        /** Returns whether the process has neither exited nor been killed. */
+        boolean isRunning();
+
+        /** Returns up to 1024 characters from the beginning of its standard output and standard error. */
+        String output();
+
+        /** Kills the process, waits for its exit and closes its pipes. Call it also if the process has exited. */
+        void kill();
     }
 }

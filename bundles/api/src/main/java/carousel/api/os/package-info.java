@@ -1,7 +1,7 @@
 /** Operating system features that Java lacks. A service is not registered if the system does not support it. */
 @Export
 @NullMarked
-@Version("1.3.0")
+@Version("1.4.0")
 package carousel.api.os;
 
 import org.jspecify.annotations.NullMarked;

@@ -74,6 +74,8 @@ final class LibC {
 
     static native long read(int fileDescriptor, long address, long length);
 
+    static native long read(int fileDescriptor, byte[] bytes, long length);
+
     static native long write(int fileDescriptor, long address, long length);
 
     static native long write(int fileDescriptor, byte[] bytes, long length);
@@ -83,6 +85,32 @@ final class LibC {
     static native int eventfd(int value, int flags);
 
     static native int reboot(int how);
+
+    static native int pipe2(int[] descriptors, int flags);
+
+    static native int kill(int pid, int signal);
+
+    static native int waitpid(int pid, long statusAddress, int options);
+
+    static native int sigfillset(Pointer signals);
+
+    /** See posix_spawn(3); all functions of this family return the error number instead of setting errno. */
+    static native int posix_spawnp(
+            int[] pid, String file, Pointer actions, Pointer attributes, Pointer arguments, Pointer environment);
+
+    static native int posix_spawnattr_init(Pointer attributes);
+
+    static native int posix_spawnattr_setflags(Pointer attributes, short flags);
+
+    static native int posix_spawnattr_setsigdefault(Pointer attributes, Pointer signals);
+
+    static native int posix_spawn_file_actions_init(Pointer actions);
+
+    static native int posix_spawn_file_actions_adddup2(Pointer actions, int fileDescriptor, int copy);
+
+    static native int posix_spawn_file_actions_addclose(Pointer actions, int fileDescriptor);
+
+    static native int posix_spawn_file_actions_destroy(Pointer actions);
 
     static native long lseek(int fileDescriptor, long offset, int whence);
 

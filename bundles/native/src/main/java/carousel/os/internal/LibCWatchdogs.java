@@ -3,7 +3,9 @@ package carousel.os.internal;
 import carousel.api.os.SystemCallException;
 import carousel.api.os.Watchdogs;
 import com.sun.jna.Native;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Implements watchdogs with the Linux watchdog API (Documentation/watchdog/watchdog-api.rst) and reboot(2). */
 final class LibCWatchdogs extends LibCUser implements Watchdogs {
@@ -60,6 +62,11 @@ final class LibCWatchdogs extends LibCUser implements Watchdogs {
         @Override
         public void keepAlive() throws SystemCallException {
             write(KEEPALIVE);
+        }
+
+        @Override
+        public Keeper share(List<String> command) throws IOException {
+            return new KeeperProcess(command, descriptor);
         }
 
         @Override
