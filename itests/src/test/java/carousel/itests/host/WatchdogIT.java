@@ -87,6 +87,45 @@ class WatchdogIT {
         assertArrayEquals(written, Files.readAllBytes(device));
     }
 
+    private Stream<ProcessHandle> keepers() {
+        return ProcessHandle.allProcesses().filter(process -> {
+            Path entry = Path.of("/proc/" + process.pid());
+            try {
+                return Files.readString(entry.resolve("cmdline")).startsWith("@carousel-watchdog")
+                        && Files.isSameFile(entry.resolve("fd/3"), device)
+                        && Files.exists(entry.resolve("fd/4"));
+            } catch (IOException e) {
+                return false;
+            }
+        });
+    }
+
+    private ProcessHandle awaitKeeper() throws InterruptedException {
+        Await.until("a keeper has the device", TIMEOUT, () -> keepers().count() == 1);
+        return keepers().findAny().orElseThrow();
+    }
+
+    @Test
+    void replacesAKilledKeeperAndLeavesNoneAfterACleanStop() throws Exception {
+        ProcessHandle first = awaitKeeper();
+        first.destroyForcibly();
+        Await.until("the node has reaped the keeper", TIMEOUT, () -> !first.isAlive());
+        awaitKeeper();
+        assertEquals(0, node.stop(), () -> node.log());
+        assertEquals(List.of(), keepers().toList());
+    }
+
+    @Test
+    void keeperOutlivesTheNodeByTheResetTimeAndDoesNotDisarm() throws Exception {
+        ProcessHandle keeper = awaitKeeper();
+        long killNanos = System.nanoTime();
+        keeper.parent().orElseThrow().destroyForcibly();
+        keeper.destroy();
+        Await.until("the keeper has exited", TIMEOUT, () -> keepers().findAny().isEmpty());
+        assertTrue(System.nanoTime() - killNanos >= Duration.ofSeconds(4).toNanos());
+        assertFalse(Files.readString(device).contains("V"));
+    }
+
     @Test
     void killedNodeLeavesTheDeviceArmedAndItsSuccessorWaitsForTheReset() throws Exception {
         node.awaitMembers(TIMEOUT, 1);

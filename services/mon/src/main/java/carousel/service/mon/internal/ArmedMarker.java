@@ -43,6 +43,16 @@ final class ArmedMarker {
                 .orElse(0);
     }
 
+    /** Returns whether the directory is readable and has no marker. */
+    boolean isAbsent() {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, PREFIX + "*")) {
+            return !files.iterator().hasNext();
+        } catch (IOException | DirectoryIteratorException e) {
+            LOG.debug("Cannot search {}: {}", directory, FileErrors.reason(e));
+            return false;
+        }
+    }
+
     /** Creates the marker, and then deletes all others. */
     void write(int timeoutSeconds) {
         Path marker = directory.resolve(prefixOfThisBoot() + timeoutSeconds);
@@ -68,7 +78,7 @@ final class ArmedMarker {
             Files.deleteIfExists(marker);
         } catch (IOException e) {
             LOG.warn(
-                    "Cannot delete {}: {}. Delete it by hand; otherwise the next start may assume that the"
+                    "Cannot delete {}: {}. Repair the state directory; otherwise the next start may assume that the"
                             + " watchdog is still armed, and wait before opening it.",
                     marker,
                     FileErrors.reason(e));

@@ -1,6 +1,7 @@
 package carousel.service.mon.internal;
 
 import carousel.api.cmap.Icmap;
+import carousel.api.diagnosis.ProblemSource;
 import carousel.api.os.HostWatchdog;
 import carousel.api.os.Watchdogs;
 import carousel.api.process.ThreadPools;
@@ -62,6 +63,7 @@ public final class MonComponent {
         watchdog = new WatchdogService(new WatchdogProcess(
                 worker,
                 BOOT_ID,
+                KeeperScope.ofThisProcess(),
                 () -> framework.getState() == Bundle.STOPPING,
                 exitStatus == null ? () -> 0 : exitStatus,
                 expiry(framework.getBundleContext())));
@@ -95,6 +97,7 @@ public final class MonComponent {
         registrations = List.of(
                 bundle.registerService(ClusterService.class, monitoring, null),
                 bundle.registerService(ClusterService.class, watchdog, null),
+                bundle.registerService(ProblemSource.class, watchdog, null),
                 bundle.registerService(HostWatchdog.class, watchdog, null));
     }
 

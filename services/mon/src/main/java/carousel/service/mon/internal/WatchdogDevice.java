@@ -1,5 +1,6 @@
 package carousel.service.mon.internal;
 
+import carousel.api.diagnosis.Problem;
 import carousel.api.log.Priority;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
@@ -18,13 +19,16 @@ import org.slf4j.LoggerFactory;
 /**
  * The watchdog device of a running node. The event loop sends the keepalives, so that they stop when it hangs. The
  * worker opens and closes the device, because that involves the {@link ArmedMarker}. Call all methods on the event
- * loop, except {@link #disarm} and {@link #holds}.
+ * loop, except {@link #disarm}, {@link #holds}, {@link #isOpen} and {@link #problem}.
  */
 final class WatchdogDevice {
     private static final Logger LOG = LoggerFactory.getLogger("WD");
 
-    /** Some hardware resets the machine only when its timer expires for the second time. */
-    private static final int TIMEOUTS_UNTIL_RESET = 2;
+    /** Linux sends one more keepalive when the last process that has the device exits, even just before the expiry. */
+    private static final int EXPIRIES_UNTIL_RESET = 2;
+
+    /** How long after the reset time the keeper of an earlier process may still have the device. */
+    private static final int KEEPER_EXIT_SECONDS = 10;
 
     /** While a resource is held, nearly the whole timeout must be left for its release when the keepalives stop. */
     private static final long HELD_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -38,8 +42,15 @@ final class WatchdogDevice {
     private final LoopTimer delayedOpen;
     private final LoopTimer keepalive;
     private final WatchdogHolds holds;
+    private final WatchdogKeeper keeper;
     private boolean isStopped;
-    private boolean wasOverdue;
+    private volatile boolean wasOverdue;
+
+    /** The time until the reset that an earlier process has left pending. Only the worker uses it. */
+    private long secondsLeft;
+
+    /** Why the device is not open, or why its last keepalive has failed. */
+    private volatile @Nullable Problem fault;
 
     /** The open device, or null. */
     private volatile @Nullable Watchdog opened;
@@ -57,9 +68,28 @@ final class WatchdogDevice {
         this.marker = new ArmedMarker(stateDirectory, process.bootIdFile());
         this.process = process;
         this.loop = loop;
-        this.delayedOpen = loop.newTimer(this::openAfterDelay);
+        this.delayedOpen = loop.newTimer(() -> process.worker().execute(this::countDown));
         this.keepalive = loop.newTimer(this::sendKeepalive);
-        this.holds = new WatchdogHolds(() -> process.expiry().get() != null, () -> onLoop(this::sendKeepalive));
+        this.keeper = new WatchdogKeeper(process, loop);
+        this.holds = new WatchdogHolds(
+                () -> process.expiry().get() != null,
+                () -> fault == null && keeper.protects(),
+                () -> onLoop(this::holdsChanged));
+    }
+
+    boolean isOpen() {
+        return opened != null;
+    }
+
+    /** Returns the most urgent problem, or null. */
+    @Nullable
+    Problem problem() {
+        if (wasOverdue) {
+            return WatchdogProblems.resetPending("a singleton must stop and has not released its units");
+        }
+        Problem ofDevice = fault;
+        String ofKeeper = keeper.failure();
+        return ofDevice != null || ofKeeper == null ? ofDevice : WatchdogProblems.noKeeper(ofKeeper);
     }
 
     HostWatchdog holds() {
@@ -72,20 +102,21 @@ final class WatchdogDevice {
      */
     void start() {
         process.worker().execute(() -> {
-            long delaySeconds = (long) TIMEOUTS_UNTIL_RESET * marker.armedTimeoutSeconds();
-            if (delaySeconds == 0) {
-                open();
+            secondsLeft = resetSeconds(marker.armedTimeoutSeconds());
+            if (secondsLeft == 0) {
+                open(false);
                 return;
             }
-            // Do not open the device yet: that would restart its timer and prevent the pending reset.
+            // Do not open the device yet. If its keeper was killed, that would prevent the pending reset.
+            fault = WatchdogProblems.resetPending("the node or one of its bundles did not stop cleanly");
             LOG.error(
                     Priority.ALERT,
-                    "The previous process of this node did not stop cleanly and left the watchdog armed, so this"
+                    "This node or one of its bundles did not stop cleanly and left the watchdog armed, so this"
                             + " machine is about to be reset. If the machine is still running in {} s, the node opens"
                             + " {} again.",
-                    delaySeconds,
+                    secondsLeft,
                     path);
-            onLoop(() -> delayedOpen.start(TimeUnit.SECONDS.toNanos(delaySeconds)));
+            countDownLater();
         });
     }
 
@@ -95,6 +126,7 @@ final class WatchdogDevice {
         holds.keepalivesEnded();
         delayedOpen.cancel();
         keepalive.cancel();
+        keeper.stop();
     }
 
     /**
@@ -105,7 +137,7 @@ final class WatchdogDevice {
         if (!holds.whenReleased(this::close)) {
             LOG.error(
                     Priority.ALERT,
-                    "A singleton has not released its mounts. The watchdog stays armed, and resets this machine unless"
+                    "A singleton has not released its units. The watchdog stays armed, and resets this machine unless"
                             + " that happens in time.");
         }
     }
@@ -117,6 +149,7 @@ final class WatchdogDevice {
             return; // This process never opened the device, so keep any "armed" marker file of an earlier process.
         }
         LOG.info("magically closing the watchdog.");
+        keeper.kill();
         try {
             device.close();
             marker.clear();
@@ -125,34 +158,57 @@ final class WatchdogDevice {
         }
     }
 
-    private void openAfterDelay() {
-        LOG.warn(
-                "The watchdog has not reset this machine after the node failed. Check that {} works, and that no other"
-                        + " program uses it.",
-                path);
-        process.worker().execute(this::open);
+    /** Returns the longest time from a keepalive to the reset. */
+    private long resetSeconds(int timeoutSeconds) {
+        return (long) EXPIRIES_UNTIL_RESET
+                * timeoutSeconds
+                * WatchdogDrivers.timeoutsUntilReset(Path.of("/sys/class/watchdog"), path);
     }
 
-    private void open() {
+    private void countDownLater() {
+        onLoop(() -> delayedOpen.start(TimeUnit.SECONDS.toNanos(1)));
+    }
+
+    private void countDown() {
+        secondsLeft--;
+        if (marker.isAbsent()) {
+            open(true); // After a restart of a bundle, the release of the last hold has disarmed the device.
+        } else if (secondsLeft > 0) {
+            countDownLater();
+        } else {
+            if (secondsLeft == 0) {
+                LOG.warn(
+                        "The watchdog has not reset this machine after the node failed. Check that {} works, and that"
+                                + " no other program uses it.",
+                        path);
+            }
+            open(true);
+        }
+    }
+
+    private void open(boolean mayHaveKeeper) {
         marker.write(configuredSeconds); // Write it first, so that a crash cannot leave an armed device unrecorded.
         Watchdog device;
         try {
             device = system.open(Path.of(path), configuredSeconds);
         } catch (IOException | InvalidPathException e) {
-            LOG.warn(
-                    "Watchdog {} cannot be opened, so the node runs without a watchdog: {}",
-                    path,
-                    FileErrors.reason(e));
+            // Do not wait for another program's device: taking it after that program's crash would cancel its reset.
+            if (mayHaveKeeper && WatchdogProblems.isBusy(e) && secondsLeft > -KEEPER_EXIT_SECONDS) {
+                countDownLater();
+                return;
+            }
+            Problem problem = WatchdogProblems.cannotOpen(path, e);
+            fault = problem;
+            LOG.warn("{}", WatchdogProblems.logLine(problem));
             marker.clear();
             return;
         }
+        fault = null;
         opened = device;
         int seconds = timeoutSeconds(device);
-        long expiryMillis = TimeUnit.SECONDS.toMillis(seconds)
-                * WatchdogDrivers.timeoutsUntilReset(Path.of("/sys/class/watchdog"), Path.of(path));
-        // Linux sends one more keepalive when a process exits with the device open, which can be just before the
-        // expiry.
-        holds.armed(2 * expiryMillis);
+        long resetSeconds = resetSeconds(seconds);
+        holds.armed(TimeUnit.SECONDS.toMillis(resetSeconds));
+        onLoop(() -> keeper.start(device, resetSeconds));
         LOG.debug("The Watchdog timeout is {} seconds", seconds);
         LOG.info("Watchdog {} is now being tickled by corosync.", path);
         onLoop(this::sendKeepalive);
@@ -166,6 +222,11 @@ final class WatchdogDevice {
         return device.timeoutSeconds() > 0 ? device.timeoutSeconds() : configuredSeconds;
     }
 
+    private void holdsChanged() {
+        keeper.checkScope();
+        sendKeepalive();
+    }
+
     private void sendKeepalive() {
         Watchdog device = opened;
         if (device == null) {
@@ -173,9 +234,9 @@ final class WatchdogDevice {
         }
         boolean isOverdue = holds.isOverdue();
         if (isOverdue && !wasOverdue) {
-            LOG.warn("A singleton has lost its lease. The watchdog resets this machine unless it unmounts in time.");
+            LOG.warn("A singleton must stop. The watchdog resets this machine unless its units are released in time.");
         } else if (wasOverdue && !isOverdue) {
-            LOG.info("The singleton has released its mounts, so the watchdog gets keepalives again.");
+            LOG.info("The singleton has released its units, so the watchdog gets keepalives again.");
         }
         wasOverdue = isOverdue;
         if (process.expiry().get() != null) {
@@ -183,10 +244,16 @@ final class WatchdogDevice {
         } else if (!isOverdue) {
             try {
                 device.keepAlive();
+                fault = null;
             } catch (IOException e) {
-                LOG.error("Cannot send a keepalive to the watchdog: {}", e.getMessage());
+                Problem problem = WatchdogProblems.keepaliveFailed(path, FileErrors.reason(e));
+                if (!problem.equals(fault)) {
+                    LOG.error("{}", WatchdogProblems.logLine(problem));
+                }
+                fault = problem;
             }
         }
+        keeper.check();
         keepalive.start(holds.isHeld() ? HELD_INTERVAL_NANOS : TimeUnit.SECONDS.toNanos(timeoutSeconds(device)) / 2);
     }
 

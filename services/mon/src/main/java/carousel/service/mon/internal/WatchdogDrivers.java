@@ -2,6 +2,7 @@ package carousel.service.mon.internal;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 
 /** Knows the driver that can take longer to reset the machine than the timeout that it reports. */
@@ -12,14 +13,14 @@ final class WatchdogDrivers {
     private WatchdogDrivers() {}
 
     /** Returns how many timeouts may pass until the reset. {@code classDirectory} is {@code /sys/class/watchdog}. */
-    static int timeoutsUntilReset(Path classDirectory, Path device) {
+    static int timeoutsUntilReset(Path classDirectory, String device) {
         try {
-            String name = String.valueOf(device.toRealPath().getFileName());
+            String name = String.valueOf(Path.of(device).toRealPath().getFileName());
             Path directory = classDirectory.resolve(name.equals("watchdog") ? "watchdog0" : name);
             // Unlike the file "identity", this one does not need CONFIG_WATCHDOG_SYSFS.
             Path alias = directory.resolve("device/modalias");
             return Files.exists(alias) && Files.readString(alias).contains(INTEL_TCO) ? 2 : 1;
-        } catch (IOException e) {
+        } catch (IOException | InvalidPathException e) {
             return 2; // the driver is unknown
         }
     }

@@ -13,15 +13,23 @@ import org.jspecify.annotations.Nullable;
  */
 final class WatchdogHolds implements HostWatchdog {
     private final BooleanSupplier hasResourceFailed;
+    private final BooleanSupplier isReliable;
     private final Runnable changed;
     private final List<OwnHold> holds = new CopyOnWriteArrayList<>();
     private long armedMillis;
     private boolean haveKeepalivesEnded;
     private @Nullable Runnable afterRelease;
 
-    /** {@code changed} is called after each new hold and each release. */
-    WatchdogHolds(BooleanSupplier hasResourceFailed, Runnable changed) {
+    /**
+     * Creates an empty list.
+     *
+     * @param isReliable whether the device works and has a keeper. Only the first hold needs that, because a later one
+     *     may be the request for a reset
+     * @param changed is called after each new hold and each release
+     */
+    WatchdogHolds(BooleanSupplier hasResourceFailed, BooleanSupplier isReliable, Runnable changed) {
         this.hasResourceFailed = hasResourceFailed;
+        this.isReliable = isReliable;
         this.changed = changed;
     }
 
@@ -35,7 +43,11 @@ final class WatchdogHolds implements HostWatchdog {
 
     @Override
     public synchronized long resetMillis() {
-        return haveKeepalivesEnded || hasResourceFailed.getAsBoolean() ? 0 : armedMillis;
+        return !isResetPending() && (isHeld() || isReliable.getAsBoolean()) ? armedMillis : 0;
+    }
+
+    private synchronized boolean isResetPending() {
+        return haveKeepalivesEnded || hasResourceFailed.getAsBoolean();
     }
 
     @Override
@@ -90,7 +102,7 @@ final class WatchdogHolds implements HostWatchdog {
 
         @Override
         public boolean isResetPending() {
-            return WatchdogHolds.this.resetMillis() == 0;
+            return WatchdogHolds.this.isResetPending();
         }
 
         @Override

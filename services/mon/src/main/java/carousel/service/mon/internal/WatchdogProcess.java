@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param worker runs the tasks that access the disk, one at a time and in order
  * @param bootIdFile holds an id that changes at every boot of the machine
+ * @param keeperScope where the process runs that keeps the device open after a crash
  * @param isExiting whether the whole process stops, as opposed to single bundles
  * @param exitStatus the status that the process will exit with; 0 unless it has failed
  * @param expiry null while keepalives are allowed. After they have been stopped, holds the task that a clean shutdown
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 record WatchdogProcess(
         Executor worker,
         Path bootIdFile,
+        KeeperScope keeperScope,
         BooleanSupplier isExiting,
         IntSupplier exitStatus,
         AtomicReference<@Nullable Runnable> expiry) {}

@@ -3,6 +3,8 @@ package carousel.service.mon.internal;
 import carousel.api.cmap.CmapEvent;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.Icmap;
+import carousel.api.diagnosis.Problem;
+import carousel.api.diagnosis.ProblemSource;
 import carousel.api.log.Priority;
 import carousel.api.loop.EventLoop;
 import carousel.api.os.HostWatchdog;
@@ -11,10 +13,13 @@ import carousel.api.service.NodeFailureListener;
 import carousel.api.service.ServiceContext;
 import java.io.IOException;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * Corosync's watchdog service (id 7). Sends keepalives to a watchdog device while the event loop runs and no resource
  * has failed, and performs the {@code recovery} action of a failed resource (services reference 8).
  */
-final class WatchdogService extends MachineService implements NodeFailureListener, HostWatchdog {
+final class WatchdogService extends MachineService implements NodeFailureListener, HostWatchdog, ProblemSource {
     private static final Logger LOG = LoggerFactory.getLogger("WD");
     private static final int SERVICE_ID = 7;
     private static final String PREFIX = "resources.";
@@ -48,8 +53,8 @@ final class WatchdogService extends MachineService implements NodeFailureListene
     private boolean hasJoined;
     private boolean hasFailed;
 
-    /** Whether a device is configured but the native service that opens it is not available yet. */
-    private boolean isAwaitingSystem;
+    /** Set while a device is configured but the native service that opens it is not available yet. */
+    private volatile @Nullable Problem missingSystem;
 
     WatchdogService(WatchdogProcess process) {
         super(SERVICE_ID, "wd", "corosync watchdog service", LOG);
@@ -60,7 +65,7 @@ final class WatchdogService extends MachineService implements NodeFailureListene
     void bindSystem(Watchdogs system) {
         watchdogs = system;
         onLoop(() -> {
-            if (isAwaitingSystem) {
+            if (missingSystem != null) {
                 restart();
             }
         });
@@ -97,7 +102,7 @@ final class WatchdogService extends MachineService implements NodeFailureListene
         if (process.expiry().get() != null) {
             LOG.error(Priority.ALERT, "NOT tickling the watchdog!");
         } else if (system == null) {
-            isAwaitingSystem = true;
+            missingSystem = WatchdogProblems.noNativeBundle(path);
             LOG.warn("Cannot open the watchdog, because the bundle carousel.native is not running.");
         } else {
             WatchdogDevice started = new WatchdogDevice(
@@ -171,7 +176,7 @@ final class WatchdogService extends MachineService implements NodeFailureListene
     void stop() {
         resources.values().forEach(WatchedResource::stop);
         resources.clear();
-        isAwaitingSystem = false;
+        missingSystem = null;
         CmapTrack activeTrack = track;
         track = null;
         if (activeTrack != null) {
@@ -189,6 +194,16 @@ final class WatchdogService extends MachineService implements NodeFailureListene
     public Optional<Hold> hold(BooleanSupplier isOverdue) {
         WatchdogDevice started = device;
         return started == null ? Optional.empty() : started.holds().hold(isOverdue);
+    }
+
+    @Override
+    public CompletionStage<List<Problem>> problems() {
+        WatchdogDevice started = device;
+        Problem problem = started == null ? missingSystem : started.problem();
+        if (process.expiry().get() != null && (started == null || started.isOpen())) {
+            problem = WatchdogProblems.resetPending("the node or a monitored resource has failed");
+        }
+        return CompletableFuture.completedFuture(problem == null ? List.of() : List.of(problem));
     }
 
     @Override

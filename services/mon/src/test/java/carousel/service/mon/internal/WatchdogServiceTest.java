@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cmap.CmapValue;
 import carousel.api.os.HostWatchdog;
-import carousel.api.os.Watchdogs;
 import carousel.itest.doubles.FakeIcmap;
 import carousel.itest.doubles.FakeNode;
 import java.io.IOException;
@@ -46,46 +45,9 @@ class WatchdogServiceTest {
     private AtomicReference<@Nullable Runnable> expiry = new AtomicReference<>();
     private boolean isExiting;
     private int exitStatus;
-    private int deviceSeconds;
     private WatchdogService service;
 
-    private final class FakeSystem implements Watchdogs, Watchdogs.Watchdog {
-        @Override
-        public Watchdog open(Path device, int timeoutSeconds) throws IOException {
-            if (!device.equals(Path.of("/dev/fake"))) {
-                throw new IOException("No such file or directory");
-            }
-            done.add("open " + timeoutSeconds);
-            return this;
-        }
-
-        @Override
-        public int timeoutSeconds() {
-            return deviceSeconds;
-        }
-
-        @Override
-        public void keepAlive() {
-            done.add("tickle");
-        }
-
-        @Override
-        public void close() {
-            done.add("close");
-        }
-
-        @Override
-        public void restart() {
-            done.add("restart");
-        }
-
-        @Override
-        public void powerOff() {
-            done.add("power off");
-        }
-    }
-
-    private final FakeSystem system = new FakeSystem();
+    private final FakeWatchdogs system = new FakeWatchdogs(done);
 
     @BeforeEach
     void setUp() throws IOException {
@@ -108,7 +70,12 @@ class WatchdogServiceTest {
 
     private WatchdogService newService() {
         return new WatchdogService(new WatchdogProcess(
-                Runnable::run, directory.resolve("boot_id"), () -> isExiting, () -> exitStatus, expiry));
+                Runnable::run,
+                directory.resolve("boot_id"),
+                KeeperScope.NOT_NEEDED,
+                () -> isExiting,
+                () -> exitStatus,
+                expiry));
     }
 
     private void newBundle() {
@@ -209,19 +176,19 @@ class WatchdogServiceTest {
 
     @Test
     void resetTimeAllowsForTheKeepaliveAtTheExitOfTheProcess() {
-        deviceSeconds = 5;
-        long expiryMillis = 5000L * WatchdogDrivers.timeoutsUntilReset(directory, Path.of("/dev/fake"));
+        system.deviceSeconds = 5;
+        long expiryMillis = 5000L * WatchdogDrivers.timeoutsUntilReset(directory, "/dev/fake");
         assertEquals(2 * expiryMillis, hold(new AtomicBoolean()).resetMillis());
     }
 
     @Test
     void allowsTwoTimeoutsForIntelsTimer() throws IOException {
         Path device = Files.createFile(directory.resolve("watchdog"));
-        assertEquals(1, WatchdogDrivers.timeoutsUntilReset(directory, device));
+        assertEquals(1, WatchdogDrivers.timeoutsUntilReset(directory, device.toString()));
         Path alias =
                 Files.createDirectories(directory.resolve("watchdog0/device")).resolve("modalias");
         Files.writeString(alias, "platform:iTCO_wdt\n");
-        assertEquals(2, WatchdogDrivers.timeoutsUntilReset(directory, device));
+        assertEquals(2, WatchdogDrivers.timeoutsUntilReset(directory, device.toString()));
     }
 
     @Test
@@ -241,7 +208,7 @@ class WatchdogServiceTest {
         assertEquals(List.of(), done);
         service.bindSystem(system);
         service.unbindSystem(system);
-        service.bindSystem(new FakeSystem());
+        service.bindSystem(new FakeWatchdogs(done));
         node.loop.advanceMillis(1000);
         assertEquals(List.of("open 2", "tickle", "tickle"), done, "an open device stays as it is");
     }
@@ -368,12 +335,13 @@ class WatchdogServiceTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 6, 120, 600})
     void restartedProcessDoesNotOpenTheDeviceBeforeItsTimerHasExpired(int seconds) {
-        deviceSeconds = seconds;
+        system.deviceSeconds = seconds;
         start("/dev/fake");
+        long resetMillis = service.resetMillis();
         crash();
         newProcess();
         start("/dev/fake");
-        node.loop.advanceMillis(2000L * seconds - 1);
+        node.loop.advanceMillis(resetMillis - 1);
         assertEquals(List.of(), done);
         node.loop.advanceMillis(1);
         assertEquals(List.of("open 2", "tickle"), done);

@@ -1,0 +1,166 @@
+package carousel.service.mon.internal;
+
+import carousel.api.loop.EventLoop;
+import carousel.api.loop.LoopTimer;
+import carousel.api.os.FileErrors;
+import carousel.api.os.Watchdogs.Keeper;
+import carousel.api.os.Watchdogs.Watchdog;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the keeper, a process that shares the open device and outlives the node. Linux allows only one open of a
+ * watchdog, so no other program can postpone the reset meanwhile. See docs/protocol/host-failures.md.
+ *
+ * <p>Call all methods on the event loop, except {@link #protects}, {@link #failure} and {@link #kill}.
+ */
+final class WatchdogKeeper {
+    private static final Logger LOG = LoggerFactory.getLogger("WD");
+    private static final long START_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long START_TIMEOUT_SECONDS = 30;
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final String READY = "ready\n";
+
+    /**
+     * At the end of a shutdown, systemd spares the processes whose name begins with "@". The script uses only builtins,
+     * so it needs neither a disk nor a new process. It sleeps by reading its own output pipe, in steps that a change of
+     * the clock cannot all shorten. It has no dollar sign, which some versions of systemd-run expand.
+     */
+    private static final String SCRIPT = """
+            exec -a @carousel-watchdog bash -c "
+            trap '' HUP INT QUIT TERM PIPE USR1 USR2
+            cd / && : >&3 && exec 4<> /proc/self/fd/1 || exit
+            echo ready
+            read
+            trap 'printf V >&3; exit' USR1
+            for _ in {1..%s}; do read -d '' -t 1 -u 4; done"
+            """;
+
+    private final WatchdogProcess process;
+    private final EventLoop loop;
+    private final LoopTimer timer;
+    private @Nullable Watchdog device;
+    private long resetSeconds;
+    private long startNanos;
+    private boolean isStopped;
+
+    private volatile @Nullable Keeper child;
+    private volatile boolean isReady;
+    private volatile @Nullable String failure;
+
+    WatchdogKeeper(WatchdogProcess process, EventLoop loop) {
+        this.process = process;
+        this.loop = loop;
+        this.timer = loop.newTimer(this::advance);
+    }
+
+    /** Starts a keeper that outlives the node by this time. */
+    void start(Watchdog opened, long seconds) {
+        device = opened;
+        resetSeconds = seconds;
+        advance();
+    }
+
+    /** Returns whether a keeper has confirmed that it would outlive the node. */
+    boolean protects() {
+        return isReady && process.keeperScope() != KeeperScope.NOT_PERMITTED;
+    }
+
+    /** Returns why the last start has failed, or null. */
+    @Nullable
+    String failure() {
+        return failure;
+    }
+
+    /** Replaces a keeper that has exited. Each keepalive calls this, so a running keeper needs no timer. */
+    void check() {
+        Keeper present = child;
+        if (isReady && present != null && !present.isRunning()) {
+            LOG.warn("The process that keeps the watchdog open has exited. Starting another.");
+            discard(present);
+            advance();
+        }
+    }
+
+    /** Kills a keeper that would die with the node's unit, so that {@link #check} replaces it. */
+    void checkScope() {
+        Keeper present = child;
+        if (isReady && present != null) {
+            process.worker().execute(() -> {
+                if (process.keeperScope().wasLeftBy(present.pid())) {
+                    present.kill();
+                }
+            });
+        }
+    }
+
+    /** Starts no further keeper. The present one keeps running. */
+    void stop() {
+        isStopped = true;
+        timer.cancel();
+    }
+
+    /** Kills the keeper and waits for its exit. Call it after {@link #stop} and the worker's earlier tasks. */
+    void kill() {
+        Keeper present = child;
+        if (present != null) {
+            present.kill();
+        }
+    }
+
+    private void advance() {
+        Watchdog opened = device;
+        Keeper present = child;
+        if (isStopped || opened == null) {
+            return;
+        }
+        if (present == null) {
+            startNanos = loop.nanoTime();
+            process.worker().execute(() -> spawn(opened));
+        } else if (!present.isRunning()) {
+            retryLater("it exited with the output \"" + present.output().strip() + "\"");
+            discard(present);
+        } else if (present.output().endsWith(READY)) {
+            failure = null;
+            isReady = true;
+        } else if (loop.nanoTime() - startNanos > TimeUnit.SECONDS.toNanos(START_TIMEOUT_SECONDS)) {
+            retryLater("it was not ready within " + START_TIMEOUT_SECONDS + " s");
+            discard(present);
+        } else {
+            timer.start(START_POLL_NANOS);
+        }
+    }
+
+    private void spawn(Watchdog opened) {
+        List<String> command = new ArrayList<>(process.keeperScope().commandPrefix());
+        command.addAll(List.of("bash", "-c", SCRIPT.formatted(resetSeconds)));
+        try {
+            child = opened.share(command);
+            loop.tryExecute(this::advance);
+        } catch (IOException e) {
+            loop.tryExecute(() -> retryLater(command.get(0) + ": " + FileErrors.reason(e)));
+        }
+    }
+
+    private void discard(Keeper present) {
+        isReady = false;
+        child = null;
+        process.worker().execute(present::kill);
+    }
+
+    private void retryLater(String reason) {
+        if (isStopped) {
+            return;
+        }
+        if (failure == null) {
+            LOG.warn("{}", WatchdogProblems.logLine(WatchdogProblems.noKeeper(reason)));
+        }
+        failure = reason;
+        timer.start(RETRY_NANOS);
+    }
+}
