@@ -1,0 +1,136 @@
+"""Runs one of the booted hosts in User Mode Linux, where it has a real softdog."""
+
+import contextlib
+import os
+import shutil
+import signal
+import subprocess
+from pathlib import Path
+
+from hosts import Hosts, Result
+from tasks import TIMEOUT_SECONDS, Failed
+
+HERE = Path(__file__).resolve().parent
+PORT = "tap0"
+RESET_MESSAGE = "softdog: Initiating system reboot"
+# AVX-512 registers do not survive a signal handler in this kernel; see itests/native/sctp-kernel.
+GLIBC = "GLIBC_TUNABLES=glibc.cpu.hwcaps=" + ",".join(f"-AVX512{part}" for part in ("F", "VL", "BW", "DQ", "CD"))
+
+# Each process takes long to start, so the guest boots only what the node needs.
+UNITS = {
+    "sysinit.target": "[Unit]\nDescription=Early boot\n",
+    "guest.target": "[Unit]\nWants=systemd-journald.service shell.service\n",
+    "shell.service": "[Unit]\nDefaultDependencies=no\nAfter=basic.target\n"
+    "[Service]\nExecStart=socat -t 600 TCP4-LISTEN:23,fork EXEC:bash\\x20--norc,stderr\n",
+}
+
+
+class Guest:
+    def __init__(self, hosts: Hosts, name: str, address: str, logs: Path) -> None:
+        """Takes over the files of a host, whose container it switches off. Each boot begins with those files."""
+        self._hosts = hosts
+        self._name = name
+        self._address = address
+        self._logs = logs
+        self._boots = 0
+        self._kernel: subprocess.Popen[bytes] | None = None
+        self._in_switch = ["nsenter", f"--net=/run/netns/{hosts.control('network', 'switch')}"]
+        self._environment = {"PATH": os.environ["PATH"], "TMPDIR": str(hosts.directory)}
+        self._prepare_files()
+        links = f"tuntap add {PORT} mode tap\nlink set {PORT} master switch up\n"
+        subprocess.run([*self._in_switch, "ip", "-batch", "-"], input=links, text=True, check=True)
+        if "amx_tile" in Path("/proc/cpuinfo").read_text():
+            library = str(hosts.directory / "uml-xstate.so")
+            source = str(HERE.parent / "native/uml-xstate.c")
+            subprocess.check_call(["gcc", "-O2", "-shared", "-fPIC", "-Wl,-z,now", "-o", library, source, "-ldl"])
+            self._environment["LD_PRELOAD"] = library
+
+    def _prepare_files(self) -> None:
+        hosts, name = self._hosts, self._name
+        hosts.run(
+            name,
+            """
+            mkdir -p /lib/modules; ln -s /usr/lib/uml/modules/* /lib/modules
+            rm -rf /etc/systemd/system/*.target.wants /lib/systemd/system/sysinit.target.wants
+            rm -rf /lib/systemd/system/timers.target.wants
+            cd /lib/systemd/system-generators; ls | grep -v carousel | xargs rm
+            """,
+        )
+        hosts.control("power-off", name)
+        shutil.copy(HERE / "init", hosts.file(name, "/init"))
+        for unit, text in UNITS.items():
+            hosts.write(name, f"/etc/systemd/system/{unit}", text)
+        settings = f"[Manager]\nShowStatus=no\nDefaultEnvironment={GLIBC} JDK_JAVA_OPTIONS=-XX:UseAVX=2\n"
+        hosts.write(name, "/etc/systemd/system.conf", settings)
+        hosts.write(name, "/etc/systemd/journald.conf", "[Journal]\nStorage=none\nForwardToConsole=yes\nReadKMsg=no\n")
+
+    def boot(self) -> None:
+        self.power_off()
+        self._boots += 1
+        directory = self._hosts.directory
+        arguments = (
+            f"mem=1G root=none rootfstype=hostfs hostfs={directory / self._name} ro init=/init ubdbc={directory}/disk"
+            f" uml_dir={directory} vec0:transport=tap,ifname={PORT} con=null ssl=null con0=null,fd:1 printk.time=1"
+            f" ADDRESS={self._address} {GLIBC}"
+            # The kernel's built-in watchdog would otherwise take /dev/watchdog.
+            " initcall_blacklist=harddog_miscdev_init"
+        )
+        # The kernel and its processes take turns at each system call, which is much faster on one CPU. They also need
+        # priority, because the watchdog's time passes while they wait for that CPU.
+        prefix = f"setpriv --pdeathsig TERM nice -n -15 taskset -c {max(os.sched_getaffinity(0))}"
+        with self._console_file().open("wb") as console:
+            self._kernel = subprocess.Popen(
+                [*self._in_switch, *prefix.split(), "linux.uml", *arguments.split()],
+                env=self._environment,
+                stdin=subprocess.DEVNULL,
+                stdout=console,
+                stderr=console,
+                start_new_session=True,
+            )
+        with contextlib.suppress(FileNotFoundError):
+            Path(f"/proc/{self._kernel.pid}/autogroup").write_text("-15")
+        self._hosts.tasks.until("the guest has booted", lambda: not self.is_on() or self.attempt("true").status == 0)
+        if not self.is_on():
+            raise Failed(f"the guest did not boot: {self.console()[-3000:]}")
+
+    def is_on(self) -> bool:
+        return self._kernel is not None and self._kernel.poll() is None
+
+    def power_off(self) -> None:
+        if self._kernel:
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(self._kernel.pid, signal.SIGKILL)
+            self._kernel.wait()
+            self._kernel = None
+
+    def _console_file(self) -> Path:
+        return self._logs / f"guest-{self._boots}.log"
+
+    def console(self) -> str:
+        """Returns the kernel's messages and the journal of the latest boot."""
+        return self._console_file().read_text(errors="replace")
+
+    def was_reset(self) -> bool:
+        return RESET_MESSAGE in self.console()
+
+    def attempt(self, script: str) -> Result:
+        """Runs a shell script. The status is -1 if the guest does not finish it."""
+        output = subprocess.run(
+            [*self._in_switch, "socat", f"-t{TIMEOUT_SECONDS}", "-", f"TCP:{self._address}:23,connect-timeout=3"],
+            input=f"(set -e\n{script}\n) < /dev/null; echo status=$?\n",
+            capture_output=True,
+            text=True,
+            check=False,
+        ).stdout
+        text, _, status = output.strip().rpartition("status=")
+        return Result(int(status), text.strip()) if status.isdigit() else Result(-1, output)
+
+    def run(self, script: str) -> str:
+        status, output = self.attempt(script)
+        if status != 0:
+            raise Failed(f'"{script}" exited with status {status} in the guest: {output}')
+        return output
+
+    def start(self, script: str) -> None:
+        """Begins a script that a reset may interrupt. Its output goes to the console."""
+        self.run(f"setsid -f bash -e > /dev/console 2>&1 << 'END'\n{script}\nEND")
