@@ -45,18 +45,18 @@ require_guard() {
 }
 
 # Leaves the free space for disk.sh, because a service on a full disk can fail before the next probe.
-record_space() (
+record_space() {
     while read -r unit _; do
         if read_state && read_mount && [ -n "$device" ]; then
             stat --file-system --format='%a %b %S %d %c' "/proc/1/root$where" > "${record%/*}/$unit.probe.space"
         fi
     done < "$record.devices"
-) 2> /dev/null
+} 2> /dev/null
 
 # end_with RESULT TEXT: exits, because the part at "index" no longer runs.
 end_with() {
-    record_space
     printf '%s %s. See "journalctl -u %s".\n' "$unit" "$2" "$unit"
+    record_space
     [ "$1" = success ] || exit $((FIRST_FAILURE_STATUS + index))
     exit 0
 }

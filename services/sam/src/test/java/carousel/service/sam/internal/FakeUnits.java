@@ -2,8 +2,8 @@ package carousel.service.sam.internal;
 
 import carousel.api.diagnosis.Problem;
 import carousel.api.sam.Application;
-import carousel.service.sam.internal.host.Disk;
-import carousel.service.sam.internal.host.DiskProbe;
+import carousel.service.sam.internal.disk.Disk;
+import carousel.service.sam.internal.disk.DiskProbe;
 import carousel.service.sam.internal.host.UnitChain;
 import carousel.service.sam.internal.host.Units;
 import java.util.ArrayList;

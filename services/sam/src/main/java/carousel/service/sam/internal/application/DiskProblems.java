@@ -2,7 +2,7 @@ package carousel.service.sam.internal.application;
 
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.Problem.Severity;
-import carousel.service.sam.internal.host.Disk;
+import carousel.service.sam.internal.disk.Disk;
 import carousel.text.Printable;
 import java.util.Optional;
 

@@ -3,7 +3,7 @@ package carousel.service.sam.internal.application;
 import carousel.api.diagnosis.Problem;
 import carousel.api.loop.EventLoop;
 import carousel.api.sam.Application;
-import carousel.service.sam.internal.host.Disk;
+import carousel.service.sam.internal.disk.Disk;
 import carousel.service.sam.internal.host.Units;
 import carousel.service.sam.internal.singleton.Availability;
 import java.util.Comparator;

@@ -2,7 +2,7 @@ package carousel.service.sam.internal.application;
 
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.Problem.Severity;
-import carousel.service.sam.internal.host.MountPoints;
+import carousel.service.sam.internal.disk.MountPoints;
 import java.util.List;
 
 /** Describes the problems of applications that consist of systemd units. */

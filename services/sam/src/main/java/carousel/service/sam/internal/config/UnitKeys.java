@@ -2,7 +2,7 @@ package carousel.service.sam.internal.config;
 
 import carousel.api.sam.Application;
 import carousel.api.sam.Health;
-import carousel.service.sam.internal.host.MountPoints;
+import carousel.service.sam.internal.disk.MountPoints;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,8 @@
 package carousel.service.sam.internal.host;
 
 import carousel.api.sam.Application;
+import carousel.service.sam.internal.disk.Disk;
+import carousel.service.sam.internal.disk.MountPoints;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;

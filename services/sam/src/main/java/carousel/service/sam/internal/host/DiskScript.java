@@ -1,6 +1,9 @@
 package carousel.service.sam.internal.host;
 
 import carousel.api.process.ChildProcesses;
+import carousel.service.sam.internal.disk.Disk;
+import carousel.service.sam.internal.disk.DiskProbe;
+import carousel.service.sam.internal.disk.MountPoints;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;

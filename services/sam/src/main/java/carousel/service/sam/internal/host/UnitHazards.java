@@ -4,6 +4,7 @@ import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.Problem.Severity;
 import carousel.api.sam.Application;
 import carousel.common.process.Program;
+import carousel.service.sam.internal.disk.Disk;
 import java.io.File;
 import java.io.IOException;
 import java.time.Duration;

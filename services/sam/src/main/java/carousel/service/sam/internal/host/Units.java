@@ -2,6 +2,8 @@ package carousel.service.sam.internal.host;
 
 import carousel.api.diagnosis.Problem;
 import carousel.api.sam.Application;
+import carousel.service.sam.internal.disk.Disk;
+import carousel.service.sam.internal.disk.DiskProbe;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

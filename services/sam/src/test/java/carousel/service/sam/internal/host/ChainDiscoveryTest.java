@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.sam.Application;
+import carousel.service.sam.internal.disk.Disk;
+import carousel.service.sam.internal.disk.DiskProbe;
+import carousel.service.sam.internal.disk.MountPoints;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

@@ -1,4 +1,4 @@
-package carousel.service.sam.internal.host;
+package carousel.service.sam.internal.disk;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -37,7 +37,7 @@ public final class MountPoints {
      * @param number the file system's device as MAJOR:MINOR
      * @param isAborted whether it is mounted for writing, but the kernel no longer allows that
      */
-    record Mount(String number, String point, String source, boolean isAborted) {}
+    public record Mount(String number, String point, String source, boolean isAborted) {}
 
     private MountPoints() {}
 
@@ -46,7 +46,7 @@ public final class MountPoints {
     }
 
     /** Returns the mount point that a mount unit's name stands for (systemd.unit(5)). */
-    static String of(String unit) {
+    public static String of(String unit) {
         String path = unit.substring(0, unit.length() - SUFFIX.length()).replace('-', '/');
         return path.equals("/") ? path : "/" + unescape(path, UNIT_ESCAPE, 16);
     }
@@ -56,7 +56,7 @@ public final class MountPoints {
         return isPointOfHost(of(unit));
     }
 
-    static boolean isPointOfHost(String point) {
+    public static boolean isPointOfHost(String point) {
         return NEEDED.stream().anyMatch(needed -> contains(point, needed))
                 || KERNEL_DIRECTORIES.stream().anyMatch(directory -> contains(directory, point));
     }
@@ -66,15 +66,15 @@ public final class MountPoints {
     }
 
     /** Returns the host's current mount points. */
-    static Set<String> mounted() throws IOException {
+    public static Set<String> mounted() throws IOException {
         return table().stream().map(Mount::point).collect(Collectors.toSet());
     }
 
-    static List<Mount> table() throws IOException {
+    public static List<Mount> table() throws IOException {
         return parse(Files.readString(MOUNT_TABLE, StandardCharsets.ISO_8859_1));
     }
 
-    static List<Mount> parse(String mountTable) {
+    public static List<Mount> parse(String mountTable) {
         return Stream.of(mountTable.split("\n"))
                 .map(MOUNT_LINE::matcher)
                 .filter(Matcher::matches)

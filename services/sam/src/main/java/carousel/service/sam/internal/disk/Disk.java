@@ -1,4 +1,4 @@
-package carousel.service.sam.internal.host;
+package carousel.service.sam.internal.disk;
 
 import java.util.Locale;
 import java.util.Optional;
@@ -15,7 +15,7 @@ public record Disk(String unit, String device, boolean isActivated) {
     private static final Pattern TAG = Pattern.compile("((?:PART)?(?:UUID|LABEL))=\"?(.*?)\"?");
 
     /** Returns the disk of a mount with this {@code What=}, or empty if that is no block device. */
-    static Optional<Disk> of(String unit, String what, boolean isActivated) {
+    public static Optional<Disk> of(String unit, String what, boolean isActivated) {
         Matcher tag = TAG.matcher(what);
         String device = tag.matches()
                 ? "/dev/disk/by-" + tag.group(1).toLowerCase(Locale.ROOT) + "/"

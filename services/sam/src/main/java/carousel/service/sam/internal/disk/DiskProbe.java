@@ -1,4 +1,4 @@
-package carousel.service.sam.internal.host;
+package carousel.service.sam.internal.disk;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
