@@ -2,7 +2,7 @@
 
 from guest import PORT
 from package import INSTALL_WITHOUT_CACHES
-from servers import IS_SERVING, LAST_STAGE, STOP_SECONDS, WATCHDOG_SECONDS, Servers
+from servers import DISK_SECONDS, LAST_STAGE, STOP_SECONDS, WATCHDOG_SECONDS, Servers
 from tasks import Failed
 
 # A node asks for a reset this long after the stop timeout of a failed singleton.
@@ -44,8 +44,8 @@ def hung(servers: Servers) -> None:
     """A hung disk resets its host only when another server is ready."""
     servers.command("standby spare")
     servers.hang_disk()
-    servers.tasks.until("the singleton has failed", lambda: servers.guest.attempt(IS_SERVING).status != 0, 1)
-    servers.expect_no_reset(STOP_SECONDS + MARGIN_SECONDS + EXPIRY_SECONDS)
+    servers.await_problem("cannot read /dev/sdb")
+    servers.expect_no_reset(DISK_SECONDS + STOP_SECONDS + MARGIN_SECONDS + EXPIRY_SECONDS)
     servers.tasks.start(lambda: servers.cluster("unstandby spare"))
     servers.expect_reset()
 

@@ -12,6 +12,7 @@ from tasks import TIMEOUT_SECONDS, Failed
 ADDRESSES = {"guest": "10.78.0.1", "spare": "10.78.0.2", "witness": "10.78.0.3"}
 WATCHDOG_SECONDS = 15
 STOP_SECONDS = 3
+DISK_SECONDS = 10
 IS_SERVING = "systemctl is-active store"
 LAST_STAGE = "the shutdown has killed all processes"
 
@@ -43,7 +44,7 @@ name: store
 singleton: yes
 unit: srv-store.mount store.service
 stop_timeout: {STOP_SECONDS * 1000}
-disk_timeout: 10000
+disk_timeout: {DISK_SECONDS * 1000}
 }}
 }}
 """,
