@@ -51,10 +51,10 @@ def hung(servers: Servers) -> None:
 
 
 def busy(servers: Servers) -> None:
-    """A move that cannot unmount a readable disk causes no reset, but the reboot that the status advises does."""
+    """A move that cannot unmount a readable disk causes no reset, but a reboot that hangs then does."""
     servers.keep_disk_busy()
     servers.hosts.attempt("spare", "timeout 10 carousel cluster move store spare")
-    servers.await_problem("systemctl reboot")
+    servers.await_problem("cannot be unmounted")
     servers.expect_no_reset(MARGIN_SECONDS + EXPIRY_SECONDS)
     if (check := servers.cluster("status --check")).status != 2:
         raise Failed(f"the status is not critical: {check.output}")
