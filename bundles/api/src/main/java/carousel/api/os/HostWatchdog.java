@@ -16,6 +16,11 @@ public interface HostWatchdog {
      */
     long resetMillis();
 
+    /** Returns whether a device is being set up, so that {@link #resetMillis} may soon be positive. */
+    default boolean isArming() {
+        return false;
+    }
+
     /**
      * Keeps the device armed until the hold is released, even if the node or the watchdog's bundle stops.
      *

@@ -191,6 +191,12 @@ final class WatchdogService extends MachineService implements NodeFailureListene
     }
 
     @Override
+    public boolean isArming() {
+        WatchdogDevice started = device;
+        return started != null && started.problem() == null && process.expiry().get() == null && resetMillis() == 0;
+    }
+
+    @Override
     public Optional<Hold> hold(BooleanSupplier isOverdue) {
         WatchdogDevice started = device;
         return started == null ? Optional.empty() : started.holds().hold(isOverdue);

@@ -96,7 +96,12 @@ final class Singletons {
         addresses = new SingletonAddresses(loop, services.balancer(), this::applicationsChanged);
         ownerKeys = new OwnerKeys(services.map());
         units = new UnitWatch(
-                loop, hostUnits, supervisor::applications, services.lease()::resetMillis, this::applicationsChanged);
+                loop,
+                hostUnits,
+                supervisor::applications,
+                services.lease()::resetMillis,
+                () -> isLeaving || services.lease().isArmingWatchdog(),
+                this::applicationsChanged);
         faults = new OwnerFaults(loop, supervisor, units, addresses, records, services.lease());
         vacancyLog = loop.newTimer(() -> statuses.forEach(this::log));
     }

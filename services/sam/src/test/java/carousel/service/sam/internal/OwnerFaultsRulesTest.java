@@ -45,8 +45,8 @@ class OwnerFaultsRulesTest implements HostWatchdog {
     private final NodeLease lease = new NodeLease(machine.loop::nanoTime);
     private final Supervisor supervisor =
             new Supervisor(machine.context(), (mainClass, classPath, options) -> List.of(mainClass));
-    private final UnitWatch units =
-            new UnitWatch(machine.loop, machine.units, supervisor::applications, this::resetMillis, () -> {});
+    private final UnitWatch units = new UnitWatch(
+            machine.loop, machine.units, supervisor::applications, this::resetMillis, this::isArming, () -> {});
     private final SingletonAddresses addresses = new SingletonAddresses(machine.loop, this::balancer, () -> {});
     private final List<BooleanSupplier> holds = new ArrayList<>();
     private boolean isAddressBlocked;

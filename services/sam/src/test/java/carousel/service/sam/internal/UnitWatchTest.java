@@ -25,7 +25,8 @@ class UnitWatchTest {
     private final ManualLoop loop = new ManualLoop();
     private final FakeUnits units = new FakeUnits();
     private long resetMillis = 6000;
-    private final UnitWatch watch = new UnitWatch(loop, units, List::of, () -> resetMillis, () -> {});
+    private boolean isArming;
+    private final UnitWatch watch = new UnitWatch(loop, units, List::of, () -> resetMillis, () -> isArming, () -> {});
 
     private void configure(Application... applications) {
         watch.configure(new SamConfiguration(List.of(applications), new TreeMap<>()));
@@ -118,7 +119,10 @@ class UnitWatchTest {
         units.chains.put(
                 "db",
                 new UnitChain(List.of("+srv.mount", "db.service"), Map.of(), true, List.of(), List.of(), List.of()));
+        isArming = true;
         configure(WEB);
+        assertState(Availability.UNAVAILABLE);
+        isArming = false;
         assertState(Availability.READY, "watchdog_missing");
         resetMillis = 6000;
         assertState(Availability.READY);

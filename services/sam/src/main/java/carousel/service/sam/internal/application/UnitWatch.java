@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +73,7 @@ public final class UnitWatch {
     private final Units units;
     private final Supplier<List<SupervisedApplication>> supervised;
     private final LongSupplier resetMillis;
+    private final BooleanSupplier isWatchdogChanging;
     private final Runnable changed;
     private final LoopTimer timer;
     private final LoopTimer retry;
@@ -91,6 +93,7 @@ public final class UnitWatch {
      * Creates a watch that does nothing until it is configured.
      *
      * @param resetMillis supplies the time in which the watchdog would reset the host, or 0 if it is not armed
+     * @param isWatchdogChanging supplies whether the node is just arming or disarming the watchdog
      * @param changed called when {@link #availability}, {@link #resources} or the fitness of the disks may have changed
      */
     public UnitWatch(
@@ -98,11 +101,13 @@ public final class UnitWatch {
             Units units,
             Supplier<List<SupervisedApplication>> supervised,
             LongSupplier resetMillis,
+            BooleanSupplier isWatchdogChanging,
             Runnable changed) {
         this.loop = loop;
         this.units = units;
         this.supervised = supervised;
         this.resetMillis = resetMillis;
+        this.isWatchdogChanging = isWatchdogChanging;
         this.changed = changed;
         timer = loop.newTimer(this::check);
         retry = loop.newTimer(this::restrictAgain);
@@ -303,7 +308,7 @@ public final class UnitWatch {
                     || !entry.mounted.isEmpty()
                     || ofDisks == Availability.UNCOORDINATED) {
                 limits.put(name, Availability.UNCOORDINATED);
-            } else if (entry.running == null && lacksRequiredWatchdog(entry)) {
+            } else if (entry.running == null && (lacksRequiredWatchdog(entry) || awaitsWatchdog(entry))) {
                 limits.put(name, Availability.UNAVAILABLE);
             } else if (entry.running == null && entry.restriction == null) {
                 limits.put(name, Availability.BUSY);
@@ -312,6 +317,13 @@ public final class UnitWatch {
             }
         });
         return limits;
+    }
+
+    /** An instance that may run without the watchdog must still not miss one that is about to be armed. */
+    private boolean awaitsWatchdog(Entry entry) {
+        return entry.running == null
+                && entry.chain().filter(UnitChain::needsRelease).isPresent()
+                && isWatchdogChanging.getAsBoolean();
     }
 
     private boolean lacksRequiredWatchdog(Entry entry) {
@@ -368,6 +380,7 @@ public final class UnitWatch {
             if (settings.isSingleton()
                     && !settings.allowsMountWithoutWatchdog()
                     && !chain.mounts().isEmpty()
+                    && !awaitsWatchdog(entry)
                     && resetMillis(entry) == 0) {
                 problems.add(UnitProblems.watchdogMissing(name, chain.mounts(), lacksRequiredWatchdog(entry)));
             }

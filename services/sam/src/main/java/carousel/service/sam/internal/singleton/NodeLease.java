@@ -51,6 +51,11 @@ public final class NodeLease {
         return present == null ? 0 : present.resetMillis();
     }
 
+    public boolean isArmingWatchdog() {
+        HostWatchdog present = watchdog;
+        return present != null && present.isArming();
+    }
+
     /** Stops the watchdog's keepalives until the hold is released. Returns empty if no watchdog is armed. */
     public Optional<HostWatchdog.Hold> stopKeepalives() {
         HostWatchdog present = watchdog;
