@@ -25,7 +25,7 @@ nodelist {{
 {NODES}}}
 """
 
-# -T keeps sbd from setting the timeout with an ioctl, which the emulated watchdog lacks.
+# -T keeps sbd from setting the timeout that the emulated watchdog already has.
 SBD = f"""
 SBD_WATCHDOG_TIMEOUT={WATCHDOG_SECONDS}
 SBD_MOVE_TO_ROOT_CGROUP=no

@@ -26,13 +26,13 @@ class SoftdogIT {
     Path directory;
 
     @Test
-    @Soak.Slice6
+    @Soak.Slice13
     void resetsOnlyWhenTheManualSaysSo() throws Exception {
         run("taken", "hung", "busy", "cancel");
     }
 
     @Test
-    @Soak.Slice9
+    @Soak.Slice14
     void noAccidentPostponesAReset() throws Exception {
         run("emulation", "lease", "crash", "upgrade", "bundles");
     }
