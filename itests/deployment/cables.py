@@ -91,7 +91,8 @@ class ClientCable:
     def pulled(self, keeps_carrier: bool) -> Iterator[None]:
         """With the carrier, the fault is further away, as in the uplink of the host's switch."""
         with self._lock:
-            self._fault = "up nomaster" if keeps_carrier else "down"
+            # The port is in the client's namespace, which would still answer ARP requests there.
+            self._fault = "up nomaster arp off" if keeps_carrier else "down"
             self._apply()
         yield
         with self._lock:
