@@ -27,7 +27,7 @@ final class HealthChecks {
     private static final long MIN_START_PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long MAX_START_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** What a check has shown about the instance. */
+    /** The outcome of one health check. */
     enum Verdict {
         PASSED,
         /** The check has failed, but not {@code fall} times in a row. */

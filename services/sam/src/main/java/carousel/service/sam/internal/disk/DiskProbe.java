@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Observes one disk of this host. Thread-safe; no method waits for the disk, and futures complete on any thread. */
 public interface DiskProbe {
-    /** What a probe has found. */
+    /** The state of the disk, according to one probe. */
     enum State {
         READABLE,
         /** The device is readable, but its file system has almost no free blocks or inodes. */
