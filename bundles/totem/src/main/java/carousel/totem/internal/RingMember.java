@@ -32,6 +32,9 @@ public final class RingMember implements Totem {
     /** Keeps a stop within the 15 seconds that the launchers allow, even if the token is lost and its timeout is long. */
     private static final long MAX_LEAVE_MILLIS = 10_000;
 
+    /** A ring change that takes longer is waiting for a timeout in GATHER, where the members accept a leave message. */
+    private static final long MAX_RING_CHANGE_MILLIS = 2000;
+
     private final RingContext context;
     private final SendQueues sendQueues;
     private final RingStates states;
@@ -56,6 +59,9 @@ public final class RingMember implements Totem {
 
     /** Runs when this member has left. */
     private Runnable whenLeft = () -> {};
+
+    /** Whether this member sends its queued messages before it leaves. */
+    private boolean isDraining;
 
     RingMember(
             TotemSettings settings,
@@ -264,12 +270,23 @@ public final class RingMember implements Totem {
         whenLeft = done;
         context.isLeaving = true;
         boolean isDone = sendQueues.isEmpty() && !tokenPassing.isOwnDeliveryPending();
-        if (!context.running || !states.is(RingState.OPERATIONAL) || isDone) {
+        isDraining = !isDone && states.is(RingState.OPERATIONAL);
+        if (!context.running || (!isDraining && wouldMembersAcceptLeave())) {
             finishLeaving();
-        } else {
-            context.start(leaveTimer, Math.min(context.settings.tokenMillis(), MAX_LEAVE_MILLIS));
-            tokenPassing.requestToken();
+            return;
         }
+        long limitMillis = isDraining ? MAX_LEAVE_MILLIS : MAX_RING_CHANGE_MILLIS;
+        context.start(leaveTimer, Math.min(context.settings.tokenMillis(), limitMillis));
+        tokenPassing.requestToken();
+    }
+
+    /**
+     * Returns whether no other node is forming a ring with this one. A node that has committed such a ring would ignore
+     * the leave message as outdated, and would wait as after a crash (protocol rule X-1).
+     */
+    private boolean wouldMembersAcceptLeave() {
+        return states.gathering().expectedMembers().size() <= 1
+                || (states.is(RingState.OPERATIONAL) && confirmedRing.equals(context.installedRingId));
     }
 
     private void finishLeaving() {
@@ -291,15 +308,12 @@ public final class RingMember implements Totem {
     }
 
     /**
-     * Runs after each token visit (protocol rule T-16). Calls {@code tokenSent} on the listener, completes a pending
-     * leave, reports free space in the send queue, and starts a deferred gather.
+     * Runs after each token visit (protocol rule T-16). Calls {@code tokenSent} on the listener, reports free space
+     * in the send queue, starts a deferred gather, and completes a pending leave.
      */
     private void visitEnded() {
         if (context.running && context.wantsTokenSteps && states.is(RingState.OPERATIONAL)) {
             context.listener.tokenSent();
-        }
-        if (context.isLeaving && sendQueues.isEmpty()) {
-            finishLeaving();
         }
         if (context.running && sendQueues.takeRetry()) {
             context.listener.sendQueueAvailable();
@@ -308,9 +322,12 @@ public final class RingMember implements Totem {
             states.leaseKeeper().visited();
             confirmedRing = visitedRing;
             visitedRing = context.installedRingId;
-            if (confirmedRing.equals(visitedRing) && gatherRequestedIn.equals(visitedRing)) {
+            if (confirmedRing.equals(visitedRing) && gatherRequestedIn.equals(visitedRing) && !context.isLeaving) {
                 states.gather(GatherReason.REQUESTED);
             }
+        }
+        if (context.isLeaving && (!isDraining || sendQueues.isEmpty()) && wouldMembersAcceptLeave()) {
+            finishLeaving();
         }
     }
 }

@@ -1,9 +1,12 @@
 package carousel.totem.internal.failover;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.totem.Departure;
+import carousel.api.totem.RingState;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class DepartureTest {
@@ -25,5 +28,38 @@ class DepartureTest {
                     departures.stream().map(Departure::announced).toList());
             assertEquals(5, departures.get(1).ageMillis() / 1000);
         }
+    }
+
+    @Test
+    void membersThatStopDuringEachOthersRingChangesCostNoTimeout() {
+        for (int spacingMillis = 0; spacingMillis <= 120; spacingMillis += 2) {
+            for (TestCluster cluster : List.of(new TestCluster(5), new TestCluster(5, 1, 2, 3, 4, 5))) {
+                cluster.node(4).totem.leave(() -> {});
+                cluster.runMillis(spacingMillis);
+                cluster.node(5).totem.leave(() -> {});
+                long millis = cluster.millisUntilSize(1, 3);
+                String run = "stops " + spacingMillis + " ms apart took " + millis + " ms";
+                assertTrue(millis < 400, run);
+                cluster.runMillis(100);
+                for (int id = 1; id <= 3; id++) {
+                    assertEquals(
+                            List.of(true, true),
+                            cluster.node(id).totem.failoverStatus().recentDepartures().stream()
+                                    .map(Departure::announced)
+                                    .toList(),
+                            run);
+                }
+            }
+        }
+    }
+
+    @Test
+    void stopsAfterTwoSecondsIfNoRingForms() {
+        TestCluster cluster = new TestCluster(3, 1, 2, 3);
+        cluster.node(3).isCut = true;
+        cluster.millisUntil(() -> cluster.node(2).totem.status().state() == RingState.GATHER);
+        AtomicBoolean hasLeft = new AtomicBoolean();
+        cluster.node(2).totem.leave(() -> hasLeft.set(true));
+        assertEquals(2000, cluster.millisUntil(hasLeft::get), 10);
     }
 }
