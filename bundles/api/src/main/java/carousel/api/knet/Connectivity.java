@@ -59,7 +59,8 @@ public interface Connectivity {
     /**
      * Returns how long a peer has not answered pings on any path, not counting the time in which this node itself was
      * paused. The time is measured from the first ping after the last answered one. It is 0 if the latest ping was
-     * answered, and about the round-trip time for a slow peer.
+     * answered, and about the round-trip time for a slow peer. While no link is up, a pong that exceeds the ping
+     * timeout is no answer.
      */
     default long unansweredNanos(int hostId) {
         return 0;
@@ -68,6 +69,19 @@ public interface Connectivity {
     /** Returns {@link #unansweredNanos} including the pauses of this node. */
     default long unansweredWallNanos(int hostId) {
         return 0;
+    }
+
+    /**
+     * Returns how long a peer had been flapping when its current silence began, or until now if it is not silent. A peer
+     * flaps from the start of an outage until libknet would have brought a link up again. Otherwise the result is 0.
+     */
+    default long earlierOutagesNanos(int hostId) {
+        return 0;
+    }
+
+    /** Returns the time since a peer's last outage ended, or {@link Long#MAX_VALUE} if its process has had none. */
+    default long sinceOutageNanos(int hostId) {
+        return Long.MAX_VALUE;
     }
 
     /**

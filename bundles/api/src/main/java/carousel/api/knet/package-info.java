@@ -1,7 +1,7 @@
 /** The link manager, which sends datagrams to the other nodes over one or more redundant links. */
 @Export
 @NullMarked
-@Version("1.3.0")
+@Version("1.4.0")
 package carousel.api.knet;
 
 import org.jspecify.annotations.NullMarked;

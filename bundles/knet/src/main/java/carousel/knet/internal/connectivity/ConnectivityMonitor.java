@@ -377,6 +377,19 @@ public final class ConnectivityMonitor implements Connectivity {
     }
 
     @Override
+    public long earlierOutagesNanos(int hostId) {
+        PeerHost host = hosts.find(hostId);
+        long now = loop.nanoTime();
+        return host == null ? 0 : host.outages.nanosBefore(now - host.silence.wallNanos(now));
+    }
+
+    @Override
+    public long sinceOutageNanos(int hostId) {
+        PeerHost host = hosts.find(hostId);
+        return host == null ? Long.MAX_VALUE : host.outages.sinceNanos(loop.nanoTime());
+    }
+
+    @Override
     public long roundTripNanos(int hostId) {
         PingHistory pings = pingsOf(hostId);
         return pings == null ? 0 : pings.roundTripNanos();

@@ -126,6 +126,16 @@ public final class LinkHeartbeat {
         return pingIntervalNanos + HeartbeatUser.HEARTBEAT_NANOS;
     }
 
+    /** Returns whether a time is longer than the configured ping timeout. */
+    boolean exceedsTimeout(long nanos) {
+        return nanos / NANOS_PER_MICRO > pingTimeoutMicros;
+    }
+
+    /** Returns the longest time that regular pings need to bring a link up, which takes one more pong than the count. */
+    long regularRecoveryNanos() {
+        return (settings.pongCount() + 1) * pingPeriodNanos();
+    }
+
     /** Lowers the timeout multiplier and recalculates the timeout. Called once per second. */
     void adjustTimeout() {
         backoff = Math.max(1, backoff - 1);

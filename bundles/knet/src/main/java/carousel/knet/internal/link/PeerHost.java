@@ -38,6 +38,7 @@ public final class PeerHost {
     public final DuplicateWindow window = new DuplicateWindow();
     public final Reassembly reassembly;
     public final SilenceClock silence = new SilenceClock();
+    public final OutageSeries outages = new OutageSeries();
     public final RelayPath relay = new RelayPath();
     public final PlannedOutage plannedOutage = new PlannedOutage();
 
@@ -199,6 +200,13 @@ public final class PeerHost {
     public boolean pongReceived(PingHistory path, long now, long pingNanos, long backlogNanos) {
         if (!path.answered(now, pingNanos, backlogNanos)) {
             return false;
+        }
+        Link best = bestLink();
+        if (best != null) {
+            if (!isReachable() && best.heartbeat.exceedsTimeout(now - pingNanos - backlogNanos)) {
+                return true; // So late a pong brings no link up, so the peer stays as unusable as a silent one.
+            }
+            outages.answered(now, silence.runningNanos(now), Math.max(now - pingNanos, backlogNanos), best.heartbeat);
         }
         long nextPingAgeNanos = isOnRoute(null) ? relay.pings().ageOfFirstPingAfter(now, pingNanos) : -1;
         for (Link link : links) {
@@ -421,6 +429,7 @@ public final class PeerHost {
 
     /** Resets the receive state after a restart of the peer, so that new packets are not taken for duplicates. */
     public void restarted() {
+        outages.peerRestarted();
         resetWindow(0);
         hasSentData = false;
         lastTimedSequence = 0;

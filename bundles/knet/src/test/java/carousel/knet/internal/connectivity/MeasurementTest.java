@@ -172,7 +172,7 @@ class MeasurementTest {
         mesh.delayMillis = packet -> packet.touches(5) ? 1500 + random.nextInt(1500) : 0;
         mesh.runStalled(40_000);
         assertEquals(4500, mesh.node(1).connectivity.roundTripNanos(5) / 1e6, 1500);
-        assertEquals(4500, (double) mesh.node(1).unansweredMillis(5), 1600);
+        assertEquals(40_000, (double) mesh.node(1).unansweredMillis(5), 100, "these pongs bring no link up");
         mesh.delayMillis = packet -> 0;
         mesh.runStalled(7000);
         assertTrue(mesh.node(1).connectivity.roundTripNanos(5) < 1_000_000);
@@ -191,5 +191,41 @@ class MeasurementTest {
             assertTrue(tenths > 21 || mesh.node(1).link(2, 0).connected(), "the ping timeout is 1.5 s");
         }
         assertFalse(mesh.node(1).link(2, 0).connected());
+    }
+
+    @Test
+    void latePongsEndTheSilenceWhileTheLinkIsUp() {
+        Mesh mesh = Mesh.started(3, 1);
+        for (int delayMillis = 200; delayMillis <= 1200; delayMillis += 200) {
+            int delay = delayMillis;
+            mesh.delayMillis = packet -> packet.touches(3) ? delay : 0;
+            mesh.runStalled(5000);
+        }
+        assertTrue(mesh.node(1).link(3, 0).connected());
+        assertEquals(2400, (double) mesh.node(1).unansweredMillis(3), 200);
+    }
+
+    @Test
+    void outagesFormASeriesUntilRegularPingsWouldHaveRestoredTheLink() {
+        Mesh mesh = Mesh.started(3, 1);
+        for (int outages = 1; outages <= 2; outages++) {
+            mesh.drop = packet -> packet.touches(3);
+            mesh.runStalled(4000);
+            mesh.drop = packet -> false;
+            mesh.runStalled(2000);
+            assertEquals(outages * 6000, mesh.node(1).connectivity.earlierOutagesNanos(3) / 1e6, 200);
+        }
+        assertEquals(0, mesh.node(1).connectivity.earlierOutagesNanos(2));
+        mesh.runStalled(1500);
+        assertEquals(0, mesh.node(1).connectivity.earlierOutagesNanos(3));
+    }
+
+    @Test
+    void pauseStartsNoSeriesOfOutages() {
+        Mesh mesh = Mesh.started(3, 1);
+        mesh.node(3).pause(9000);
+        mesh.runStalled(9500);
+        assertEquals(0, mesh.node(1).connectivity.earlierOutagesNanos(3));
+        assertEquals(0, mesh.node(3).connectivity.earlierOutagesNanos(1));
     }
 }

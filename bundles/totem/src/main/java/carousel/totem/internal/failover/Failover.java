@@ -112,8 +112,8 @@ public final class Failover {
         mergeRules = new MergeRules(context, peers, mode, quarantine);
         lateMembers = new LateMembers(context, peers, detector, mode);
         accusers = new Accusers(context, peers, mode);
-        readmission = new Readmission(context, peers);
         outages = new Outages(context, peers);
+        readmission = new Readmission(context, peers, outages);
         departures = new Departures(context, peers, faults, detector, outages, gap, readmission);
         timer = context.newTimer(() -> peers.withCachedNotes(this::check));
         activity = new Activity(context.loop.nanoTime());
@@ -351,7 +351,7 @@ public final class Failover {
     private void updateMembership(long nowNanos) {
         NodeSet candidates = membership.expectedMembers();
         detector.track(candidates);
-        lateMembers.update(candidates);
+
         if (isStalled()) {
             outages.update(candidates);
         } else {

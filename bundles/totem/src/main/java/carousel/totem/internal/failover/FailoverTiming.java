@@ -114,7 +114,14 @@ public record FailoverTiming(long tokenNanos, long evictionNanos, long interrupt
 
     /** Returns the longest promise (4583 ms), which gives the longest lease. */
     public long promiseNanos() {
-        return leaseNanos() / SLOW_CLOCK_STEPS * FAST_CLOCK_STEPS;
+        return promiseNanos(0);
+    }
+
+    /** Returns the promise for a lease that is shorter by a penalty, but still outlasts the token timeout. */
+    long promiseNanos(long penaltyNanos) {
+        return (leaseNanos() - Math.min(penaltyNanos, interruptionNanos - tokenNanos))
+                / SLOW_CLOCK_STEPS
+                * FAST_CLOCK_STEPS;
     }
 
     /** Returns how much of a promise its holder may count, although its clock may be slow and the giver's fast. */

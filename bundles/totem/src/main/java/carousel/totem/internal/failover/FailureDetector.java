@@ -84,7 +84,7 @@ final class FailureDetector {
     }
 
     private boolean isConfirmedSilent(int suspect, NodeSet observers) {
-        long limitNanos = evictionNanos(suspect);
+        long limitNanos = evictionNanos(suspect) - peers.penaltyNanos(suspect);
         if (peers.links().unansweredNanos(suspect) < limitNanos) {
             return false;
         }
@@ -134,11 +134,10 @@ final class FailureDetector {
      * @param pausedNanos how long this node has recently been paused. Its packets may have been waiting as long again
      */
     boolean isIsolated(NodeSet candidates, boolean hasLostLease, long pausedNanos) {
-        // The members may have restarted with the shortest times of the cluster, which the lease has too.
-        long shortestNanos = silenceNanos(peerTimes.shortestEvictionNanos());
         NodeSet silent = peers.select(
                 context.members,
-                id -> mayHaveEvictedThisNode(id, hasLostLease ? shortestNanos : evictionNanos(id), pausedNanos));
+                id -> mayHaveEvictedThisNode(
+                        id, hasLostLease ? shortestSilenceNanos(id) : evictionNanos(id), pausedNanos));
         if (peers.isMajority(silent)) {
             return true;
         }
@@ -147,6 +146,12 @@ final class FailureDetector {
                 || !candidates.contains(id)
                 || (!context.members.contains(id) && !peers.isResponsive(id)));
         return hasLostLease && !silent.isEmpty() && peers.isMajority(context.members) && peers.isMajority(lost);
+    }
+
+    /** The members may have restarted with the shortest times of the cluster, or found that this node flaps. */
+    private long shortestSilenceNanos(int nodeId) {
+        long flappingNanos = peers.timing().evictionNanos() - peers.flappingNanos(nodeId);
+        return silenceNanos(Math.min(peerTimes.shortestEvictionNanos(), flappingNanos));
     }
 
     /** A member whose reports still arrive may only be overloaded, unless they show this node as silent too. */

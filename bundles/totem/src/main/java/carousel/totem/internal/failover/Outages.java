@@ -17,6 +17,8 @@ final class Outages {
     /** The non-members that have responded as candidates. The silence of others may date from before they started. */
     private final NodeSet joining = new NodeSet();
 
+    private final NodeSet flapping = new NodeSet();
+
     Outages(RingContext context, PeerMeasurements peers) {
         this.context = context;
         this.peers = peers;
@@ -35,6 +37,9 @@ final class Outages {
             }
             if ((isMember || joining.contains(nodeId)) && peers.isSilent(nodeId)) {
                 longestSilenceNanos.put(nodeId, silenceNanos(nodeId));
+                if (peers.penaltyNanos(nodeId) > 0) {
+                    flapping.add(nodeId);
+                }
             }
         }
     }
@@ -60,6 +65,11 @@ final class Outages {
         return !peers.isSilent(nodeId) && longestSilenceNanos.containsKey(nodeId);
     }
 
+    /** Returns whether a node's silence continued a series of outages (protocol rule U-14). */
+    boolean wasFlapping(int nodeId) {
+        return flapping.contains(nodeId);
+    }
+
     /** Returns a node's longest silence during the stall. */
     long silenceNanos(int nodeId) {
         return Math.max(peers.links().unansweredNanos(nodeId), longestSilenceNanos.getOrDefault(nodeId, 0L));
@@ -69,5 +79,6 @@ final class Outages {
     void clear() {
         longestSilenceNanos.clear();
         joining.clear();
+        flapping.clear();
     }
 }

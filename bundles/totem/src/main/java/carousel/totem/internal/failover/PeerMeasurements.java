@@ -141,6 +141,25 @@ final class PeerMeasurements {
                 < TimeUnit.MILLISECONDS.toNanos(context.settings.tokenMillis() + context.settings.consensusMillis());
     }
 
+    /** Returns by how much a peer's recent outages can shorten tolerant times (protocol rule U-14). */
+    long flappingNanos(int nodeId) {
+        boolean isTolerant = timing.interruptionNanos() < timing.evictionNanos();
+        long nanos =
+                Math.min(links().earlierOutagesNanos(nodeId), timing.evictionNanos() - 2 * timing.responsiveNanos());
+        return isTolerant && nanos > 0 && !hadPlannedOutage(nodeId) ? nanos : 0;
+    }
+
+    /** Returns {@link #flappingNanos} if a majority has had no outage in that time, so that the peer is at fault. */
+    long penaltyNanos(int nodeId) {
+        long nanos = flappingNanos(nodeId);
+        if (nanos == 0) {
+            return 0;
+        }
+        long periodNanos = nanos + links().unansweredWallNanos(nodeId);
+        NodeSet steady = select(context.members, id -> isResponsive(id) && links().sinceOutageNanos(id) > periodNanos);
+        return isMajorityWithSelf(steady) ? nanos : 0;
+    }
+
     String describePath(int nodeId) {
         if (!isReachable(nodeId)) {
             return "no response for " + FaultLog.seconds(links().unansweredNanos(nodeId));

@@ -69,6 +69,11 @@ public final class PeerTimes {
         return Math.min(shortestEvictionNanos, peers.timing().evictionNanos());
     }
 
+    /** Returns the promise for a peer that is not silent. It is shorter if the peer flaps (protocol rule U-14). */
+    public long promiseNanos(int nodeId) {
+        return peers.timing().promiseNanos(peers.penaltyNanos(nodeId));
+    }
+
     /** Returns the longest promise that this node or a peer can have made. */
     public long longestPromiseNanos() {
         long ownNanos = peers.timing().promiseNanos();

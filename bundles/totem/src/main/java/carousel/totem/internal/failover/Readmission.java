@@ -50,6 +50,7 @@ final class Readmission {
 
     private final RingContext context;
     private final PeerMeasurements peers;
+    private final Outages outages;
     private final Map<Integer, History> histories = new TreeMap<>();
 
     /**
@@ -58,9 +59,10 @@ final class Readmission {
      */
     private NodeSet partlyReachable = new NodeSet();
 
-    Readmission(RingContext context, PeerMeasurements peers) {
+    Readmission(RingContext context, PeerMeasurements peers, Outages outages) {
         this.context = context;
         this.peers = peers;
+        this.outages = outages;
     }
 
     /**
@@ -89,8 +91,9 @@ final class Readmission {
         history.reachableNanos = nowNanos;
         history.unhealthyNanos = nowNanos;
         if (stayedQuorate && isEvicted) {
-            if (history.wasEvicted
-                    && nowNanos - history.evictedNanos < peers.timing().memoryNanos()) {
+            if (outages.wasFlapping(nodeId)
+                    || (history.wasEvicted
+                            && nowNanos - history.evictedNanos < peers.timing().memoryNanos())) {
                 history.reason = Reason.FLAPPING;
             }
             history.wasEvicted = true;
@@ -207,10 +210,10 @@ final class Readmission {
      */
     boolean admits(int nodeId) {
         History history = histories.get(nodeId);
-        // The paths of such a node look healthy, so it could return before a majority has requested its quarantine.
+        // A node whose paths look healthy could otherwise return before a majority has requested its quarantine.
         if (history != null
                 && history.isSeparated
-                && (history.reason == Reason.LOSES_MESSAGES || hasLeftForLostMessages(nodeId, history))) {
+                && (history.reason != null || hasLeftForLostMessages(nodeId, history))) {
             return false;
         }
         if (partlyReachable.contains(nodeId) && isSilentForAMember(nodeId)) {

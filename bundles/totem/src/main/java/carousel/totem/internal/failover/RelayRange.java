@@ -24,7 +24,7 @@ public final class RelayRange {
 
     /**
      * Returns whether a join message evicts this node from its ring, and this node's own paths confirm the reason. It then
-     * leaves, because the members that still reach it would otherwise have to wait for a whole promise.
+     * leaves, because the members that still reach it would otherwise have to wait for a whole promise (U-13, U-14).
      */
     public boolean isEvictedBy(int sender, long ringSequence, NodeSet failed) {
         return failed.contains(context.nodeId)
@@ -34,7 +34,11 @@ public final class RelayRange {
                 && context.members.contains(sender)
                 && peers.isResponsive(sender)
                 && peers.isMajority(peers.select(context.members, id -> !failed.contains(id)))
-                && !peers.select(context.members, peers::isSilent).isEmpty()
+                && (peers.flappingNanos(sender) > 0 || lacksDirectMajority());
+    }
+
+    private boolean lacksDirectMajority() {
+        return !peers.select(context.members, peers::isSilent).isEmpty()
                 && !peers.isMajorityWithSelf(reachedDirectly(peers.select(context.members, peers::isResponsive)));
     }
 

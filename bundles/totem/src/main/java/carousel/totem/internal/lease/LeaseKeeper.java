@@ -254,7 +254,8 @@ public final class LeaseKeeper implements HeartbeatUser {
     public void writePong(int hostId, ByteBuffer pong, int at) {
         // A peer's silence shortens the promise, so that a node which can send but not receive cannot prolong it.
         long longestNanos = timing().promiseNanos();
-        long durationNanos = context.running ? longestNanos - links().unansweredNanos(hostId) : 0;
+        long durationNanos =
+                context.running ? owner.peerTimes().promiseNanos(hostId) - links().unansweredNanos(hostId) : 0;
         boolean isCandidate = owner.isCandidate(hostId);
         renewAfterPongs();
         if (!given.write(hostId, isCandidate ? durationNanos : 0, longestNanos, pong, at)

@@ -42,6 +42,8 @@ final class FaultHistory {
     private final long toleratedPauseMillis;
     private final long toleratedInterruptionMillis;
     private final long linkUpMillis;
+    private final long toleratedSeriesMillis;
+    private final long daemonRecoveryMillis;
     private final double toleratedLoss;
     private final long[] pausedSinceMillis;
     private final int[] incarnations;
@@ -93,6 +95,11 @@ final class FaultHistory {
                 : baseTokenMillis;
         toleratedLoss = layer.daemons().isEmpty() ? TOLERATED_LOSS : 0;
         linkUpMillis = settings.tokenMillis();
+        toleratedSeriesMillis = layer.times().startsTolerant() || layer.times().usesBoth()
+                ? layer.times().tolerantMillis() - settings.tokenMillis() / 4
+                : NEVER;
+        // A daemon needs three pings, each of which can wait for a heartbeat of 200 ms.
+        daemonRecoveryMillis = 3 * (settings.tokenMillis() / 4 + 200);
         nodes = List.copyOf(simulation.nodes());
         pausedSinceMillis = new long[nodes.size()];
         Arrays.fill(pausedSinceMillis, NEVER);
@@ -157,6 +164,13 @@ final class FaultHistory {
                 simulation.nowMillis(),
                 onFastestClockMillis(toleratedInterruptionMillis) - RESUME_MILLIS,
                 toleratedInterruptionMillis);
+        if (toleratedSeriesMillis != NEVER) {
+            interruptions.updateSeries(
+                    simulation.nowMillis(),
+                    onFastestClockMillis(toleratedSeriesMillis) - RESUME_MILLIS,
+                    onSlowestClockMillis(daemonRecoveryMillis) + RESUME_MILLIS,
+                    onFastestClockMillis(2 * baseTokenMillis / 3) - RESUME_MILLIS);
+        }
     }
 
     private void updateNodes() {
@@ -213,6 +227,7 @@ final class FaultHistory {
         lasting.addAll(restarts);
         recorded.addAll(lasting);
         recorded.addAll(cutsAndPauses);
+        interruptions.cutsChanged(cutsAndPauses, simulation.nowMillis());
         for (int node = 0; node < nodes.size(); node++) {
             if (pausedSinceMillis[node] != NEVER) {
                 cutsAndPauses.addNode(node);

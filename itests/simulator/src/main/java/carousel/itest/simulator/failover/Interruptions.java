@@ -13,6 +13,12 @@ final class Interruptions {
 
     private final FaultGraph lasting;
     private final FaultGraph episode;
+    /** The cuts that count as one although messages were delivered in between (protocol rule U-14). */
+    private final FaultGraph series;
+
+    private long seriesBeginMillis = NONE;
+    private long lastCutMillis;
+    private boolean hasCut;
     private long beginMillis = NONE;
 
     /** When the last cut or pause of the episode ended, or {@link #NONE} while there is one. */
@@ -27,6 +33,7 @@ final class Interruptions {
     Interruptions(long[] votes) {
         lasting = new FaultGraph(votes);
         episode = new FaultGraph(votes);
+        series = new FaultGraph(votes);
     }
 
     /**
@@ -62,6 +69,35 @@ final class Interruptions {
         } else if (beginMillis != NONE && nowMillis - beginMillis > maxMillis) {
             lasting.addAll(episode);
             endEpisode();
+        }
+    }
+
+    /** Records the cuts that exist from now on. Pauses continue a series, but do not start or prolong one. */
+    void cutsChanged(FaultGraph cuts, long nowMillis) {
+        hasCut = !lasting.covers(cuts);
+        if (hasCut) {
+            series.addAll(cuts);
+            seriesBeginMillis = Math.min(seriesBeginMillis, nowMillis);
+            lastCutMillis = nowMillis;
+        }
+    }
+
+    /**
+     * Turns a series of cuts into a lasting fault once it is too long.
+     *
+     * @param recoveryMillis the time without an interruption that ends a series
+     * @param shortMillis the longest episode that is no fault even in a series
+     */
+    void updateSeries(long nowMillis, long maxMillis, long recoveryMillis, long shortMillis) {
+        boolean isInterrupted = beginMillis != NONE && quietSinceMillis == NONE;
+        lastCutMillis = hasCut ? nowMillis : lastCutMillis;
+        if (!isInterrupted && seriesBeginMillis != NONE && nowMillis - lastCutMillis > recoveryMillis) {
+            series.clear();
+            seriesBeginMillis = NONE;
+        } else if (isInterrupted
+                && nowMillis - seriesBeginMillis > maxMillis
+                && nowMillis - beginMillis > shortMillis) {
+            lasting.addAll(series);
         }
     }
 

@@ -3,6 +3,8 @@ package carousel.itest.simulator.failover;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class InterruptionsTest {
     private static final long[] VOTES = {1, 1, 1};
@@ -42,5 +44,21 @@ class InterruptionsTest {
         }
         interrupt(2, 2100, 4000);
         assertEquals("{0, 1, 2}", interruptions.blameless().toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3900, false", "4100, true"})
+    void joinsCutsUnlessADaemonWouldHaveRecoveredInBetween(long gapMillis, boolean isBlameless) {
+        FaultGraph none = new FaultGraph(VOTES);
+        FaultGraph cut = new FaultGraph(VOTES);
+        cut.addNode(2);
+        for (long now = 0; now < 12_000 + gapMillis; now += 20) {
+            FaultGraph cuts = now % (6000 + gapMillis) < 6000 ? cut : none;
+            interruptions.update(now, 9000, 1000);
+            interruptions.updateSeries(now, 9000, 4000, 1700);
+            interruptions.cutsChanged(cuts, now);
+            interruptions.changed(cuts, none, now);
+        }
+        assertEquals(isBlameless, interruptions.blameless().get(2));
     }
 }
