@@ -45,6 +45,11 @@ public record LinkLayer(
         return !daemons.isEmpty() || !olderNodes.isEmpty();
     }
 
+    /** Returns the same cluster with daemons in place of all nodes. */
+    public LinkLayer withOnlyDaemons() {
+        return new LinkLayer(links, votes.keySet(), Set.of(), votes, baseTokenMillis, times, quarantineMillis);
+    }
+
     /** Returns the sum of all votes. */
     public long totalVotes() {
         return votes.values().stream().mapToLong(Long::longValue).sum();

@@ -7,6 +7,7 @@ import carousel.api.totem.RingState;
 import carousel.api.totem.TotemFactory;
 import carousel.api.totem.TotemSettings;
 import carousel.itest.simulator.check.Checker;
+import carousel.itest.simulator.check.Misses;
 import carousel.itest.simulator.check.Violation;
 import carousel.itest.simulator.check.WireChecker;
 import java.nio.ByteBuffer;
@@ -39,6 +40,9 @@ public final class Simulation {
     public final SimulatedNetwork network;
     /** Checks each event when it happens. */
     public final Checker checker = new Checker(this::describe);
+    /** The missed time limits. */
+    public final Misses misses = new Misses(this::describe);
+
     /** Checks the datagrams that the nodes send. */
     public final WireChecker wire = checker.wire();
 

@@ -9,6 +9,7 @@ import carousel.itest.simulator.plan.Plan;
 import carousel.itest.simulator.plan.PlanFormatException;
 import carousel.itest.simulator.plan.PlanReader;
 import carousel.itest.simulator.plan.ShapeWriter;
+import carousel.itest.simulator.release.ReleaseCriterion;
 import carousel.totem.internal.TotemComponent;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -71,7 +72,7 @@ import picocli.CommandLine.Spec;
         usageHelpAutoWidth = true,
         exitCodeListHeading = "%nExit status:%n",
         exitCodeList = {
-            "0:every property held",
+            "0:every property held; --links --seeds and --release allow rare misses",
             "1:a property was violated, or a row of a table missed its requirement",
             "2:usage error"
         })
@@ -155,6 +156,15 @@ public final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--first", paramLabel = "SEED", description = "first seed for --seeds; default: 1")
     private @Nullable Long first;
 
+    @Option(names = "--strict", description = "fail --links --seeds for any miss, even if a release allows it")
+    private boolean strict;
+
+    @Option(
+            names = "--release",
+            paramLabel = "VERSION",
+            description = "check the release criterion with the 3,000 link seeds of this version")
+    private @Nullable String release;
+
     @Option(names = "--log", paramLabel = "FILE", description = "write every event and datagram to a file")
     private @Nullable Path log;
 
@@ -193,6 +203,9 @@ public final class SimulateCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         check();
+        if (release != null) {
+            return runRelease(release);
+        }
         if (toleranceTable) {
             ToleranceTable table = new ToleranceTable(this::generatedPlan, standardNodeCount(), tableSeeds());
             return table.print(spec.commandLine().getOut(), spec.commandLine().getErr()) ? 0 : VIOLATED;
@@ -251,10 +264,7 @@ public final class SimulateCommand implements Callable<Integer> {
         require(isStandard || !tolerant, "--tolerant requires --fault or --fault-table");
         require(!tolerant || !noBaseline, "--tolerant needs the baseline for its limits; omit --no-baseline");
         require(
-                !toleranceTable
-                        || (standardNodeCount() >= 3
-                                && spec.commandLine().getParseResult().matchedOptions().stream()
-                                        .allMatch(option -> TOLERANCE_OPTIONS.contains(option.longestName()))),
+                !toleranceTable || (standardNodeCount() >= 3 && hasOnlyOptions(TOLERANCE_OPTIONS)),
                 "--tolerance-table takes only --nodes (at least 3), --seed, --seeds and --first");
         require(faultTable || !noBaseline, "--no-baseline requires --fault-table");
         require(
@@ -297,6 +307,28 @@ public final class SimulateCommand implements Callable<Integer> {
         }
     }
 
+    private int runRelease(String version) {
+        require(hasOnlyOptions(Set.of("--release", "--interactive")), "--release takes no other option");
+        long firstSeed;
+        try {
+            firstSeed = ReleaseCriterion.firstSeed(version);
+        } catch (IllegalArgumentException wrong) {
+            throw usageError(String.valueOf(wrong.getMessage()));
+        }
+        String terminal = interactive ? " --interactive" : "";
+        boolean passed = ReleaseRun.run(
+                firstSeed,
+                this::generatedPlan,
+                options -> commandLine().execute((options + terminal).split(" ", -1)),
+                spec.commandLine().getOut());
+        return passed ? 0 : VIOLATED;
+    }
+
+    private boolean hasOnlyOptions(Set<String> names) {
+        return spec.commandLine().getParseResult().matchedOptions().stream()
+                .allMatch(option -> names.contains(option.longestName()));
+    }
+
     private int runFaultTable() {
         List<FaultShape> shapes = faults.isEmpty()
                 ? Stream.of(FaultShape.values())
@@ -306,7 +338,7 @@ public final class SimulateCommand implements Callable<Integer> {
         generatedPlan(standardScenario(shapes.get(0), 1, daemons)); // reports errors before anything is printed
         FaultTable table = new FaultTable(
                 (shape, each, daemonNodes) ->
-                        run(experiment(generatedPlan(standardScenario(shape, each, daemonNodes)), each), each),
+                        Outcome.of(experiment(generatedPlan(standardScenario(shape, each, daemonNodes)), each), each),
                 tableSeeds(),
                 standardNodeCount(),
                 daemons,
@@ -359,17 +391,6 @@ public final class SimulateCommand implements Callable<Integer> {
         }
     }
 
-    private static Outcome run(Experiment experiment, long forSeed) {
-        long begin = System.nanoTime();
-        Throwable violation = null;
-        try {
-            experiment.run();
-        } catch (AssertionError | RuntimeException broken) {
-            violation = broken;
-        }
-        return new Outcome(forSeed, experiment, (System.nanoTime() - begin) / 1e9, violation);
-    }
-
     private int runOne(long forSeed) {
         Experiment experiment = experiment(plan(forSeed), forSeed);
         Simulation simulation = experiment.simulation();
@@ -394,7 +415,7 @@ public final class SimulateCommand implements Callable<Integer> {
                 ProductLog.capture(eventLog::logged);
             }
             traces.attachTo(simulation);
-            outcome = run(experiment, forSeed);
+            outcome = Outcome.of(experiment, forSeed);
             eventLog.flush();
         } catch (IOException unwritable) {
             throw usageError("the log " + log + " cannot be written");
@@ -405,6 +426,7 @@ public final class SimulateCommand implements Callable<Integer> {
         out.println("seed " + forSeed + ", " + simulation.nodes().size() + " nodes: "
                 + (outcome.violation() == null ? "every property held" : "VIOLATION"));
         out.print(Report.of(outcome));
+        outcome.compareMisses().ifPresent(missed -> out.println("  misses    " + missed.summary()));
         out.flush();
         if (svg != null) {
             draw(svg, outcome, recorder);
@@ -442,31 +464,16 @@ public final class SimulateCommand implements Callable<Integer> {
     private int runSwarm(long firstSeed, int count) throws InterruptedException {
         long begin = System.nanoTime();
         SwarmRun swarm = new SwarmRun(
-                each -> run(experiment(plan(each), each), each),
+                each -> Outcome.of(experiment(plan(each), each), each),
                 firstSeed,
                 count,
+                links && !strict,
                 spec.commandLine().getErr(),
                 interactive);
         List<Outcome> violations = swarm.run(Runtime.getRuntime().availableProcessors());
         double wallSeconds = (System.nanoTime() - begin) / 1e9;
         violations.forEach(this::printViolation);
-        PrintWriter out = spec.commandLine().getOut();
-        swarm.failedSeeds()
-                .forEach((property, failed) -> out.println(
-                        property + ": " + failed.stream().map(String::valueOf).collect(Collectors.joining(" "))));
-        int failures = swarm.failedSeeds().values().stream().mapToInt(Set::size).sum();
-        out.printf(
-                Locale.ROOT,
-                "%,d seeds from %d, %,.0f s simulated in %.1f s (%.0f simulated seconds per second), %,d membership changes: %s%n",
-                count,
-                firstSeed,
-                swarm.simulatedSeconds(),
-                wallSeconds,
-                swarm.simulatedSeconds() / wallSeconds,
-                swarm.viewChanges(),
-                violations.isEmpty() ? "every property held" : failures + " seeds VIOLATE a property");
-        out.flush();
-        return violations.isEmpty() ? 0 : VIOLATED;
+        return swarm.printSummary(spec.commandLine().getOut(), wallSeconds) ? 0 : VIOLATED;
     }
 
     private void printViolation(Outcome outcome) {

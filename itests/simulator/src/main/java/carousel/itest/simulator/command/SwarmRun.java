@@ -1,9 +1,12 @@
 package carousel.itest.simulator.command;
 
+import carousel.itest.simulator.release.MissedRun;
+import carousel.itest.simulator.release.ReleaseCriterion;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -12,6 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Runs many seeds on several threads, and prints a line for each failing seed as soon as it has ended. */
 final class SwarmRun {
@@ -24,6 +29,7 @@ final class SwarmRun {
     private final LongFunction<Outcome> runner;
     private final PrintWriter progress;
     private final boolean interactive;
+    private final boolean allowsRareMisses;
     private final long first;
     private final int seeds;
     private final AtomicLong next;
@@ -32,9 +38,17 @@ final class SwarmRun {
     private double simulatedSeconds;
     private long viewChanges;
     private int done;
+    private int missedSeeds;
     private long progressNanos = System.nanoTime();
 
-    SwarmRun(LongFunction<Outcome> runner, long first, int seeds, PrintWriter progress, boolean interactive) {
+    SwarmRun(
+            LongFunction<Outcome> runner,
+            long first,
+            int seeds,
+            boolean allowsRareMisses,
+            PrintWriter progress,
+            boolean interactive) {
+        this.allowsRareMisses = allowsRareMisses;
         this.interactive = interactive;
         this.runner = runner;
         this.first = first;
@@ -66,31 +80,50 @@ final class SwarmRun {
         return violations;
     }
 
-    /** Returns all failing seeds, by the property that they violate. */
-    SortedMap<String, SortedSet<Long>> failedSeeds() {
-        return failedSeeds;
-    }
-
-    double simulatedSeconds() {
-        return simulatedSeconds;
-    }
-
-    long viewChanges() {
-        return viewChanges;
+    /** Prints the failing seeds by property, and the totals. Returns whether the swarm has passed. */
+    boolean printSummary(PrintWriter out, double wallSeconds) {
+        failedSeeds.forEach((property, failed) -> out.println(
+                property + ": " + failed.stream().map(String::valueOf).collect(Collectors.joining(" "))));
+        int failures = failedSeeds.values().stream().mapToInt(Set::size).sum();
+        long allowed = ReleaseCriterion.allowedMisses(seeds);
+        List<String> results = new ArrayList<>();
+        if (failures > 0) {
+            results.add(failures + " seeds VIOLATE a property");
+        }
+        if (missedSeeds > 0) {
+            results.add(missedSeeds + " seeds have a miss, " + (missedSeeds > allowed ? "but ONLY " : "and ") + allowed
+                    + " are allowed");
+        }
+        out.printf(
+                Locale.ROOT,
+                "%,d seeds from %d, %,.0f s simulated in %.1f s (%.0f simulated seconds per second), %,d membership changes: %s%n",
+                seeds,
+                first,
+                simulatedSeconds,
+                wallSeconds,
+                simulatedSeconds / wallSeconds,
+                viewChanges,
+                results.isEmpty() ? "every property held" : String.join("; ", results));
+        out.flush();
+        return failures == 0 && missedSeeds <= allowed;
     }
 
     private void work() {
         for (long seed = next.getAndIncrement(); seed < first + seeds; seed = next.getAndIncrement()) {
-            note(runner.apply(seed));
+            Outcome outcome = runner.apply(seed);
+            note(outcome, outcome.compareMisses().orElse(null));
         }
     }
 
-    private synchronized void note(Outcome outcome) {
+    private synchronized void note(Outcome outcome, @Nullable MissedRun missed) {
         done++;
         simulatedSeconds += outcome.simulatedSeconds();
         viewChanges += outcome.experiment().simulation().checker.viewChanges();
-        if (outcome.violation() != null) {
-            failed(outcome);
+        if (allowsRareMisses && missed != null && missed.objection().isEmpty()) {
+            missedSeeds++;
+            printLine("miss in seed " + outcome.seed() + ": " + missed.summary());
+        } else if (outcome.violation() != null) {
+            failed(outcome, missed == null ? outcome.summary() : missed.summary());
         }
         long now = System.nanoTime();
         if (interactive && now - progressNanos > PROGRESS_NANOS) {
@@ -100,9 +133,12 @@ final class SwarmRun {
         progress.flush();
     }
 
-    private void failed(Outcome outcome) {
-        String summary = outcome.summary();
-        progress.println((interactive ? "\r\033[K" : "") + "seed " + outcome.seed() + ": " + summary);
+    private void printLine(String line) {
+        progress.println((interactive ? "\r\033[K" : "") + line);
+    }
+
+    private void failed(Outcome outcome, String summary) {
+        printLine("seed " + outcome.seed() + ": " + summary);
         Matcher property = PROPERTY.matcher(summary);
         failedSeeds
                 .computeIfAbsent(property.find() ? property.group() : "other", name -> new TreeSet<>())

@@ -10,6 +10,7 @@ import carousel.itest.simulator.LinkLayer;
 import carousel.itest.simulator.RunObserver;
 import carousel.itest.simulator.SimulatedNode;
 import carousel.itest.simulator.Simulation;
+import carousel.itest.simulator.check.Miss;
 import carousel.itest.simulator.check.Violation;
 import carousel.totem.internal.wire.Header;
 import carousel.totem.internal.wire.Join;
@@ -45,6 +46,7 @@ public final class FailoverChecker implements RunObserver {
     private RingId majorityRing = RingId.NONE;
     private List<Integer> majority = List.of();
     private long progressMillis;
+    private long longestStallMillis;
 
     /** Whether a join message has listed a failed node since all nodes were last in one ring. */
     private boolean hasAccusation;
@@ -62,13 +64,19 @@ public final class FailoverChecker implements RunObserver {
     }
 
     /** Begins to check a simulation whose nodes have all been added. */
-    public static void attach(Simulation simulation, LinkLayer layer, TotemSettings settings) {
+    public static FailoverChecker attach(Simulation simulation, LinkLayer layer, TotemSettings settings) {
         FailoverChecker checker = new FailoverChecker(simulation, layer, settings);
         simulation.addRunObserver(checker);
         if (layer.isMixed()) {
             simulation.observe(checker::sent);
         }
         checker.tick();
+        return checker;
+    }
+
+    /** Returns the longest time for which a healthy majority existed, but no majority delivered its messages. */
+    public long longestStallMillis() {
+        return longestStallMillis;
     }
 
     @Override
@@ -134,13 +142,15 @@ public final class FailoverChecker implements RunObserver {
         if (history.blameless().contains(node)) {
             String reason =
                     history.pauseMillis(node) > 0 ? "none of its pauses reached the token timeout" : "it had no fault";
-            throw violation(
-                    "W-1: node %d %s ring %s of %s, but %s", node.id(), event, ring.ring(), ring.members(), reason);
-        }
-        if (history.hadOnlyInterruptions(node)) {
-            throw violation(
+            miss(0, "W-1: node %d %s ring %s of %s, but %s", node.id(), event, ring.ring(), ring.members(), reason);
+        } else if (history.hadOnlyInterruptions(node)) {
+            miss(
+                    0,
                     "W-7: node %d %s ring %s of %s, but none of its interruptions reached the token timeout",
-                    node.id(), event, ring.ring(), ring.members());
+                    node.id(),
+                    event,
+                    ring.ring(),
+                    ring.members());
         }
     }
 
@@ -168,9 +178,13 @@ public final class FailoverChecker implements RunObserver {
                 settings.tokenMillis() + settings.consensusMillis() - settings.tokenRetransmitMillis());
         long millis = simulation.nowMillis() - history.firstFaultMillis();
         if (millis < earliestMillis) {
-            throw violation(
+            throw new Violation(simulation.describe(String.format(
+                    Locale.ROOT,
                     "W-3: daemon %d was evicted by ring %s %d ms after the first fault; Corosync needs at least %d ms",
-                    node.id(), ring.ring(), millis, earliestMillis);
+                    node.id(),
+                    ring.ring(),
+                    millis,
+                    earliestMillis)));
         }
     }
 
@@ -195,8 +209,10 @@ public final class FailoverChecker implements RunObserver {
         long evictionMillis = layer.times().longestMillis();
         long driftMillis = history.onSlowestClockMillis(evictionMillis) - history.onFastestClockMillis(evictionMillis);
         long maxSkewMillis = layer.baseTokenMillis() / 3 + driftMillis + history.pauseMillis(straggler.node());
-        if (!straggler.node().isPaused() && simulation.nowMillis() - straggler.sinceMillis() > maxSkewMillis) {
-            throw violation(
+        long lateMillis = simulation.nowMillis() - straggler.sinceMillis() - maxSkewMillis;
+        if (!straggler.node().isPaused() && lateMillis > 0) {
+            miss(
+                    lateMillis,
                     "W-2: isolated node %d still has the majority ring %s, %d ms after ring %s was formed without it",
                     straggler.node().id(),
                     straggler.oldRing(),
@@ -211,6 +227,7 @@ public final class FailoverChecker implements RunObserver {
         if (healthy.isEmpty() || isIdle(healthy)) {
             progressMillis = simulation.nowMillis();
         }
+        longestStallMillis = Math.max(longestStallMillis, simulation.nowMillis() - progressMillis);
         long stallMillis = simulation.nowMillis() - Math.max(progressMillis, history.lastChangeMillis());
         long evictionMillis = layer.times().longestMillis();
         long detectionMillis = simulation.network.paths.hadMessageFilter()
@@ -222,15 +239,31 @@ public final class FailoverChecker implements RunObserver {
         if (stallMillis > maxStallMillis
                 && !layer.isMixed()
                 && !history.healthyThroughout().isEmpty()) {
-            throw violation(
+            miss(
+                    stallMillis - maxStallMillis,
                     "W-5: nodes %s are a healthy majority, but no majority has delivered a message for %d ms",
-                    ids(history.healthyThroughout()), maxStallMillis);
+                    ids(history.healthyThroughout()),
+                    maxStallMillis);
         }
         if (stallMillis > maxRecoveryMillis() && !(layer.isMixed() && history.hasNetworkFault())) {
-            throw violation(
-                    "W-4: nodes %s have been a healthy majority for %d ms, but no majority delivers messages",
-                    ids(healthy), maxRecoveryMillis());
+            simulation.misses.add(
+                    isNamedStall(healthy) ? Miss.Kind.NAMED_STALL : Miss.Kind.FORBIDDEN,
+                    "W-4: nodes " + ids(healthy) + " have been a healthy majority for " + maxRecoveryMillis()
+                            + " ms, but no majority delivers messages",
+                    stallMillis - maxRecoveryMillis());
         }
+    }
+
+    /** Returns whether the faults are one of the cases of W-4 that the release criterion names. */
+    private boolean isNamedStall(List<SimulatedNode> healthy) {
+        boolean needsFilteredNode = simulation.network.paths.hasMessageFilter()
+                && healthy.stream()
+                        .noneMatch(node -> layer.isMajority(node.members().stream()
+                                .filter(ids(healthy)::contains)
+                                .toList()));
+        boolean daemonsLackANode = layer.isMajority(layer.daemons())
+                && !simulation.nodes().stream().allMatch(SimulatedNode::isRunning);
+        return needsFilteredNode || daemonsLackANode || simulation.network.isImpairedEverywhere(0);
     }
 
     /** The links come up within one token timeout. Two attempts to form a ring may then fail. */
@@ -242,13 +275,17 @@ public final class FailoverChecker implements RunObserver {
     private void checkReturn() {
         long maxMillis = history.onSlowestClockMillis(
                 settings.tokenMillis() + 2 * layer.times().longestMillis());
+        long lateMillis = simulation.nowMillis() - history.lastChangeMillis() - maxMillis;
         if (history.hadOnlyTotalOutages()
                 && !history.hasNetworkFault()
                 && !layer.isMixed()
                 && !hasDominantNode
-                && simulation.nowMillis() - history.lastChangeMillis() > maxMillis
+                && lateMillis > 0
                 && !simulation.isOneView()) {
-            throw violation("W-9: the nodes are not in one ring %d ms after an outage of the whole network", maxMillis);
+            miss(
+                    lateMillis,
+                    "W-9: the nodes are not in one ring %d ms after an outage of the whole network",
+                    maxMillis);
         }
     }
 
@@ -274,7 +311,7 @@ public final class FailoverChecker implements RunObserver {
     }
 
     @SuppressWarnings("AnnotateFormatMethod") // Error Prone's annotations are not a dependency of this project
-    private Violation violation(String format, Object... values) {
-        return new Violation(simulation.describe(String.format(Locale.ROOT, format, values)));
+    private void miss(long lateMillis, String format, Object... values) {
+        simulation.misses.add(String.format(Locale.ROOT, format, values), lateMillis);
     }
 }

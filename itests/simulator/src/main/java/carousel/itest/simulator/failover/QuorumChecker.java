@@ -6,6 +6,7 @@ import carousel.api.totem.RingId;
 import carousel.itest.simulator.LinkLayer;
 import carousel.itest.simulator.SimulatedNode;
 import carousel.itest.simulator.Simulation;
+import carousel.itest.simulator.check.Miss;
 import carousel.itest.simulator.check.Violation;
 import java.util.HashMap;
 import java.util.List;
@@ -170,11 +171,12 @@ final class QuorumChecker {
         }
         String loss = "node " + node.id() + " lost quorum in ring " + state.ring() + " of " + state.members();
         if (history.isFaultless(node)) {
-            throw violation("W-6: " + loss + ", but it is in a majority that had no fault");
+            simulation.misses.add("W-6: " + loss + ", but it is in a majority that had no fault", 0);
+            return;
         }
         // A suspend discards all promises (protocol rule O-12), so no lease remains that could outlast an interruption.
         if (history.hadOnlyInterruptions(node) && !history.hadInterruptedRenewal(node)) {
-            throw violation("W-7: " + loss + ", but none of its interruptions reached the token timeout");
+            simulation.misses.add("W-7: " + loss + ", but none of its interruptions reached the token timeout", 0);
         }
     }
 
@@ -207,10 +209,16 @@ final class QuorumChecker {
         answers.overlapSinceMillis = Math.min(answers.overlapSinceMillis, simulation.nowMillis());
         long overlapMillis =
                 layer.isCarousel(node.id()) ? node.totem().lease().times().overlapMillis() : publishedOverlapMillis;
-        if (simulation.nowMillis() - answers.overlapSinceMillis
-                > history.onSlowestClockMillis(overlapMillis) + history.pauseMillis(node)) {
-            throw violation("V-2: for more than the published overlap of " + overlapMillis + " ms, isolated "
-                    + describe(node, answers.last) + ", and " + describe(rival.node, rival.last));
+        long lateMillis = simulation.nowMillis()
+                - answers.overlapSinceMillis
+                - history.onSlowestClockMillis(overlapMillis)
+                - history.pauseMillis(node);
+        if (lateMillis > 0) {
+            simulation.misses.add(
+                    layer.isCarousel(node.id()) ? Miss.Kind.FORBIDDEN : Miss.Kind.RARE,
+                    "V-2: for more than the published overlap of " + overlapMillis + " ms, isolated "
+                            + describe(node, answers.last) + ", and " + describe(rival.node, rival.last),
+                    lateMillis);
         }
     }
 
@@ -244,18 +252,22 @@ final class QuorumChecker {
                     || !node.hasMajority()
                     || !history.healthyNow().contains(node)) {
                 answers.contentMillis = now;
-            } else if (isOverdue(answers.contentMillis)) {
-                throw violation("W-8: healthy node " + node.id() + " has had a majority ring for " + maxWaitMillis
-                        + " ms, but is not quorate");
+            } else if (lateMillis(answers.contentMillis) > 0) {
+                simulation.misses.add(
+                        "W-8: healthy node " + node.id() + " has had a majority ring for " + maxWaitMillis
+                                + " ms, but is not quorate",
+                        lateMillis(answers.contentMillis));
             }
         }
-        if (isOverdue(anyQuorateMillis)) {
-            throw violation("W-8: a majority has been healthy for " + maxWaitMillis + " ms, but no node is quorate");
+        if (lateMillis(anyQuorateMillis) > 0) {
+            simulation.misses.add(
+                    "W-8: a majority has been healthy for " + maxWaitMillis + " ms, but no node is quorate",
+                    lateMillis(anyQuorateMillis));
         }
     }
 
-    private boolean isOverdue(long sinceMillis) {
-        return simulation.nowMillis() - Math.max(sinceMillis, history.lastChangeMillis()) > maxWaitMillis;
+    private long lateMillis(long sinceMillis) {
+        return simulation.nowMillis() - Math.max(sinceMillis, history.lastChangeMillis()) - maxWaitMillis;
     }
 
     private static String describe(SimulatedNode node, QuorumState state) {

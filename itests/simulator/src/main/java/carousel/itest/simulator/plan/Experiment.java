@@ -8,6 +8,7 @@ import carousel.itest.simulator.SimulatedSatellites;
 import carousel.itest.simulator.SimulatedSingletons;
 import carousel.itest.simulator.Simulation;
 import carousel.itest.simulator.VoteCounter;
+import carousel.itest.simulator.check.Miss;
 import carousel.itest.simulator.check.Violation;
 import carousel.itest.simulator.failover.FailoverChecker;
 import carousel.itest.simulator.failover.Probe;
@@ -53,6 +54,7 @@ public final class Experiment {
     private @Nullable SimulatedSatellites satellites;
     private @Nullable SimulatedSingletons singletons;
     private @Nullable Probe probe;
+    private @Nullable FailoverChecker failover;
     private long faultyMillis;
     private long convergenceMillis;
 
@@ -72,7 +74,7 @@ public final class Experiment {
         LinkLayer layer = plan.linkLayer();
         if (layer != null) {
             simulation.useLinkLayer(layer, counters);
-            FailoverChecker.attach(simulation, layer, plan.nodes().get(0));
+            failover = FailoverChecker.attach(simulation, layer, plan.nodes().get(0));
         } else if (plan.mixedFaults()) {
             simulation.countVotes(counters);
         }
@@ -144,8 +146,27 @@ public final class Experiment {
         return convergenceMillis;
     }
 
-    /** Runs it to its end; throws an AssertionError when a property does not hold. */
+    /** Returns the longest stall of a healthy majority so far. Only runs with the link layer measure it. */
+    public long longestStallMillis() {
+        return failover == null ? 0 : failover.longestStallMillis();
+    }
+
+    /** Returns the plan. */
+    public Plan plan() {
+        return plan;
+    }
+
+    /** Runs the experiment. Throws a violation immediately, and otherwise the first miss when the run has ended. */
     public void run() {
+        runAllowingMisses();
+        List<Miss> misses = simulation.misses.list();
+        if (!misses.isEmpty()) {
+            throw new Violation(misses.get(0).report());
+        }
+    }
+
+    /** Runs the experiment, and throws only violations. The misses are then in {@link Simulation#misses}. */
+    public void runAllowingMisses() {
         faultyMillis = plan.mixedFaults() && plan.linkLayer() == null
                 ? Math.max(plan.durationMillis() / 2, plan.durationMillis() - FAULTLESS_MILLIS)
                 : plan.durationMillis();

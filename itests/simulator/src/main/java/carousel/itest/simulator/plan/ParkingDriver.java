@@ -22,6 +22,8 @@ final class ParkingDriver {
 
     private static final int MESSAGES = 16;
     private static final int MARGIN_MILLIS = 3;
+    /** A token that takes this long is not merely late. */
+    private static final int TOKEN_TIMEOUT_MILLIS = 10_000;
 
     private final Simulation simulation;
     private final Parking parking;
@@ -75,11 +77,20 @@ final class ParkingDriver {
         for (int i = 0; i < MESSAGES; i++) {
             SimulatedNode sender = senders.get(random.nextInt(senders.size()));
             sender.send(SimulatedNode.MIN_MESSAGE_BYTES);
-            simulation.runUntil(
-                    "E-26: node " + Integer.toUnsignedString(sender.id()) + " gets the token for its message",
-                    rotationMillis + MARGIN_MILLIS,
-                    () -> sender.undelivered() == 0);
+            awaitToken(sender, rotationMillis + MARGIN_MILLIS);
             simulation.runMillis(random.nextLong(3 * rotationMillis));
+        }
+    }
+
+    private void awaitToken(SimulatedNode sender, long limitMillis) {
+        String node = "E-26: node " + Integer.toUnsignedString(sender.id());
+        long deadlineNanos = simulation.nowNanos() + limitMillis * 1_000_000;
+        simulation.runUntil(
+                node + " gets the token for its message", TOKEN_TIMEOUT_MILLIS, () -> sender.undelivered() == 0);
+        long lateNanos = simulation.nowNanos() - deadlineNanos;
+        if (lateNanos > 0) {
+            simulation.misses.add(
+                    node + " waited more than " + limitMillis + " ms for the token", 1 + lateNanos / 1_000_000);
         }
     }
 

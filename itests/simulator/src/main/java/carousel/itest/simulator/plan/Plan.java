@@ -7,6 +7,7 @@ import carousel.itest.simulator.failover.Probe;
 import carousel.totem.internal.SequenceStart;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
@@ -105,6 +106,24 @@ public record Plan(
                 random.nextBoolean(),
                 netMtuBytes,
                 nodeId);
+    }
+
+    /** Returns the same plan with daemons in place of all nodes. It must have the link layer. */
+    public Plan withCorosyncTiming() {
+        LinkLayer daemons = Objects.requireNonNull(linkLayer).withOnlyDaemons();
+        return new Plan(
+                nodes,
+                durationMillis,
+                messagesPerSecond,
+                minBytes,
+                maxBytes,
+                delay,
+                steps,
+                mixedFaults,
+                start,
+                daemons,
+                probe,
+                parking);
     }
 
     /** A healthy cluster with light traffic. */

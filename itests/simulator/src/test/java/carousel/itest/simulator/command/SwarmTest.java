@@ -3,8 +3,16 @@ package carousel.itest.simulator.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.itest.simulator.check.Miss;
+import carousel.itest.simulator.plan.Experiment;
+import carousel.itest.simulator.plan.Plan;
+import carousel.itest.simulator.plan.PlanFormatException;
+import carousel.itest.simulator.plan.PlanReader;
+import carousel.totem.internal.TotemComponent;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +21,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -69,5 +78,28 @@ class SwarmTest {
         ProgramRun run = ProgramRun.of("--no-faults", "--nodes", "64", "--minutes", "0.2");
         assertEquals(0, run.status(), run.toString());
         assertTrue(run.out().contains("of 64 members"), run.toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, true, RARE, true", "3, true, RARE, false", "1, false, RARE, false", "1, true, FORBIDDEN, false"})
+    void allowsOnlyRareMissesAndPrintsTheirSize(int seeds, boolean allowsMisses, Miss.Kind kind, boolean passes)
+            throws PlanFormatException, InterruptedException {
+        Plan plan = PlanReader.read(List.of("links 1", "traffic none", "seconds 5"), 0, 0);
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text);
+        SwarmRun swarm = new SwarmRun(
+                seed -> {
+                    Experiment experiment = new Experiment(plan, seed, new TotemComponent());
+                    experiment.simulation().misses.add(kind, "V-2: an overlap", 60);
+                    return Outcome.of(experiment, seed);
+                },
+                1,
+                seeds,
+                allowsMisses,
+                out,
+                false);
+        swarm.run(1);
+        assertEquals(passes, swarm.printSummary(out, 1), text::toString);
+        assertTrue(text.toString().contains("seed 1: V-2: an overlap (60 ms late)"), text::toString);
     }
 }

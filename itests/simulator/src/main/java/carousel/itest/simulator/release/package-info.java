@@ -1,0 +1,5 @@
+/** Decides whether the results of the simulations allow a release. */
+@NullMarked
+package carousel.itest.simulator.release;
+
+import org.jspecify.annotations.NullMarked;
