@@ -14,7 +14,7 @@ dependencies, and runs only that module's tests. CLASS selects among them, and m
   --all      also the other integration tests, such as mixed rings and packages on hosts with systemd
   --slice N  as --all, and also slice N (1 to 15) of the long tests; CI runs this
   --soak     as --all, and also all long tests: 1,000 satellites, 100 bundle swaps, and further variants of the
-             tests of rings, reloads, links and load balancers; then "./carousel explore" for an hour
+             tests of rings, reloads, links and load balancers; then the release criterion and "./carousel explore"
   --mutations
              checks with PIT that the tests of the safety rules notice changes to the code; the areas are lease,
              singletons, raft and changes (default: all)
@@ -56,7 +56,10 @@ test_all() {
     done
     unlock_build
     tell_slowest "$tests_begin"
-    [ "$scope" != --soak ] || "$root/carousel" explore --minutes 60
+    if [ "$scope" = --soak ]; then
+        "$root/carousel" simulate --release "$("$root/cnf/build-version")"
+        "$root/carousel" explore --minutes 50 --skip links
+    fi
     echo "all tests passed"
     tell_skipped "$tests_begin"
 }

@@ -17,6 +17,7 @@ from targets import JUNIT_CONSOLE, ROOT, Deployment, Simulator
 MAX_TURN_SECONDS = 180
 # The first batches include the JVM's start, and seeds differ in cost, so a batch grows only by this factor.
 MAX_GROWTH = 10
+FAILED_STATUS = 1
 CANNOT_RUN_STATUS = 77
 # The time that a process gets to remove its containers and namespaces.
 STOP_SECONDS = 120
@@ -30,6 +31,7 @@ class Progress:
     seeds_per_second: float = 0
     last_batch: int = 0
     failures: list[str] = field(default_factory=list)
+    misses: list[str] = field(default_factory=list)
     skip_reason: str = ""
 
 
@@ -104,17 +106,21 @@ class Explorer:
         log = self._logs / f"{simulator.name}-{first}.log"
         command = [*java, *simulator.java_arguments(first, count)]
         status, seconds = self._run(command, ROOT / simulator.module, log, MAX_TURN_SECONDS)
-        verdict = simulator.verdict(log.read_text(errors="replace"))
+        is_interrupted = self.interrupted.is_set() and status not in (0, FAILED_STATUS)
+        verdict = simulator.verdict(log.read_text(errors="replace"), is_interrupted)
         with self._lock:
             progress = self.progress.setdefault(simulator.name, Progress(first))
             progress.seconds += seconds
-            if status != 0 and self.interrupted.is_set():
-                return seconds  # The seed that was running has not failed.
             progress.seeds += verdict.seeds
             progress.seeds_per_second = verdict.seeds / seconds
-            problem = "hangs" if status is None else "failed"
+            problem = "hangs" if status is None and not is_interrupted else "failed"
+            for miss in verdict.misses:
+                progress.misses.append(f"{simulator.name}: {miss}")
+                print(progress.misses[-1], flush=True)
             for seed in verdict.failed:
                 self._fail(simulator.name, f"seed {seed} {problem}", simulator.repeat(seed), log)
+            if is_interrupted:
+                return seconds
             # A process that passes without a seed has tested nothing.
             if not verdict.seeds or (status != 0 and not verdict.failed):
                 repeat = f"./carousel explore {simulator.name} --seed {first} --seeds {count}"
@@ -137,7 +143,11 @@ class Explorer:
         elif status == 0:
             progress.seeds = 1
             print(f"{deployment.name}: seed {self._first_seed} passed in {progress.seconds:.0f} s", flush=True)
-        elif not self.interrupted.is_set():
+        elif self.interrupted.is_set():
+            # The scripts have one status for a failure and for an interruption, and stop at their first failure.
+            last_line = "".join(log.read_text(errors="replace").splitlines()[-1:])
+            progress.skip_reason = f"interrupted; {log} ends with: {last_line}"
+        else:
             progress.seeds = 1
             problem = "hangs" if status is None else "failed"
             self._fail(deployment.name, f"seed {self._first_seed} {problem}", "sudo " + shlex.join(command), log)
@@ -157,6 +167,8 @@ class Explorer:
                 return process.wait(0.2), time.monotonic() - begin
             except subprocess.TimeoutExpired:
                 continue
+        if process.poll() is not None:
+            return process.returncode, time.monotonic() - begin
         process.terminate()
         try:
             process.wait(STOP_SECONDS)
@@ -165,11 +177,12 @@ class Explorer:
         return None, time.monotonic() - begin
 
     def summary(self) -> str:
-        lines = [f"{'Target':12} {'Seeds':>9} {'Failed':>7} {'Seconds':>8}"]
+        lines = [f"{'Target':12} {'Seeds':>9} {'Failed':>7} {'Missed':>7} {'Seconds':>8}"]
         for name, each in self.progress.items():
-            lines.append(f"{name:12} {each.seeds:9} {len(each.failures):7} {each.seconds:8.0f}  {each.skip_reason}")
-        failures = [failure for each in self.progress.values() for failure in each.failures]
-        return "\n".join([*map(str.rstrip, lines), *failures])
+            counts = f"{each.seeds:9} {len(each.failures):7} {len(each.misses):7}"
+            lines.append(f"{name:12} {counts} {each.seconds:8.0f}  {each.skip_reason}")
+        findings = [finding for each in self.progress.values() for finding in (*each.misses, *each.failures)]
+        return "\n".join([*map(str.rstrip, lines), *findings])
 
     def has_failure(self) -> bool:
         return any(each.failures for each in self.progress.values())

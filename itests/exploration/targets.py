@@ -3,7 +3,7 @@
 import re
 import shlex
 from collections import Counter
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -16,6 +16,8 @@ class Verdict:
 
     seeds: int
     failed: list[int]
+    # The descriptions of the seeds with a miss that the release criterion allows if it is rare.
+    misses: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True)
@@ -36,10 +38,11 @@ class RingSimulator:
     def repeat(self, seed: int) -> str:
         return shlex.join(["./carousel", "simulate", "--seed", str(seed), *self.options])
 
-    def verdict(self, output: str) -> Verdict:
+    def verdict(self, output: str, is_interrupted: bool = False) -> Verdict:
         failed = sorted(int(seed) for seed in re.findall(r"^seed (\d+): ", output, re.MULTILINE))
         summary = re.search(r"^([\d,]+) seeds from ", output, re.MULTILINE)
-        return Verdict(int(summary[1].replace(",", "")) if summary else len(failed), failed)
+        misses = re.findall(r"^miss in seed .*", output, re.MULTILINE)
+        return Verdict(int(summary[1].replace(",", "")) if summary else len(failed) + len(misses), failed, misses)
 
 
 @dataclass(frozen=True)
@@ -62,11 +65,14 @@ class SeededTests:
     def repeat(self, seed: int) -> str:
         return f"./carousel explore {self.name} --seed {seed}"
 
-    def verdict(self, output: str) -> Verdict:
+    def verdict(self, output: str, is_interrupted: bool = False) -> Verdict:
         begun, passed = (
             Counter(int(seed) for seed in re.findall(rf"^{word} seed (\d+)$", output, re.MULTILINE))
             for word in ("running", "passed")
         )
+        events = re.findall(r"^(running|passed) seed (\d+)$", output, re.MULTILINE)
+        if is_interrupted and events and events[-1][0] == "running":
+            begun -= Counter([int(events[-1][1])])  # That seed has neither passed nor failed.
         return Verdict(len(begun), sorted(begun - passed))
 
 

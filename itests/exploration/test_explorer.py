@@ -3,6 +3,7 @@
 import contextlib
 import io
 import re
+import signal
 import subprocess
 import sys
 import tempfile
@@ -69,6 +70,23 @@ class ExplorerTest(unittest.TestCase):
         self.explorer.interrupted.set()
         self.explorer.run_batch(seeded("a"), program("threading.Event().wait()"), 100, 1)
         self.assertFalse(self.explorer.has_failure())
+
+    def interrupt_after(self, simulator, output):
+        previous = signal.signal(signal.SIGUSR1, lambda *_: self.explorer.interrupted.set())
+        self.addCleanup(signal.signal, signal.SIGUSR1, previous)
+        script = 'echo "$0"; kill -USR1 $PPID; exec sleep 1000'
+        self.explorer.run_batch(simulator, ["sh", "-c", script, output], 100, 50)
+        return self.explorer.summary()
+
+    def test_an_interrupted_swarm_reports_its_failures_and_misses(self):
+        output = "seed 101: V-1: two sides\nmiss in seed 102: W-5: a stall (60 ms late)"
+        summary = self.interrupt_after(RingSimulator("links", "", 1, 1), output)
+        self.assertEqual(["101"], re.findall(r"seed (\d+) failed", summary))
+        self.assertIn("links: miss in seed 102: W-5: a stall (60 ms late)", summary)
+
+    def test_interrupted_tests_report_the_failed_seed_but_not_the_running_one(self):
+        output = "running seed 100\nrunning seed 100\npassed seed 100\nrunning seed 101"
+        self.assertEqual(["100"], re.findall(r"seed (\d+) failed", self.interrupt_after(seeded("a"), output)))
 
     def test_tells_a_failed_deployment_from_one_that_cannot_run(self):
         for name, script in (("good", "true"), ("bad", "false"), ("absent", "echo no containers; exit 77")):
