@@ -1,6 +1,8 @@
 package carousel.api.cpg;
 
+import carousel.api.totem.RingId;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -98,5 +100,14 @@ public interface Cpg {
      */
     default CompletableFuture<List<GroupMember>> members(String group) {
         return members(GroupName.of(group));
+    }
+
+    /**
+     * Returns the ring members that are known to have neither maintenance modes nor a stored fencing token, so that no
+     * member of {@link InternalGroup#SUPERVISORS} needs to wait for them. Corosync daemons are among them. The result
+     * is empty unless this is the last ring whose synchronisation has completed.
+     */
+    default Set<Integer> nodesWithoutSupervisorState(RingId ring) {
+        return Set.of();
     }
 }

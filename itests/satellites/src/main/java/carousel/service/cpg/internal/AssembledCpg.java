@@ -10,7 +10,9 @@ import carousel.api.cpg.JoinRequest;
 import carousel.api.cpg.RingListener;
 import carousel.api.loop.EventLoop;
 import carousel.api.service.ClusterService;
+import carousel.api.totem.RingId;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -69,5 +71,10 @@ public final class AssembledCpg implements Cpg {
     @Override
     public CompletableFuture<List<GroupMember>> members(GroupName group) {
         return service.members(group);
+    }
+
+    @Override
+    public Set<Integer> nodesWithoutSupervisorState(RingId ring) {
+        return service.nodesWithoutSupervisorState(ring);
     }
 }

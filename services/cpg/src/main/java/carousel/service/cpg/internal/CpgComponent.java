@@ -13,10 +13,13 @@ import carousel.api.loop.EventLoop;
 import carousel.api.os.SharedMemory;
 import carousel.api.process.ThreadPools;
 import carousel.api.service.ClusterService;
+import carousel.api.totem.RingId;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -58,6 +61,10 @@ public final class CpgComponent implements Cpg {
 
     @Activate
     public CpgComponent(BundleContext bundle) {
+        String state = bundle.getProperty("carousel.state");
+        if (state != null) {
+            service.findSupervisorState(Path.of(state));
+        }
         registration = bundle.registerService(ClusterService.class, service, null);
     }
 
@@ -109,6 +116,11 @@ public final class CpgComponent implements Cpg {
     @Override
     public CompletableFuture<List<GroupMember>> members(GroupName group) {
         return service.members(group);
+    }
+
+    @Override
+    public Set<Integer> nodesWithoutSupervisorState(RingId ring) {
+        return service.nodesWithoutSupervisorState(ring);
     }
 
     @Reference(policy = ReferencePolicy.DYNAMIC, cardinality = ReferenceCardinality.OPTIONAL)

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Carousel sets bit 0 of the down list's padding at 20 to declare that it reserves process ids for its services (see
- * {@link Participants}). A daemon sends zeros there and does not read them.
+ * {@link Participants}), and bit 1 to declare that it has no state of a supervisor. A daemon sends
+ * zeros there and does not read them.
  */
 final class CpgMessages {
     static final int SERVICE_ID = CpgWireFormat.SERVICE_ID;
@@ -64,6 +65,7 @@ final class CpgMessages {
     private static final int DOWNLIST_OLD_MEMBERS = 16;
     private static final int DOWNLIST_FLAGS = 20;
     private static final int RESERVES_PROCESS_IDS = 1;
+    private static final int NO_SUPERVISOR_STATE = 2;
     private static final int DOWNLIST_LEFT = 24;
     private static final int DOWNLIST_IDS = 32;
     private static final int DOWNLIST_LENGTH = 1568;
@@ -127,8 +129,9 @@ final class CpgMessages {
         return message;
     }
 
-    static ByteBuffer withReservedProcessIds(ByteBuffer downList) {
-        return downList.putInt(DOWNLIST_FLAGS, RESERVES_PROCESS_IDS);
+    static ByteBuffer withFlags(ByteBuffer downList, boolean mayHaveSupervisorState) {
+        return downList.putInt(
+                DOWNLIST_FLAGS, RESERVES_PROCESS_IDS | (mayHaveSupervisorState ? 0 : NO_SUPERVISOR_STATE));
     }
 
     /** Returns a reusable header for {@link #putMcast}. */
@@ -315,6 +318,12 @@ final class CpgMessages {
 
     static boolean reservesProcessIds(ByteBuffer downList) {
         return (downList.getInt(downList.position() + DOWNLIST_FLAGS) & RESERVES_PROCESS_IDS) != 0;
+    }
+
+    /** Returns false for a daemon, and true for release 0.5.0, which does not declare it. */
+    static boolean mayHaveSupervisorState(ByteBuffer downList) {
+        return reservesProcessIds(downList)
+                && (downList.getInt(downList.position() + DOWNLIST_FLAGS) & NO_SUPERVISOR_STATE) == 0;
     }
 
     static int joinListEntries(ByteBuffer message) {

@@ -8,6 +8,7 @@ import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
+import carousel.api.cpg.InternalGroup;
 import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.JoinRequest;
 import carousel.api.cpg.RingListener;
@@ -17,8 +18,11 @@ import carousel.api.service.ServiceContext;
 import carousel.api.totem.RingId;
 import carousel.service.cpg.internal.datagram.DatagramRouter;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -58,6 +62,7 @@ final class CpgService implements ClusterService {
     private volatile @Nullable ServiceContext context;
 
     private volatile int nodeId;
+    private volatile boolean mayHaveSupervisorState;
 
     private final List<RingTracker> ringTrackers = new CopyOnWriteArrayList<>();
 
@@ -108,10 +113,29 @@ final class CpgService implements ClusterService {
             int processId = processIds.choose(request, listener instanceof InternalGroupListener);
             processIds.requireAbsent(request.group(), processId);
             session = new Session(this, request, processId, listener, executor);
+            if (listener instanceof InternalGroupListener
+                    && session.group().equals(InternalGroup.SUPERVISORS.groupName())) {
+                mayHaveSupervisorState = true;
+            }
             sessions.add(session);
         }
         wake();
         return session;
+    }
+
+    /** Checks whether an earlier supervisor has left its files. Blocks on the disk. Call it before attaching. */
+    void findSupervisorState(Path stateDirectory) {
+        // A directory that cannot be read is no evidence of their absence.
+        mayHaveSupervisorState = !Files.notExists(stateDirectory.resolve("sam/.maintenance"))
+                || !Files.notExists(stateDirectory.resolve("sam/.fencing-token"));
+    }
+
+    boolean mayHaveSupervisorState() {
+        return mayHaveSupervisorState;
+    }
+
+    Set<Integer> nodesWithoutSupervisorState(RingId ring) {
+        return groups.participants().nodesWithoutSupervisorState(ring);
     }
 
     /** Makes a closed session leave its group. */

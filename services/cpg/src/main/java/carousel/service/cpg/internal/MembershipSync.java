@@ -45,6 +45,8 @@ final class MembershipSync {
     private final Map<GroupName, ListedMembers> joinLists = new TreeMap<>();
     /** The nodes that declared in this synchronisation that they reserve process ids for their own services. */
     private final Set<Integer> reserving = new TreeSet<>();
+    /** The nodes that declared in this synchronisation that they have no state of a supervisor. */
+    private final Set<Integer> stateless = new TreeSet<>();
 
     private boolean downListSent;
     /** The join lists of this node and its satellites that have not been sent yet. */
@@ -92,7 +94,9 @@ final class MembershipSync {
     boolean process(ServiceContext context) {
         if (!downListSent) {
             downListSent = context.multicast(
-                    CpgMessages.withReservedProcessIds(CpgMessages.downList(activated.size(), left)), EMPTY);
+                    CpgMessages.withFlags(
+                            CpgMessages.downList(activated.size(), left), service.mayHaveSupervisorState()),
+                    EMPTY);
             if (!downListSent) {
                 return false;
             }
@@ -123,12 +127,15 @@ final class MembershipSync {
     }
 
     /**
-     * Records whether the sender of a down list reserves process ids for its own services. The lost nodes in the list
-     * are ignored, because each node determines them itself (totem-protocol 13).
+     * Records what the sender of a down list declares about itself. The lost nodes in the list are ignored, because
+     * each node determines them itself (totem-protocol 13).
      */
     void downListReceived(int node, ByteBuffer message) {
         if (CpgMessages.reservesProcessIds(message)) {
             reserving.add(node);
+        }
+        if (!CpgMessages.mayHaveSupervisorState(message)) {
+            stateless.add(node);
         }
     }
 
@@ -155,6 +162,7 @@ final class MembershipSync {
     void abort() {
         joinLists.clear();
         reserving.clear();
+        stateless.clear();
         downListSent = false;
     }
 
@@ -164,6 +172,7 @@ final class MembershipSync {
         // lists, and does not need them because its parent filters the messages for it.
         List<Integer> classified = members.contains(service.nodeId()) ? members : List.of();
         groups.participants().ringActivated(classified, reserving);
+        groups.participants().setNodesWithoutSupervisorState(ring, stateless);
         service.datagrams().ringActivated(members);
         groups.forEach(this::dropLostNodes);
         groups.forEach(this::dropUnlistedProcesses);

@@ -71,6 +71,11 @@ final class ParticipantView {
                 .map(member -> withReason(member, all.joined(), Reason.NODEUP))
                 .toList();
         announced = now;
+        if (group == InternalGroup.SUPERVISORS) {
+            for (GroupMember member : now) {
+                participants.supervisorSeen(member.nodeId());
+            }
+        }
         InternalGroupChange change =
                 new InternalGroupChange(new GroupChange(all.group(), now, left, joined), all, false);
         if (change.changesParticipants()) {

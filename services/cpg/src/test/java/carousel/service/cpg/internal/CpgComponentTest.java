@@ -4,16 +4,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.GroupListener;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceRegistration;
@@ -22,6 +29,7 @@ import org.osgi.framework.ServiceRegistration;
 class CpgComponentTest {
     private final FakeRing ring = new FakeRing();
     private final List<FakeRing.Node> nodes = new ArrayList<>();
+    private @Nullable Path state;
     private final CpgComponent component = new CpgComponent(bundle());
 
     /** A framework that puts the registered service into a node, and takes it out again. */
@@ -33,6 +41,9 @@ class CpgComponentTest {
                 });
         return (BundleContext) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {BundleContext.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("getProperty")) {
+                        return state == null ? null : state.toString();
+                    }
                     if (arguments[1] instanceof CpgService service) {
                         nodes.add(ring.node(1, service));
                     }
@@ -116,5 +127,18 @@ class CpgComponentTest {
         ring.run();
         component.deactivate();
         assertEquals("The cpg service of this node stopped.", ended.get(10, TimeUnit.SECONDS));
+    }
+
+    @ParameterizedTest
+    @CsvSource({".maintenance, true", ".fencing-token, true", ".singletons, false"})
+    void findsTheStateOfAnEarlierSupervisor(String file, boolean isState, @TempDir Path directory) throws IOException {
+        Files.createFile(Files.createDirectory(directory.resolve("sam")).resolve(file));
+        state = directory;
+        CpgComponent restarted = new CpgComponent(bundle());
+        FakeRing.Node node = nodes.get(nodes.size() - 1);
+        node.service.attach(node);
+        ring.form(node);
+
+        assertEquals(isState ? Set.of() : Set.of(1), restarted.nodesWithoutSupervisorState(node.service.ring()));
     }
 }

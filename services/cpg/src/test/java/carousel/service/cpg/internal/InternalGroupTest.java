@@ -17,10 +17,12 @@ import carousel.api.cpg.InternalGroup;
 import carousel.api.cpg.InternalGroupChange;
 import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.JoinRequest;
+import carousel.api.totem.RingId;
 import carousel.service.cpg.internal.FakeRing.Software;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -236,5 +238,35 @@ class InternalGroupTest {
         assertEquals(
                 List.of(false, true, true),
                 results.stream().map(CompletableFuture::isDone).toList());
+    }
+
+    private Set<Integer> stateless() {
+        return one.service.nodesWithoutSupervisorState(one.service.ring());
+    }
+
+    @Test
+    void nodeMayHaveStateOnceItsSupervisorHasJoined() {
+        String name = InternalGroup.SUPERVISORS.groupName();
+        begin(CONSOLE);
+        send(one.join(name, new RecordingListener()), "an observer");
+        assertEquals(Set.of(1, 2), stateless());
+
+        CpgSession supervisor = two.join(name, new Service());
+        ring.run();
+        supervisor.close();
+        ring.run();
+        assertEquals(Set.of(1), stateless());
+
+        RingId earlier = one.service.ring();
+        ring.form(one, two);
+        assertEquals(Set.of(1), stateless());
+        assertEquals(Set.of(), one.service.nodesWithoutSupervisorState(earlier));
+    }
+
+    @Test
+    void daemonHasNoSupervisorStateButRelease050MayHave() {
+        assertFalse(CpgMessages.mayHaveSupervisorState(CpgMessages.downList(1, List.of())));
+        assertTrue(CpgMessages.mayHaveSupervisorState(
+                CpgMessages.downList(1, List.of()).putInt(20, 1)));
     }
 }
