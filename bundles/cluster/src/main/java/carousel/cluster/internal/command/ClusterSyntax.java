@@ -51,7 +51,8 @@ final class ClusterSyntax {
               cluster move SINGLETON [NODE] [--clear] [--json]
                   Move a singleton to NODE, which becomes its preferred node.
               cluster disable|enable SINGLETON [--json]
-                  Stop a singleton on all nodes, or let it run again.
+                  Stop a singleton on all nodes, or let it run again. "enable --force" also starts one that
+                  waits for the maintenance modes of a node whose supervisor does not respond.
               cluster freeze|unfreeze SINGLETON [--json]
                   Neither restart nor move a singleton, or supervise it again.
               cluster adopt [ADDRESS] [TOKEN]

@@ -138,6 +138,9 @@ final class MaintenanceChanges {
             madeNanos = loop.nanoTime();
             allowedMillis = EFFECT_TIMEOUT_MILLIS + longestRestartMillis(view);
             timeout.start(TimeUnit.MILLISECONDS.toNanos(EFFECT_TIMEOUT_MILLIS));
+            if (request.action() == MaintenanceRequest.Action.ENABLE && request.isForced()) {
+                placement.overrideUnknownModes(request.singleton());
+            }
             setting = placement.setMode(mode, MaintenanceRules.valueOf(request));
         }
 

@@ -1,12 +1,16 @@
 package carousel.service.sam.internal.singleton;
 
 import carousel.api.loop.EventLoop;
-import carousel.api.loop.LoopTimer;
+import carousel.api.totem.RingId;
 import carousel.common.log.Futures;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Kind;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Mode;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Setting;
 import carousel.service.sam.internal.singleton.PlacementReport.Modes;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -17,14 +21,12 @@ import org.slf4j.LoggerFactory;
  * This node's copy of the maintenance modes. It stores each change, and tracks whether the copy is current. Use only on
  * the placement's event loop.
  *
- * <p>A change is complete when all members of a quorate ring have stored it. A node that was away is therefore current
- * once it has the reports of all members of its own quorate ring, of a majority of the nodes, or of a current node.
+ * <p>A change is complete when all members of a quorate ring have stored it. Any later quorate ring contains one of
+ * them. A node that was away is therefore current once no member of its quorate ring can know more than it does. No
+ * timeout replaces that evidence.
  */
 public final class MaintenanceReplica {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
-
-    /** How long a node waits for those reports. The other ring members may be Corosync daemons, which send none. */
-    static final long CATCH_UP_MILLIS = 20_000;
 
     private static final long STORE_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -38,7 +40,11 @@ public final class MaintenanceReplica {
     private final EventLoop loop;
     private final FencingTokens tokens;
     private final Store store;
-    private final LoopTimer catchUp;
+
+    /** The singletons that an administrator has allowed to start during the present wait. */
+    private final Set<String> overridden = new HashSet<>();
+
+    private Set<Integer> awaitedIds = Set.of();
     private Runnable changed = () -> {};
     private MaintenanceModes modes;
     private MaintenanceModes stored;
@@ -54,13 +60,9 @@ public final class MaintenanceReplica {
         this.stored = stored;
         modes = stored;
         tokens.observe(stored.highestRevision());
-        catchUp = loop.newTimer(() -> {
-            isCurrent = true;
-            changed.run();
-        });
     }
 
-    /** Sets the action that runs when a write has ended, or the wait for reports has. */
+    /** Sets the action that runs when a write has ended. */
     void onChange(Runnable action) {
         changed = action;
     }
@@ -73,9 +75,29 @@ public final class MaintenanceReplica {
         return isCurrent;
     }
 
+    /** Returns why this copy is not good enough to start a singleton, or an empty string. */
+    String reasonToWait(String name, PlacementView view) {
+        if (isCurrent
+                || view.modesOfThisRing().values().stream()
+                        .anyMatch(each -> each.overridden().contains(name))) {
+            return "";
+        }
+        return "It may be disabled or frozen, so this node waits for the maintenance modes of "
+                + view.settings().names().list(awaitedIds)
+                + ". Start the bundle carousel.service.sam there, or run \"carousel cluster enable " + name
+                + " --force\" to start it anyway.";
+    }
+
+    /** Lets a singleton start although this copy is not current, until this node may have missed further changes. */
+    void override(String name) {
+        if (!isCurrent && overridden.add(name)) {
+            LOG.warn("Singleton {} may start without the other nodes' maintenance modes, because of --force.", name);
+        }
+    }
+
     /** Returns this node's part of its report. */
-    Modes report(boolean isDelaying) {
-        return new Modes(modes, modes.equals(stored), isCurrent, isDelaying);
+    Modes report(RingId ring, boolean isDelaying) {
+        return new Modes(modes, modes.equals(stored), isCurrent, isDelaying, ring.sequence(), Set.copyOf(overridden));
     }
 
     /** Changes a mode on this node. The tokens must not be exhausted. */
@@ -135,21 +157,24 @@ public final class MaintenanceReplica {
     /** Records that other nodes may have changed the modes without this one. */
     void mayHaveMissedChanges() {
         isCurrent = false;
-        catchUp.cancel();
+        overridden.clear();
     }
 
-    /** Checks whether the copy has become current. Call it only while this node is quorate and in the group. */
-    void catchUp(PlacementView view) {
+    /**
+     * Checks whether the copy has become current. Call it only while this node is quorate and in the group.
+     *
+     * @param statelessIds the ring members that cannot know any mode
+     */
+    void catchUp(PlacementView view, Set<Integer> statelessIds) {
         if (isCurrent) {
             return;
         }
-        isCurrent = view.reports().keySet().containsAll(view.quorum().members())
-                || 2 * view.reports().size() > view.settings().nodeIds().size()
-                || view.hasCurrentPeer();
-        if (isCurrent) {
-            catchUp.cancel();
-        } else if (!catchUp.isRunning()) {
-            catchUp.start(TimeUnit.MILLISECONDS.toNanos(CATCH_UP_MILLIS));
-        }
+        Map<Integer, Modes> reported = view.modesOfThisRing();
+        awaitedIds = new TreeSet<>(view.quorum().members());
+        awaitedIds.removeAll(statelessIds);
+        awaitedIds.removeAll(reported.keySet());
+        awaitedIds.remove(view.settings().nodeId());
+        isCurrent =
+                awaitedIds.isEmpty() || view.settings().overlapsEveryQuorum(reported.keySet()) || view.hasCurrentPeer();
     }
 }

@@ -7,6 +7,7 @@ import carousel.api.loop.LoopTimer;
 import carousel.api.quorum.QuorumState;
 import carousel.api.totem.FailoverTimes.Guarantee;
 import carousel.api.totem.Lease;
+import carousel.api.totem.RingId;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Kind;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Mode;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Setting;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -95,6 +97,7 @@ final class Placement {
     private Lease lease = Lease.NOT_REQUIRED;
     private Set<Integer> members = Set.of();
     private Map<String, Resources> resources = Map.of();
+    private Function<RingId, Set<Integer>> statelessNodes = ring -> Set.of();
     private @Nullable PlacementReport sent;
     private boolean isLeaving;
     private boolean isNodeStopping;
@@ -138,6 +141,11 @@ final class Placement {
         }
     }
 
+    /** Sets the source of the ring members that cannot know any maintenance mode. */
+    void setStatelessNodes(Function<RingId, Set<Integer>> source) {
+        statelessNodes = source;
+    }
+
     /** Applies a change of the quorum or of the lease, if there is one. */
     void checkQuorum() {
         if (readQuorum()) {
@@ -167,7 +175,10 @@ final class Placement {
         boolean isChanged = !nextQuorum.equals(quorum)
                 || !nextLease.times().equals(lease.times())
                 || InstanceLease.hasGap(lease, nextLease);
-        if (InstanceLease.hasGap(lease, nextLease)) {
+        // Without a lease, a node does not notice that the others have had a quorate ring of their own.
+        boolean mayHaveMissedRing =
+                !nextQuorum.ring().equals(quorum.ring()) && !(lease.isRequired() && nextLease.isRequired());
+        if (InstanceLease.hasGap(lease, nextLease) || mayHaveMissedRing) {
             maintenance.mayHaveMissedChanges();
         }
         quorum = nextQuorum;
@@ -298,12 +309,17 @@ final class Placement {
         return setting;
     }
 
+    /** Lets a singleton start without the modes of the silent ring members. It takes effect with {@link #setMode}. */
+    void overrideUnknownModes(String name) {
+        maintenance.override(name);
+    }
+
     // ---- decisions
 
     private void update() {
         readQuorum();
         if (isConnected()) {
-            maintenance.catchUp(view());
+            maintenance.catchUp(view(), statelessNodes.apply(quorum.ring()));
         }
         Map<String, Entry> entries = new TreeMap<>();
         Map<String, Progress> progress = new TreeMap<>();
@@ -318,7 +334,7 @@ final class Placement {
                 isLeaving,
                 entries,
                 acknowledgements(),
-                maintenance.report(takeoverDelay.awaitedNode().isPresent()),
+                maintenance.report(quorum.ring(), takeoverDelay.awaitedNode().isPresent()),
                 progress,
                 resources);
         if (!members.isEmpty() && !report.equals(sent)) {
@@ -442,7 +458,7 @@ final class Placement {
         return tokens.isExhausted() ? FencingTokens.EXHAUSTED : "";
     }
 
-    /** Returns an obstacle that ends without an administrator, or an empty string. */
+    /** Returns an obstacle that usually ends without an administrator, or an empty string. */
     private String passingObstacle(String name) {
         for (int member : members) {
             if (!reports.containsKey(member)) {
@@ -455,7 +471,7 @@ final class Placement {
         }
         return awaitedNode(name)
                 .map(nodeId -> view().describe(nodeId) + " is absent, and may still run it.")
-                .orElse(maintenance.isCurrent() ? "" : "This node waits for the other nodes' maintenance modes.");
+                .orElseGet(() -> maintenance.reasonToWait(name, view()));
     }
 
     Optional<Integer> awaitedNode(String name) {

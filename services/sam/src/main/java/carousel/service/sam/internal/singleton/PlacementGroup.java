@@ -51,6 +51,7 @@ final class PlacementGroup {
         // The instances must be stopping before the other members see this node leave and start their delay.
         left();
         session.close();
+        placement.setStatelessNodes(next == null ? ring -> Set.of() : next::nodesWithoutSupervisorState);
         if (next != null) {
             session.join(listener -> next.join(InternalGroup.SUPERVISORS.groupName(), listener, loop::tryExecute));
         }

@@ -48,8 +48,30 @@ record PlacementReport(
      * @param isStored whether this copy is on the sender's disk
      * @param isCurrent whether it contains all completed changes (see {@link MaintenanceReplica})
      * @param isDelaying whether the sender acknowledges no claim, because its takeover delay is running
+     * @param ringSequence the ring in which the sender made the report; 0 in a report of release 0.5.0
+     * @param overridden the singletons that an administrator has allowed to start without a current copy
      */
-    record Modes(MaintenanceModes modes, boolean isStored, boolean isCurrent, boolean isDelaying) {}
+    record Modes(
+            MaintenanceModes modes,
+            boolean isStored,
+            boolean isCurrent,
+            boolean isDelaying,
+            long ringSequence,
+            Set<String> overridden) {
+        /** Creates the part of a report of release 0.5.0. */
+        Modes(MaintenanceModes modes, boolean isStored, boolean isCurrent, boolean isDelaying) {
+            this(modes, isStored, isCurrent, isDelaying, 0, Set.of());
+        }
+
+        private Modes withExtension(Decoder in) {
+            long sequence = in.getLong();
+            Set<String> names = new HashSet<>();
+            for (int left = in.getUnsignedShort(); left > 0; left--) {
+                names.add(in.getUtf());
+            }
+            return new Modes(modes, isStored, isCurrent, isDelaying, sequence, names);
+        }
+    }
 
     /**
      * One application on one node. Each token is 0 if there is none.
@@ -104,6 +126,9 @@ record PlacementReport(
             out.putShort(progress.size());
             progress.forEach((name, each) -> each.write(out.putUtf(name)));
             Resources.write(resources, out);
+            out.putLong(maintenance.ringSequence())
+                    .putShort(maintenance.overridden().size());
+            maintenance.overridden().forEach(out::putUtf);
         }
         return out.toBuffer();
     }
@@ -144,6 +169,9 @@ record PlacementReport(
                 new Modes(MaintenanceModes.read(in, highestToken), in.getBoolean(), in.getBoolean(), in.getBoolean());
         Map<String, Progress> progress = in.hasRemaining() ? readProgress(in) : null;
         Map<String, Resources> resources = in.hasRemaining() ? Resources.read(in) : Map.of();
+        if (in.hasRemaining()) {
+            maintenance = maintenance.withExtension(in);
+        }
         return new PlacementReport(highestToken, isLeaving, entries, acknowledged, maintenance, progress, resources);
     }
 

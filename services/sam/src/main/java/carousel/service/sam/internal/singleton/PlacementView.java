@@ -84,11 +84,25 @@ record PlacementView(
         return names;
     }
 
+    /**
+     * Returns the modes that the members have reported in the present ring, by node id. A node can learn of a ring
+     * before its group changes, and the earlier reports do not show what has happened in between.
+     */
+    Map<Integer, PlacementReport.Modes> modesOfThisRing() {
+        Map<Integer, PlacementReport.Modes> reported = new TreeMap<>();
+        reports.forEach((nodeId, report) -> {
+            long sequence = report.maintenance().ringSequence();
+            if (sequence == 0 || sequence == quorum.ring().sequence()) {
+                reported.put(nodeId, report.maintenance());
+            }
+        });
+        return reported;
+    }
+
     boolean hasCurrentPeer() {
-        return reports.entrySet().stream()
-                .filter(node -> node.getKey() != settings.nodeId())
-                .map(node -> node.getValue().maintenance())
-                .anyMatch(PlacementReport.Modes::isCurrent);
+        return modesOfThisRing().entrySet().stream()
+                .anyMatch(node ->
+                        node.getKey() != settings.nodeId() && node.getValue().isCurrent());
     }
 
     /** Returns whether a successor could start without a delay. Until then, a planned move leaves its instance running. */

@@ -24,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -322,10 +323,11 @@ class MaintenanceTest {
         assertOwners();
         settle(0, 0, 0);
         cluster.partition(1, 1, 0);
-        cluster.node(2).setJoined(false); // its supervisor starts later than the takeover delay ends
-        cluster.advance(MaintenanceReplica.CATCH_UP_MILLIS - 1000);
+        cluster.node(2).setJoined(false);
+        cluster.advance(20 * SETTLE_MILLIS);
         assertEquals(
-                "This node waits for the other nodes' maintenance modes.",
+                "It may be disabled or frozen, so this node waits for the maintenance modes of n2. Start the bundle"
+                        + " carousel.service.sam there, or run \"carousel cluster enable web --force\" to start it anyway.",
                 web(cluster.node(1).placement().status().all()).waitReason());
         cluster.node(2).setJoined(true);
         cluster.advance(SETTLE_MILLIS);
@@ -335,12 +337,45 @@ class MaintenanceTest {
     }
 
     @Test
-    void onlySupervisorOfARingStartsAfterWaitingForOthers() {
+    void onlySupervisorOfARingDoesNotWaitForTheModesOfDaemons() {
         settle(0, 0, 0);
-        cluster.partition(1, 1, 1);
+        cluster.daemonIds = Set.of(2, 3);
+        settle(1, 1, 1);
+        assertOwners(1);
+    }
+
+    @Test
+    void forcedEnableStartsOnlyItsSingletonAndOnlyUntilTheNextGap() {
+        settle(0, 0, 0);
+        cluster.partition(1, 1, 0);
         cluster.node(2).setJoined(false);
-        cluster.node(3).setJoined(false);
-        assertTrue(cluster.millisUntilOwner("web", 1) >= MaintenanceReplica.CATCH_UP_MILLIS);
+        cluster.advance(SETTLE_MILLIS);
+        assertFails("do not respond: n2", begin(1, Action.ENABLE, 0));
+        assertFails("modes of n2", cluster.node(1).request(new MaintenanceRequest(Action.UNFREEZE, "web", 0, true)));
+        assertOwners();
+
+        await(cluster.node(1).request(new MaintenanceRequest(Action.ENABLE, "web", 0, true)));
+        cluster.advance(SETTLE_MILLIS);
+        assertOwners(1);
+        assertEquals(List.of(), cluster.owners("db"));
+
+        settle(1, 2, 0);
+        settle(1, 1, 0);
+        assertOwners();
+    }
+
+    @Test
+    void appendsTheRingAndTheOverridesToTheReportOfRelease050() throws IOException {
+        var modes = new PlacementReport.Modes(MaintenanceModes.NONE, true, false, true, 8, Set.of("web"));
+        PlacementReport report = new PlacementReport(9, false, Map.of(), Set.of(), modes, Map.of(), Map.of());
+        ByteBuffer released =
+                ByteBuffer.wrap(HexFormat.of().parseHex("01000000000000000900000000000000" + "01000100000000"));
+
+        assertEquals(report, PlacementReport.decode(report.encode()));
+        assertEquals(released, report.encode().limit(released.limit()));
+        assertEquals(
+                report(MaintenanceModes.NONE).maintenance(),
+                PlacementReport.decode(released).maintenance());
     }
 
     @Test
@@ -449,7 +484,7 @@ class MaintenanceTest {
         for (int id = 1; id <= 3; id++) {
             Placement placement = cluster.node(id).placement();
             placement.configure(new PlacementSettings(
-                    id, Set.of(1, 2, 3), placement.view().settings().names(), Set.of(3)));
+                    id, Set.of(1, 2, 3), placement.view().settings().names(), Set.of(3), true));
         }
         cluster.advance(SETTLE_MILLIS);
         assertFails("is a witness and never runs a service", begin(1, Action.MOVE, 3));

@@ -562,7 +562,7 @@ class OwnershipRulesTest implements Placement.Actions {
 
     @ParameterizedTest
     @CsvSource({"false, 4", "true, 8"})
-    void afterAGapNothingStartsUntilTheModesAreCurrentOrTheWaitIsOver(boolean isQuorate, long firstLeasedRing) {
+    void afterAGapNothingStartsUntilTheModesAreCurrent(boolean isQuorate, long firstLeasedRing) {
         placement.localChanged(Map.of(), Set.of());
         placement.groupChanged(Set.of(1), Set.of());
         QuorumState before = quorum;
@@ -573,10 +573,27 @@ class OwnershipRulesTest implements Placement.Actions {
         quorum = before;
         placement.localChanged(READY, Set.of());
 
-        advance(MaintenanceReplica.CATCH_UP_MILLIS - 1);
+        advance(3_600_000);
         assertActions();
-        advance(1);
+        placement.setStatelessNodes(ring -> Set.of(2, 3));
+        placement.resend();
+        settle();
         assertActions("start");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true, true", "true, false, false", "false, true, false", "false, false, false"})
+    void modesStayCurrentInANewRingOnlyWithAnUnbrokenLease(boolean hadLease, boolean hasLease, boolean isCurrent) {
+        Lease leased = lease;
+        lease = hadLease ? leased : Lease.NOT_REQUIRED;
+        form(4, 1, 2, 3);
+        placement.groupChanged(Set.of(1), Set.of());
+
+        lease = hasLease ? leased : Lease.NOT_REQUIRED;
+        quorum = new QuorumState(true, true, new RingId(1, 12), List.of(1, 2));
+        placement.checkQuorum();
+
+        assertEquals(isCurrent, lastReport().maintenance().isCurrent());
     }
 
     // ---- Fencing tokens

@@ -211,7 +211,9 @@ class PlacementTest {
         }
         cluster.partition(whole);
         NAMES.forEach(name -> cluster.node(size).exit(name, READY));
-        cluster.node(size).setJoined(true);
+        // A minority of the supervisors may wait for the modes of the others.
+        IntStream.rangeClosed((size + 1) / 2, size)
+                .forEach(id -> cluster.node(id).setJoined(true));
         cluster.advance(SETTLE_MILLIS);
         if (hasMaintenance) {
             completedRequests += cluster.oracle.completedRequests();
@@ -241,6 +243,27 @@ class PlacementTest {
             cluster.partition(new int[size]);
             cluster.partition(random.ints(size, 0, 2).toArray());
         }
+        if (random.nextInt(5) == 0) {
+            returnAmongSilentNodes(name, size, random);
+        }
+    }
+
+    /** Lets a node miss a request, and return to a ring in which most supervisors stay stopped for a long time. */
+    private void returnAmongSilentNodes(String name, int size, Random random) {
+        int absentId = 1 + random.nextInt(size);
+        int[] sides = IntStream.generate(() -> 1).limit(size).toArray();
+        sides[absentId - 1] = random.nextBoolean() ? 0 : 2;
+        cluster.partition(sides);
+        IntStream.rangeClosed(1, size).forEach(id -> cluster.node(id).setJoined(true));
+        cluster.advance(SimulatedCluster.SKEW_MILLIS);
+        Action action = random.nextBoolean() ? Action.DISABLE : Action.FREEZE;
+        Futures.ignore(cluster.node(1 + absentId % size).request(new MaintenanceRequest(action, name, 0, false)));
+        cluster.advance(random.nextInt(SETTLE_MILLIS));
+        IntStream.rangeClosed(1, size)
+                .forEach(id -> cluster.node(id).setJoined(id == absentId || random.nextInt(4) == 0));
+        sides[absentId - 1] = 1;
+        settle(sides);
+        IntStream.rangeClosed(1, size).forEach(id -> cluster.node(id).setJoined(true));
     }
 
     /** Checks that all nodes have stored the same modes, and turns them off. */

@@ -87,6 +87,9 @@ final class SimulatedCluster {
     /** Whether the nodes report their watchdog. A test clears it to show that the checks can fail. */
     boolean reportsWatchdog = true;
 
+    /** The nodes that never have a supervisor. */
+    Set<Integer> daemonIds = Set.of();
+
     long epochSeconds = 1_800_000_000;
     boolean hasQuorumProvider = true;
 
@@ -368,6 +371,9 @@ final class SimulatedCluster {
                         if (method.getName().equals("equals")) {
                             return arguments[0] == self;
                         }
+                        if (method.getName().equals("nodesWithoutSupervisorState")) {
+                            return daemonIds;
+                        }
                         return group.cpg(id, SERVICE_PROCESS_ID)
                                 .join((String) arguments[0], delayed((InternalGroupListener) arguments[1]));
                     });
@@ -410,7 +416,7 @@ final class SimulatedCluster {
         /** Starts or stops the cpg bundle. */
         void setJoined(boolean next) {
             if (side != 0) {
-                Objects.requireNonNull(supervisor).membership.use(next ? cpg : null);
+                Objects.requireNonNull(supervisor).membership.use(next && !daemonIds.contains(id) ? cpg : null);
             }
         }
 
