@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -129,7 +130,9 @@ class ClusterRecoveryIT {
 
     private void rebuildsBothNodes() throws Exception {
         Path backup = directory.resolve("shop.backup");
+        cluster.run(2, "disable web");
         shell(0, "", cluster.commandLine(2, "backup shop.backup"));
+        long lostToken = enableAndReadToken();
         assertEquals(PosixFilePermissions.fromString("rw-------"), Files.getPosixFilePermissions(backup));
         String before = cluster.sharedText(1);
         Path key = Files.copy(cluster.key(1), directory.resolve("old-key"));
@@ -144,14 +147,32 @@ class ClusterRecoveryIT {
         cluster.join(1, ManagedCluster.printedCommands(restore.output()).get(0) + " --replace --force");
         cluster.node(1).restart();
         cluster.awaitAgreement(1, 2);
-        assertEquals(withoutVersion(before), withoutVersion(cluster.sharedText(1)));
+        assertContains(withoutVersion(cluster.sharedText(1)), withoutVersion(before));
         assertNotEquals(-1, Files.mismatch(key, cluster.key(1)));
         cluster.node(1)
-                .await("the singleton runs", () -> cluster.node(1).shell("sam").contains("runs on"));
+                .await(
+                        "the singleton is disabled",
+                        () -> cluster.node(1).shell("sam").contains("disabled"));
+        assertContains(restore.output(), "Singleton web stays disabled.");
+        assertTrue(enableAndReadToken() > lostToken);
 
         cluster.run(1, "rollback 4");
         assertFalse(cluster.sharedText(2).contains("sleep"));
         assertNotEquals(-1, Files.mismatch(key, cluster.key(2)));
+    }
+
+    private long enableAndReadToken() throws Exception {
+        cluster.run(2, "enable web");
+        NodeProcess node = cluster.node(2);
+        Pattern token = Pattern.compile("fencing_token\": ?\"?([1-9][0-9]*)");
+        node.await(
+                "the singleton has a token",
+                () -> token.matcher(node.shell("sam --json")).find());
+        return Long.parseLong(token.matcher(node.shell("sam --json"))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1));
     }
 
     /** Boots node 1 with the files that it had before the restore. Its vote would make node 2 quorate. */

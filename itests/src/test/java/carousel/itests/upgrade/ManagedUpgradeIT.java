@@ -359,7 +359,9 @@ class ManagedUpgradeIT {
         String backup = directory.resolve("backup").toString();
         run(List.of(program, "cluster", "restore", backup, "-c", file.toString(), "--name", "node1", "--keep-key"));
         assertEquals(-1, Files.mismatch(directory.resolve("backed-up.key"), file.resolveSibling("authkey")));
-        assertEquals(sharedLines(directory.resolve("backed-up.conf")), sharedLines(file));
+        List<String> lines = sharedLines(file);
+        assertEquals(
+                sharedLines(directory.resolve("backed-up.conf")), lines.subList(0, lines.indexOf("restored {") - 1));
     }
 
     private static List<String> sharedLines(Path file) throws IOException {

@@ -1,6 +1,7 @@
 package carousel.api.maintenance;
 
 import carousel.api.sam.SingletonStatus;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -17,6 +18,14 @@ public interface Maintenance {
      * other supervisors.
      */
     MaintenanceState state();
+
+    /**
+     * Returns the modes if this node is quorate and has compared them with those of the other supervisors. The result is
+     * also empty in a cluster that uses neither singletons nor modes.
+     */
+    default Optional<MaintenanceState> confirmedState() {
+        return Optional.empty();
+    }
 
     /**
      * Calls a listener with the current state before returning, and then with each new state until the handle is

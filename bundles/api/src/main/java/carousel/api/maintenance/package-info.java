@@ -1,7 +1,7 @@
 /** Maintenance modes: nodes in standby, and singletons that are moved, disabled or frozen. */
 @Export
 @NullMarked
-@Version("1.0.0")
+@Version("1.1.0")
 package carousel.api.maintenance;
 
 import org.jspecify.annotations.NullMarked;

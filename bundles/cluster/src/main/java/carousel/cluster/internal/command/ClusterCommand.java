@@ -61,7 +61,7 @@ public final class ClusterCommand {
                 case "adopt" -> adopt(line, context.caller().user(), output);
                 case "history" -> new HistoryCommands(context).history();
                 case "diff" -> new HistoryCommands(context).diff();
-                case "backup" -> new HistoryCommands(context).backup();
+                case "backup" -> new HistoryCommands(context).backup(maintenance.modesForBackup());
                 default -> new ChangeCommands(context).run(maintenance.previewNotes());
             }
         } catch (ClusterException e) {

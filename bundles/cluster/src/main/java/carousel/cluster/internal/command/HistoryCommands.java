@@ -7,6 +7,7 @@ import carousel.cluster.internal.store.Backup;
 import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.NodeStore;
 import carousel.cluster.internal.store.Origin;
+import carousel.cluster.internal.store.RestoredSection;
 import carousel.cluster.internal.store.Revision;
 import carousel.cluster.internal.store.RevisionHistory;
 import carousel.text.Json.JsonObject;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Runs one of the subcommands that read the configuration and its history: history, diff and backup. */
 final class HistoryCommands {
@@ -100,10 +102,10 @@ final class HistoryCommands {
                 : new Side(operand, newest.with(store.readText(context.file(operand))), true);
     }
 
-    void backup() throws ClusterException {
+    void backup(Backup.@Nullable Modes modes) throws ClusterException {
         Path file = context.file(line.operands().get(0));
         Origin origin = Origin.now(localName, context.caller().user(), "backup");
-        Backup backup = Backup.of(origin, newest, store.isPrivate(), history);
+        Backup backup = Backup.of(origin, newest, store.isPrivate(), history, modes);
         backup.save(file, line.has("--overwrite"));
         List<String> others = Stream.of("secretfile", "certfile", "keyfile", "cafile")
                 .flatMap(key -> newest.text().value("satellites", key).stream())
@@ -114,12 +116,17 @@ final class HistoryCommands {
                     .with("cluster", newest.text().clusterName())
                     .with("config_version", newest.text().version())
                     .with("earlier_versions", backup.earlier().size())
+                    .with("has_modes", modes != null)
                     .with("not_included", others)
                     .text());
             return;
         }
         context.print("Wrote config_version " + newest.text().version() + ", "
                 + backup.earlier().size() + " earlier versions and the cluster key to " + file + ".");
+        if (modes == null && !RestoredSection.singletons(newest.text()).isEmpty()) {
+            context.print("Warning: this node does not know the current maintenance modes, so a restore of this backup"
+                    + " disables all singletons.");
+        }
         if (!others.isEmpty()) {
             context.print("Save these files of the satellites' parents too: " + String.join(", ", others) + ".");
         }

@@ -8,6 +8,7 @@ import carousel.api.maintenance.MaintenanceState;
 import carousel.api.node.Node;
 import carousel.api.node.NodeNames;
 import carousel.api.sam.SingletonStatus;
+import carousel.cluster.internal.store.Backup;
 import carousel.common.log.Futures;
 import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
@@ -163,5 +165,13 @@ public final class MaintenanceCommand {
                 .forEach(name -> notes.add("Note: singleton " + name
                         + " is disabled, so it starts only after \"enable\", or if it loses \"singleton: yes\"."));
         return notes;
+    }
+
+    /** Returns the singletons that must not start, or null if this node may have missed a change. */
+    Backup.@Nullable Modes modesForBackup() {
+        return Optional.ofNullable(maintenance)
+                .flatMap(Maintenance::confirmedState)
+                .map(state -> new Backup.Modes(List.copyOf(state.disabled()), List.copyOf(state.frozen())))
+                .orElse(null);
     }
 }

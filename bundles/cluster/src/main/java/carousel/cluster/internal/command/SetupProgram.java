@@ -22,6 +22,7 @@ import carousel.cluster.internal.store.MemberState;
 import carousel.cluster.internal.store.NodeStore;
 import carousel.cluster.internal.store.Origin;
 import carousel.cluster.internal.store.OtherManagers;
+import carousel.cluster.internal.store.RestoredSection;
 import carousel.cluster.internal.store.Revision;
 import carousel.cluster.internal.store.RevisionHistory;
 import carousel.text.Json.JsonObject;
@@ -44,6 +45,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -214,7 +216,15 @@ public final class SetupProgram {
         Restoration restoration = line.has("--keep-key")
                 ? new Restoration(restored, List.of("The cluster keeps its key. Make sure that no old machine starts."))
                 : Restoration.withNewKey(restored, Bytes.random(new SecureRandom(), Revision.KEY_BYTES));
-        Revision revision = restoration.revision().with(Origin.now(node.name(), user, "restore"));
+        Origin origin = Origin.now(node.name(), user, "restore");
+        RestoredSection singletons = new RestoredSection(backup);
+        Revision revision =
+                singletons.addTo(restoration.revision(), origin.timeMillis()).with(origin);
+        Optional<String> clockProblem = singletons.clockProblem(origin.timeMillis());
+        if (clockProblem.isPresent() && !line.has("--force")) {
+            throw new ClusterException(clockProblem.get() + " If the backup's time is wrong, use --force.");
+        }
+        clockProblem.ifPresent(problem -> print("Warning: " + problem));
         if (!hasAddresses(node)) {
             throw new ClusterException("This machine does not have the address of " + node.name() + " ("
                     + String.join(", ", node.addresses().values()) + "). Choose another node with --name, or give the"
@@ -231,10 +241,10 @@ public final class SetupProgram {
         }
         List<String> notices = write(revision, node.id(), backup.isPrivate());
         RevisionHistory history = new RevisionHistory(store);
-        history.add(backup.current());
+        history.add(RestoredSection.removeFrom(backup.current()));
         for (Revision earlier : backup.earlier()) {
             if (earlier.sequence() >= RevisionHistory.oldestSequence(revision)) {
-                history.add(earlier);
+                history.add(RestoredSection.removeFrom(earlier));
             }
         }
         Tokens tokens = new Tokens(store, System::currentTimeMillis);
@@ -250,6 +260,7 @@ public final class SetupProgram {
                 + backup.current().text().version() + " at "
                 + backup.origin().time() + ".");
         restoration.notices().forEach(this::print);
+        singletons.notices().forEach(this::print);
         notices.forEach(this::print);
         start(node.name());
         if (!commands.isEmpty()) {

@@ -1,6 +1,7 @@
 package carousel.cluster.internal.store;
 
 import carousel.common.file.AtomicFiles;
+import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that {@code cluster restore} needs. It has no node's private TLS key, because each machine makes its own.
@@ -17,15 +19,39 @@ import java.util.Optional;
  * @param current the agreed configuration, with the cluster key
  * @param isPrivate whether corosync.conf is hidden from other users
  * @param earlier the history before the current revision, the newest first
+ * @param modes null if the node did not know them, or ran release 0.5.0 or earlier
  */
-public record Backup(Origin origin, Revision current, boolean isPrivate, List<Revision> earlier)
-        implements ClusterCodec.Writer {
+public record Backup(
+        Origin origin,
+        Revision current,
+        boolean isPrivate,
+        List<Revision> earlier,
+        @Nullable Modes modes) implements ClusterCodec.Writer {
     private static final String MAGIC = "Carousel cluster backup";
 
+    /** The names of the singletons that must not start. */
+    public record Modes(List<String> disabled, List<String> frozen) implements ClusterCodec.Writer {
+        @Override
+        public void write(DataOutputStream out) throws IOException {
+            for (List<String> names : List.of(disabled, frozen)) {
+                out.writeShort(names.size());
+                for (String name : names) {
+                    out.writeUTF(name);
+                }
+            }
+        }
+
+        private static Modes read(DataInputStream in) throws IOException {
+            return new Modes(
+                    ClusterCodec.readList(in, DataInput::readUTF), ClusterCodec.readList(in, DataInput::readUTF));
+        }
+    }
+
     /** Creates a backup with as much of the history as fits into {@link ClusterCodec#MAX_BYTES}. */
-    public static Backup of(Origin origin, Revision current, boolean isPrivate, RevisionHistory history) {
+    public static Backup of(
+            Origin origin, Revision current, boolean isPrivate, RevisionHistory history, @Nullable Modes modes) {
         List<Revision> earlier = new ArrayList<>();
-        int bytes = ClusterCodec.encode(new Backup(origin, current, isPrivate, List.of()))
+        int bytes = ClusterCodec.encode(new Backup(origin, current, isPrivate, List.of(), modes))
                 .length();
         for (long sequence = current.sequence() - 1; sequence >= RevisionHistory.oldestSequence(current); sequence--) {
             Optional<Revision> revision = history.read(sequence);
@@ -37,7 +63,7 @@ public record Backup(Origin origin, Revision current, boolean isPrivate, List<Re
                 earlier.add(revision.get());
             }
         }
-        return new Backup(origin, current, isPrivate, List.copyOf(earlier));
+        return new Backup(origin, current, isPrivate, List.copyOf(earlier), modes);
     }
 
     /** Writes a file that only its owner can read. It replaces an earlier backup, but no other file unless told to. */
@@ -85,6 +111,9 @@ public record Backup(Origin origin, Revision current, boolean isPrivate, List<Re
         for (Revision revision : earlier) {
             write(out, revision);
         }
+        if (modes != null) {
+            modes.write(out);
+        }
     }
 
     private static void write(DataOutputStream out, Revision revision) throws IOException {
@@ -97,7 +126,11 @@ public record Backup(Origin origin, Revision current, boolean isPrivate, List<Re
             throw new IOException("it has other content");
         }
         return new Backup(
-                Origin.read(in), readRevision(in), in.readBoolean(), ClusterCodec.readList(in, Backup::readRevision));
+                Origin.read(in),
+                readRevision(in),
+                in.readBoolean(),
+                ClusterCodec.readList(in, Backup::readRevision),
+                ClusterCodec.hasExtension(in) ? Modes.read(in) : null);
     }
 
     private static Revision readRevision(DataInputStream in) throws IOException {

@@ -118,7 +118,8 @@ class ReplacementTest {
                         Origin.now("n1", "root", "backup"),
                         saved,
                         true,
-                        cluster.node(1).participant.history())
+                        cluster.node(1).participant.history(),
+                        null)
                 .save(file, false);
         cluster.machines.clear();
 
@@ -191,7 +192,8 @@ class ReplacementTest {
                 Origin.UNKNOWN,
                 cluster.newest(),
                 false,
-                cluster.node(1).participant.history());
+                cluster.node(1).participant.history(),
+                null);
         Path file = Files.writeString(directory.resolve("file"), "notes");
         Failures.expect("is not a backup", () -> backup.save(file, false));
         assertEquals("notes", Files.readString(file));

@@ -41,9 +41,10 @@ final class KnownKeys {
 
     /**
      * Sections that are accepted without checking their keys: obsolete ones from Corosync 1 and 2 that Linux
-     * distributions still ship, and {@code resources.process}, which libsam uses.
+     * distributions still ship, and {@code resources.process}, which libsam uses. The sam bundle checks {@code restored}.
      */
-    private static final Set<String> IGNORED = Set.of("service", "aisexec", "amf", "event", "resources.process");
+    private static final Set<String> IGNORED =
+            Set.of("service", "aisexec", "amf", "event", "resources.process", "restored");
 
     private static final Pattern NUMBERED_ADDRESS = Pattern.compile("ring[0-9]+_addr");
     private static final Map<String, Set<String>> KEYS = new TreeMap<>();

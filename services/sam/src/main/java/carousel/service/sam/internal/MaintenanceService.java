@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -50,6 +51,7 @@ final class MaintenanceService implements Maintenance {
     private final List<Consumer<MaintenanceState>> listeners = new CopyOnWriteArrayList<>();
     private final boolean hasStoredModes;
     private volatile MaintenanceState state;
+    private volatile @Nullable Singletons attached;
 
     /**
      * Reads the stored modes, so that no client sees a node leave standby during an update of the bundle.
@@ -87,6 +89,7 @@ final class MaintenanceService implements Maintenance {
 
     /** Follows the modes of a new supervision. */
     void attach(Singletons singletons) {
+        attached = singletons;
         singletons.onMaintenanceChange(this::publish);
     }
 
@@ -134,6 +137,11 @@ final class MaintenanceService implements Maintenance {
     @Override
     public MaintenanceState state() {
         return state;
+    }
+
+    @Override
+    public Optional<MaintenanceState> confirmedState() {
+        return Optional.ofNullable(attached).flatMap(Singletons::confirmedModes);
     }
 
     @Override

@@ -24,6 +24,7 @@ import carousel.api.sam.Sam;
 import carousel.api.totem.Lease;
 import carousel.service.sam.internal.io.SupervisorLoop;
 import carousel.service.sam.internal.singleton.NodeLease;
+import carousel.service.sam.internal.singleton.RestoredState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -311,6 +312,7 @@ public final class SamComponent implements Sam, ProblemSource {
 
     private void configure(ClusterConfiguration configuration) {
         if (configuration.isWitness()
+                || RestoredState.of(configuration.keys()).isPresent()
                 || !configuration
                         .keys()
                         .subMap(SECTION, SECTION + Character.MAX_VALUE)

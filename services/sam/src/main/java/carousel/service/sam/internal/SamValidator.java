@@ -8,9 +8,11 @@ import carousel.service.sam.internal.config.ConfigurationSection;
 import carousel.service.sam.internal.config.SamConfiguration;
 import carousel.service.sam.internal.host.HostRequirements;
 import carousel.service.sam.internal.host.UnitHazards;
+import carousel.service.sam.internal.singleton.RestoredState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,10 +20,12 @@ import java.util.TreeMap;
 
 /** Validates the section {@code sam} for {@code carousel check} and {@code carousel cluster apply}. */
 public final class SamValidator implements SectionValidator {
-    /** Returns the misspelt keys, which prevent the start of their applications. */
+    /** Returns the misspelt keys, and the invalid ones of a restore. Both prevent the start of applications. */
     @Override
     public List<String> errors(ClusterConfiguration configuration) {
-        return messages(ConfigurationSection.misspelt(configuration));
+        List<String> errors = new ArrayList<>(messages(ConfigurationSection.misspelt(configuration)));
+        errors.addAll(RestoredState.of(configuration.keys()).errors());
+        return errors;
     }
 
     @Override

@@ -25,6 +25,7 @@ import carousel.service.sam.internal.singleton.Permit;
 import carousel.service.sam.internal.singleton.PlacementService;
 import carousel.service.sam.internal.singleton.PlacementSettings;
 import carousel.service.sam.internal.singleton.Progress;
+import carousel.service.sam.internal.singleton.RestoredState;
 import carousel.service.sam.internal.singleton.TokenFile;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -32,7 +33,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -76,6 +79,7 @@ final class Singletons {
     private Map<String, SingletonStatus> statuses = Map.of();
     private @Nullable PlacementSettings settings;
     private MaintenanceState maintenance = MaintenanceState.NONE;
+    private RestoredState restored = RestoredState.NONE;
     private String startFailure = "";
     private boolean isJoinRequested;
     private boolean isRequested;
@@ -129,8 +133,9 @@ final class Singletons {
         applicationsChanged();
     }
 
-    /** Reads from the keys of corosync.conf which floating addresses follow which application. */
-    void configureAddresses(Map<String, String> keys) {
+    /** Reads which floating addresses follow which application, and what a restore has left in corosync.conf. */
+    void configureKeys(SortedMap<String, String> keys) {
+        restored = RestoredState.of(keys);
         addresses.configure(keys);
     }
 
@@ -193,6 +198,12 @@ final class Singletons {
         applicationsChanged();
     }
 
+    /** Implements {@link carousel.api.maintenance.Maintenance#confirmedState}. Thread-safe. */
+    Optional<MaintenanceState> confirmedModes() {
+        Running present = running;
+        return present == null ? Optional.empty() : present.service().confirmedModes();
+    }
+
     void onMaintenanceChange(Consumer<MaintenanceState> listener) {
         maintenanceListener = listener;
     }
@@ -219,7 +230,7 @@ final class Singletons {
         if (running == null
                 && settings != null
                 && !isLeaving
-                && (isRequested || isJoinRequested || supervisor.hasSingletons())) {
+                && (isRequested || isJoinRequested || restored.isPresent() || supervisor.hasSingletons())) {
             start(settings);
         }
         addresses.setRoles(
@@ -297,6 +308,7 @@ final class Singletons {
 
     private void start(PlacementSettings initial) {
         try {
+            restored.copyTo(tokenFile, maintenanceFile);
             FencingTokens tokens =
                     new FencingTokens(services.highestToken().get(), tokenFile.read(), System::currentTimeMillis);
             MaintenanceModes stored = maintenanceFile.read();

@@ -78,7 +78,7 @@ final class Supervision {
 
     void configure(ClusterConfiguration configuration) {
         supervisor.nodesChanged(NodeNames.of(configuration));
-        singletons.configureAddresses(configuration.keys());
+        singletons.configureKeys(configuration.keys());
         singletons.configureApplications(ConfigurationSection.read(configuration, host::javaCommand));
         hazards.configure(ConfigurationSection.withoutSingletonKey(configuration));
         // A witness takes part, because the servers would wait for the takeover delay of a silent ring member.

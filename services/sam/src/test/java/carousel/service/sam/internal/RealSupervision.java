@@ -7,6 +7,7 @@ import carousel.api.cpg.InternalGroup;
 import carousel.api.diagnosis.Problem;
 import carousel.api.maglev.BalancerStatus;
 import carousel.api.maintenance.MaintenanceRequest;
+import carousel.api.maintenance.MaintenanceState;
 import carousel.api.quorum.QuorumState;
 import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus;
@@ -28,6 +29,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -129,9 +131,19 @@ final class RealSupervision {
 
     /** Makes the floating section www follow the application. */
     void configureAddress() {
-        submit(supervisor ->
-                        supervision.singletons().configureAddresses(Map.of("maglev.floating.www.application", "app")))
+        submit(supervisor -> supervision
+                        .singletons()
+                        .configureKeys(new TreeMap<>(Map.of("maglev.floating.www.application", "app"))))
                 .join();
+    }
+
+    void configureRestored(Map<String, String> keys) {
+        submit(supervisor -> supervision.singletons().configureKeys(new TreeMap<>(keys)))
+                .join();
+    }
+
+    Optional<MaintenanceState> confirmedModes() {
+        return supervision.singletons().confirmedModes();
     }
 
     /** Applies the lines of a section, as a reload does. */

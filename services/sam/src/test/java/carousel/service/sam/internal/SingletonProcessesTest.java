@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.maintenance.MaintenanceRequest;
 import carousel.api.sam.ApplicationStatus.State;
 import carousel.api.sam.SingletonStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
@@ -161,5 +163,30 @@ class SingletonProcessesTest {
         assertThrows(
                 IllegalArgumentException.class, () -> node.configure(PRINTS_TOKEN, "singleton: yes", "spare: yes"));
         assertThrows(IllegalArgumentException.class, () -> node.configure(PRINTS_TOKEN, "Singleton: yes"));
+    }
+
+    @Test
+    void restoredSingletonStaysDisabledAndThenGetsAHigherToken() throws Exception {
+        node.restartNode(1_000_000);
+        node.configure(PRINTS_TOKEN, "singleton: yes");
+        long lost = tokenOf(1);
+
+        node.restartNode(4);
+        node.configureRestored(Map.of("restored.time", "1", "restored.disabled_0", "app"));
+        node.await(() -> node.confirmedModes().isPresent());
+        node.configure(PRINTS_TOKEN, "singleton: yes");
+        node.await(() -> String.valueOf(node.status().singleton()).contains("It is disabled"));
+        node.request(MaintenanceRequest.Action.ENABLE);
+        assertTrue(tokenOf(2) > lost);
+
+        node.setQuorate(false);
+        node.await(() -> node.confirmedModes().isEmpty());
+    }
+
+    @Test
+    void tokenContainsTheTimeOfTheHost() throws Exception {
+        long seconds = System.currentTimeMillis() / 1000;
+        node.configure(PRINTS_TOKEN, "singleton: yes");
+        assertTrue(tokenOf(1) > (4L << 32) + seconds);
     }
 }

@@ -14,6 +14,9 @@ import java.util.function.LongSupplier;
  * <p>There are more sequence numbers than tokens, so larger numbers cannot each have a range of their own. Their floor
  * is 2^61, plus the time in milliseconds, plus 2^24 for each sequence number up to 2^36. That alone would depend on the
  * clocks, so every supervisor also stores such a token on disk before it lets an instance start.
+ *
+ * <p>A cluster that was rebuilt from a backup does not know how far its sequence number had risen. It continues in the
+ * last range, as if that number were 2^36.
  */
 public final class FencingTokens {
     /** The highest token that all releases accept in a {@link PlacementReport}. */
@@ -27,6 +30,7 @@ public final class FencingTokens {
     private static final int LARGE_RING_SHIFT = 24;
     private static final long FIRST_LARGE_SEQUENCE = FIRST_LARGE_TOKEN >>> RING_SHIFT;
     private static final long MAX_COUNTED_SEQUENCE = 1L << 36;
+    private static final long START_OF_LAST_RANGE = FIRST_LARGE_TOKEN + (MAX_COUNTED_SEQUENCE << LARGE_RING_SHIFT);
 
     /** Keeps a clock that is far ahead from carrying into the ring sequence number. */
     private static final long MAX_SECONDS = 0xF000_0000L;
@@ -49,6 +53,11 @@ public final class FencingTokens {
         this.storedToken = storedToken;
         this.epochMillis = epochMillis;
         observe(storedToken);
+    }
+
+    /** Returns a token that exceeds those that any ring has issued before this time. */
+    static long afterRestoreAt(long epochMillis) {
+        return START_OF_LAST_RANGE + limited(epochMillis);
     }
 
     long highest() {
@@ -94,11 +103,18 @@ public final class FencingTokens {
     }
 
     private long largeFloor() {
-        return FIRST_LARGE_TOKEN + (sequence << LARGE_RING_SHIFT) + clockMillis();
+        long start = highest() >= START_OF_LAST_RANGE
+                ? START_OF_LAST_RANGE
+                : FIRST_LARGE_TOKEN + (sequence << LARGE_RING_SHIFT);
+        return start + clockMillis();
     }
 
     private long clockMillis() {
-        return Math.max(0, Math.min(epochMillis.getAsLong(), MAX_SECONDS * 1000));
+        return limited(epochMillis.getAsLong());
+    }
+
+    private static long limited(long epochMillis) {
+        return Math.max(0, Math.min(epochMillis, MAX_SECONDS * 1000));
     }
 
     private long startOfRing() {

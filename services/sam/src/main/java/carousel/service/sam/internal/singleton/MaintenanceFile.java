@@ -25,7 +25,7 @@ public final class MaintenanceFile implements MaintenanceReplica.Store {
 
     /** Returns the stored modes. Blocks on the disk. */
     public MaintenanceModes read() throws IOException {
-        if (!Files.exists(file)) {
+        if (Files.notExists(file)) {
             return MaintenanceModes.NONE;
         }
         Decoder in = new Decoder(Files.readAllBytes(file));
@@ -47,8 +47,8 @@ public final class MaintenanceFile implements MaintenanceReplica.Store {
         }
     }
 
-    @Override
-    public CompletableFuture<Void> write(MaintenanceModes modes) {
+    /** Writes the modes, and blocks until they would survive a power loss. */
+    void writeNow(MaintenanceModes modes) throws IOException {
         Encoder content = new Encoder().putByte(VERSION);
         modes.write(content);
         ByteBuffer body = content.toBuffer();
@@ -56,10 +56,15 @@ public final class MaintenanceFile implements MaintenanceReplica.Store {
                 .putInt(checksum(body))
                 .put(body)
                 .array();
+        AtomicFiles.writeDurable(file, bytes);
+    }
+
+    @Override
+    public CompletableFuture<Void> write(MaintenanceModes modes) {
         CompletableFuture<Void> written = new CompletableFuture<>();
         ThreadPools.startWhenPossible("carousel-sam-maintenance", () -> {
             try {
-                AtomicFiles.writeDurable(file, bytes);
+                writeNow(modes);
                 written.complete(null);
             } catch (IOException e) {
                 written.completeExceptionally(e);

@@ -14,6 +14,7 @@ import carousel.service.sam.internal.singleton.MaintenanceModes.Kind;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -61,6 +62,7 @@ public final class PlacementService {
     private final EventLoop loop;
     private final NodeLease lease;
     private final TokenStore store;
+    private final MaintenanceReplica maintenance;
     private final Listener listener;
     private final Placement placement;
     private final PlacementGroup group;
@@ -73,6 +75,7 @@ public final class PlacementService {
     private Map<String, SingletonStatus> statuses = Map.of();
     private Set<String> successors = Set.of();
     private MaintenanceModes modes = MaintenanceModes.NONE;
+    private volatile @Nullable MaintenanceModes confirmedModes;
 
     public PlacementService(
             EventLoop loop,
@@ -86,6 +89,7 @@ public final class PlacementService {
         this.loop = loop;
         this.lease = lease;
         this.store = store;
+        this.maintenance = maintenance;
         this.listener = listener;
         placement = new Placement(settings, loop, quorum, lease::current, tokens, maintenance, new Effects());
         changes = new MaintenanceChanges(loop, placement);
@@ -148,6 +152,11 @@ public final class PlacementService {
     /** Changes a maintenance mode. {@link carousel.api.maintenance.Maintenance#change} describes the result. */
     public CompletableFuture<SortedMap<String, SingletonStatus>> change(MaintenanceRequest request) {
         return CompletableFuture.completedFuture(request).thenComposeAsync(changes::start, loop);
+    }
+
+    /** Returns the modes, unless this node may have missed a change. */
+    public Optional<MaintenanceState> confirmedModes() {
+        return Optional.ofNullable(confirmedModes).map(MaintenanceModes::state);
     }
 
     /** Returns whether any node's supervisor is in the group. The future fails if the node is not running. */
@@ -243,6 +252,7 @@ public final class PlacementService {
         @Override
         public void updated() {
             MaintenanceModes nowModes = placement.view().modes();
+            confirmedModes = maintenance.isCurrent() ? nowModes : null;
             if (!nowModes.equals(modes)) {
                 modes = nowModes;
                 newestPermits.forEach((name, permit) -> permit.setFrozen(nowModes.isOn(Kind.FROZEN, name)));

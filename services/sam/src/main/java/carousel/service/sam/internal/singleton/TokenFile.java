@@ -9,7 +9,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 
-/** Stores the highest fencing token as a decimal number. The file exists only after a large ring sequence number. */
+/** Stores the highest fencing token as a decimal number. Only a large ring sequence number or a restore needs it. */
 public final class TokenFile implements TokenStore {
     private final Path directory;
     private final Path file;
@@ -49,7 +49,7 @@ public final class TokenFile implements TokenStore {
         CompletableFuture<Void> written = new CompletableFuture<>();
         Runnable task = () -> {
             try {
-                AtomicFiles.writeDurable(file, (token + "\n").getBytes(StandardCharsets.UTF_8));
+                writeNow(token);
                 written.complete(null);
             } catch (IOException e) {
                 written.completeExceptionally(e);
@@ -57,5 +57,10 @@ public final class TokenFile implements TokenStore {
         };
         ThreadPools.startWhenPossible("carousel-sam-token", task);
         return written;
+    }
+
+    /** Writes the token, and blocks until it would survive a power loss. */
+    void writeNow(long token) throws IOException {
+        AtomicFiles.writeDurable(file, (token + "\n").getBytes(StandardCharsets.UTF_8));
     }
 }
