@@ -9,6 +9,7 @@ import carousel.api.service.ClusterService;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -59,14 +60,18 @@ public final class MonComponent {
             BundleContext bundle,
             @Reference(target = "(carousel.exit.status=true)", cardinality = ReferenceCardinality.OPTIONAL) @Nullable
                     IntSupplier exitStatus) {
+        watchdog = new WatchdogService(process(bundle, exitStatus, worker));
+    }
+
+    static WatchdogProcess process(BundleContext bundle, @Nullable IntSupplier exitStatus, Executor worker) {
         Bundle framework = bundle.getBundle(Constants.SYSTEM_BUNDLE_ID);
-        watchdog = new WatchdogService(new WatchdogProcess(
+        return new WatchdogProcess(
                 worker,
                 BOOT_ID,
                 KeeperScope.ofThisProcess(),
                 () -> framework.getState() == Bundle.STOPPING,
                 exitStatus == null ? () -> 0 : exitStatus,
-                expiry(framework.getBundleContext())));
+                expiry(framework.getBundleContext()));
     }
 
     /** Returns {@link WatchdogProcess#expiry}. It is kept as a service of the system bundle, to survive bundle restarts. */

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** A host with the device /dev/fake, which records the system calls. */
 final class FakeWatchdogs implements Watchdogs, Watchdogs.Watchdog {
     final List<FakeKeeper> keepers = new ArrayList<>();
+    List<String> keeperCommand = List.of();
     int deviceSeconds;
     String keeperOutput = "ready\n";
 
@@ -55,6 +56,7 @@ final class FakeWatchdogs implements Watchdogs, Watchdogs.Watchdog {
     @Override
     public Keeper share(List<String> command) throws IOException {
         failWith(keeperFailure);
+        keeperCommand = command;
         FakeKeeper keeper = new FakeKeeper();
         keepers.add(keeper);
         return keeper;

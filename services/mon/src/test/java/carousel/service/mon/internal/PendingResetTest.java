@@ -12,9 +12,11 @@ import carousel.api.os.Watchdogs.Keeper;
 import carousel.itest.doubles.FakeIcmap;
 import carousel.itest.doubles.FakeNode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +58,7 @@ class PendingResetTest {
     private static void assertProtects(WatchdogService service) {
         assertEquals(List.of(), service.problems().toCompletableFuture().join());
         assertTrue(service.resetMillis() > 0);
+        assertFalse(service.isArming());
     }
 
     private List<Boolean> runningKeepers() {
@@ -67,7 +70,9 @@ class PendingResetTest {
         system.keeperOutput = "";
         WatchdogService service = start();
         assertTrue(service.hold(() -> false).isEmpty());
+        assertTrue(service.isArming());
         node.loop.advanceMillis(31_000);
+        assertFalse(service.isArming());
         assertProblem("watchdog_unprotected", service);
         system.keeperOutput = "ready\n";
         node.loop.advanceMillis(10_000);
@@ -170,5 +175,51 @@ class PendingResetTest {
         system.deviceFailure = null;
         node.loop.advanceMillis(3000);
         assertProtects(service);
+    }
+
+    @Test
+    void unreadableDirectoryIsNoEvidenceOfADisarmedDevice() {
+        assertFalse(new ArmedMarker(directory.resolve("missing"), directory.resolve("boot_id")).isAbsent());
+    }
+
+    @Test
+    void keeperLeavesTheUnitOfTheNodeUnderSystemd() {
+        scope = KeeperScope.OWN;
+        start();
+        assertEquals(List.of("systemd-run", "--scope"), system.keeperCommand.subList(0, 2));
+        assertTrue(system.keeperCommand.contains("--property=DefaultDependencies=no"));
+    }
+
+    /** Runs the real script with a regular file as its device, and scaled to a tenth of its time. */
+    private Process runKeeper(String redirection) throws IOException {
+        List<String> command = new ArrayList<>(List.of("sh", "-c", "exec \"$@\" " + redirection, "sh"));
+        system.keeperCommand.forEach(argument -> command.add(argument.replace(" -t 1 ", " -t 0.1 ")));
+        return new ProcessBuilder(command).directory(directory.toFile()).start();
+    }
+
+    @Test
+    void keeperOutlivesTheNodeByTheResetTimeDespiteSigtermAndWritesNothing() throws Exception {
+        system.deviceSeconds = 2;
+        long resetMillis = start().resetMillis();
+        assertTrue(system.keeperCommand.toString().contains(" -t 1 "));
+        Process keeper = runKeeper("3> device");
+        assertEquals("ready", keeper.inputReader().readLine());
+        keeper.toHandle().destroy();
+        assertFalse(keeper.waitFor(300, TimeUnit.MILLISECONDS));
+
+        long exitNanos = System.nanoTime();
+        keeper.getOutputStream().close();
+        keeper.waitFor();
+
+        assertTrue(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - exitNanos) >= resetMillis / 10);
+        assertEquals(0, Files.size(directory.resolve("device")));
+    }
+
+    @Test
+    void keeperWithoutTheDeviceIsNotReady() throws IOException {
+        start();
+        Process keeper = runKeeper("3>&-");
+        keeper.getOutputStream().close();
+        assertEquals(List.of(), keeper.inputReader().lines().toList());
     }
 }

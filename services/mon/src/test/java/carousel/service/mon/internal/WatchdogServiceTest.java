@@ -288,6 +288,28 @@ class WatchdogServiceTest {
     }
 
     @Test
+    void failureOfTheNodeAfterARestartOfTheBundleLeavesTheDeviceArmed() {
+        start("/dev/fake");
+        failResource();
+        service.detach();
+        newBundle();
+        service.attach(node);
+        crash();
+        assertEquals(List.of(), done);
+    }
+
+    @Test
+    void resourceThatFailedBeforeTheStartStopsTheKeepalives() {
+        process("watchdog", "failed");
+        start("/dev/fake");
+        node.loop.advanceMillis(6000);
+        assertFalse(sendsKeepalives());
+        assertEquals(
+                "watchdog_reset_pending",
+                service.problems().toCompletableFuture().join().get(0).kind());
+    }
+
+    @Test
     void fatalExitStatusLeavesTheDeviceArmed() {
         start("/dev/fake");
         service.synchronised();
