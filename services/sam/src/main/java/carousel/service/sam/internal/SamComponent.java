@@ -117,7 +117,7 @@ public final class SamComponent implements Sam, ProblemSource {
     @Reference(target = "(carousel.sam.before-start=true)", policy = ReferencePolicy.DYNAMIC)
     private volatile List<Runnable> startHooks = List.of();
 
-    private final NodeLease lease = new NodeLease(System::nanoTime, SuspendClock.system()::suspendedNanos);
+    final NodeLease lease = new NodeLease(System::nanoTime, SuspendClock.system()::suspendedNanos);
 
     private final QuorumNotifications notifications =
             new QuorumNotifications(this::onLoop, this::currentQuorum, this::applyQuorum);

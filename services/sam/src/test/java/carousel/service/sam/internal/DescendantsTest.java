@@ -92,6 +92,7 @@ class DescendantsTest {
         node.configure(command("trap '' TERM; exec sleep 600"), "singleton: yes");
         long daemon = daemon(1);
         CompletableFuture<Void> disk = new CompletableFuture<>();
+        node.blockPlacement(disk);
         CompletableFuture<Void> blocked = node.submit(supervisor -> disk.join());
         try {
             node.setLease(300);

@@ -113,6 +113,17 @@ final class RealSupervision {
         return CompletableFuture.runAsync(() -> action.accept(supervision.supervisor()), loop);
     }
 
+    /** Blocks the placement's event loop until a future completes, so that it cannot stop an instance. */
+    void blockPlacement(CompletableFuture<Void> until) {
+        CompletableFuture<Void> blocked = new CompletableFuture<>();
+        loop.call(() -> supervision.singletons().placement()).join().refresh(() -> {
+            blocked.complete(null);
+            until.join();
+            return null;
+        });
+        blocked.join();
+    }
+
     void restart() {
         loop.call(() -> supervision.singletons().start("app", true)).join();
     }

@@ -5,7 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.os.SuspendClock;
+import carousel.api.quorum.Quorum;
+import carousel.api.quorum.QuorumTrack;
+import carousel.api.totem.FailoverTimes;
+import carousel.api.totem.Lease;
+import carousel.api.totem.LeaseListener;
+import carousel.service.sam.internal.io.SupervisorLoop;
+import carousel.service.sam.internal.singleton.FakeWatchdog;
+import carousel.service.sam.internal.singleton.Permit;
+import carousel.service.sam.internal.singleton.TestPermits;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -21,7 +33,7 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 
-/** Tests when the component creates the supervision, which shows in the existence of its socket. */
+/** Tests when the component creates the supervision, which shows in the existence of its socket, and its wiring. */
 @Timeout(60)
 @SuppressWarnings("NullAway.Init") // Each test calls activate().
 class SamComponentTest {
@@ -75,6 +87,83 @@ class SamComponentTest {
         assertEquals("There is no application shop.", failureOfStart());
     }
 
+    @Test
+    void leasesUseTheClocksOfTheHost() throws Exception {
+        activate();
+        FailoverTimes times = new FailoverTimes(FailoverTimes.Guarantee.LEASE, 3000, 3800, 3800, 0, 0);
+        long hourNanos = TimeUnit.HOURS.toNanos(1);
+        long suspendedNanos = SuspendClock.system().suspendedNanos();
+        component.lease.update(new Lease(times, System.nanoTime(), 4, suspendedNanos));
+        assertTrue(TestPermits.grant(component.lease, 1).isExpired());
+        component.lease.update(new Lease(times, System.nanoTime() + hourNanos, 4, suspendedNanos));
+        Permit permit = TestPermits.grant(component.lease, 2);
+        assertFalse(permit.isExpired());
+
+        // A test cannot suspend its host.
+        Field measured = SuspendClock.class.getDeclaredField("suspendedNanos");
+        measured.setAccessible(true);
+        measured.setLong(SuspendClock.system(), suspendedNanos + hourNanos);
+        try {
+            assertTrue(permit.isExpired());
+        } finally {
+            measured.setLong(SuspendClock.system(), suspendedNanos);
+        }
+    }
+
+    @Test
+    void takeoverDelaysUseTheMonotonicClock() throws Exception {
+        activate();
+        SupervisorLoop loop = new SupervisorLoop();
+        long beforeNanos = System.nanoTime();
+        long nanos = loop.nanoTime();
+        loop.close(() -> {});
+
+        assertTrue(nanos - beforeNanos >= 0 && System.nanoTime() - nanos >= 0);
+    }
+
+    @Test
+    void permitsHoldTheWatchdogWhileItIsBound() throws Exception {
+        activate();
+        FakeWatchdog watchdog = new FakeWatchdog();
+        component.bindWatchdog(watchdog);
+        component.unbindWatchdog(new FakeWatchdog());
+        assertTrue(TestPermits.grant(component.lease, 1).holdWatchdog());
+        assertEquals(watchdog.resetMillis(), component.lease.resetMillis());
+
+        component.unbindWatchdog(watchdog);
+        assertEquals(0, component.lease.resetMillis());
+    }
+
+    @Test
+    void permitsFollowTheLeaseOfTheQuorumServiceAndEndWithIt() throws Exception {
+        activate();
+        Quorum quorum = leasedQuorum();
+        component.bindQuorum(quorum);
+        Permit permit = TestPermits.grant(component.lease, 1);
+        assertFalse(permit.isExpired());
+
+        component.unbindQuorum(quorum);
+        assertTrue(permit.isExpired());
+    }
+
+    /** Returns a service that reports a lease of an hour. */
+    private Quorum leasedQuorum() {
+        FailoverTimes times = new FailoverTimes(FailoverTimes.Guarantee.LEASE, 3000, 3800, 3800, 0, 0);
+        Lease lease = new Lease(times, System.nanoTime() + TimeUnit.HOURS.toNanos(1), 4);
+        return (Quorum) Proxy.newProxyInstance(
+                Quorum.class.getClassLoader(),
+                new Class<?>[] {Quorum.class},
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "equals" -> proxy == arguments[0];
+                    case "hashCode" -> 1;
+                    case "trackLease" -> {
+                        ((LeaseListener) arguments[0]).leaseChanged(lease);
+                        yield fake(QuorumTrack.class);
+                    }
+                    default -> fake(QuorumTrack.class);
+                });
+    }
+
     /** Activates the component, and waits for its first task by querying the applications. */
     private void activate() throws IOException, InterruptedException, ExecutionException {
         properties.put("carousel.state", state.toString());
@@ -102,7 +191,7 @@ class SamComponentTest {
                     case "getState" -> Bundle.ACTIVE;
                     case "getServiceReferences" -> List.of();
                     case "registerService" -> fake(ServiceRegistration.class);
-                    case "unregister" -> null;
+                    case "unregister", "close" -> null;
                     default -> throw new UnsupportedOperationException(method.getName());
                 }));
     }

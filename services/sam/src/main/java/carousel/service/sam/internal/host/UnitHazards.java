@@ -92,21 +92,27 @@ public final class UnitHazards {
     public static Map<String, String> fileSystems(Application application) throws IOException {
         Map<String, String> errors = new TreeMap<>();
         for (Disk disk : disks(application)) {
-            Program.Result result = Programs.run(
-                    Program.of(List.of("blkid", "--probe", "--match-tag=UUID", "--output=value", disk.device()))
-                            .discardErrors(),
-                    READ_TIMEOUT);
-            if (!result.succeeded() && result.status() != NOTHING_FOUND_STATUS) {
-                throw new IOException("blkid cannot identify " + disk + ": " + Programs.failure(result));
-            }
-            if (!result.output().isBlank()) {
+            String uuid = uuid(disk);
+            if (!uuid.isEmpty()) {
                 errors.put(
-                        "file system " + result.output().strip(),
+                        "file system " + uuid,
                         "Application " + application.name() + " would mount it on each of them, and destroy it. "
                                 + DECIDE);
             }
         }
         return errors;
+    }
+
+    /** Returns the UUID of a disk's file system, or an empty string if it has none. */
+    static String uuid(Disk disk) throws IOException {
+        Program.Result result = Programs.run(
+                Program.of(List.of("blkid", "--probe", "--match-tag=UUID", "--output=value", disk.device()))
+                        .discardErrors(),
+                READ_TIMEOUT);
+        if (!result.succeeded() && result.status() != NOTHING_FOUND_STATUS) {
+            throw new IOException("blkid cannot identify " + disk + ": " + Programs.failure(result));
+        }
+        return result.output().strip();
     }
 
     private static boolean hasUnits(Application application) {

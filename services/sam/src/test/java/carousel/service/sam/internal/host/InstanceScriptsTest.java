@@ -1,0 +1,248 @@
+package carousel.service.sam.internal.host;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.service.sam.internal.host.ScriptHost.Bug;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the clocks and exit statuses of the scripts that start and guard an instance. The uptime is 1008 ticks. */
+class InstanceScriptsTest {
+    private static final String RUN = "unit run ./db part";
+    private static final String START = "systemctl restart -- part";
+
+    @TempDir
+    Path directory;
+
+    private static void guarded(ScriptHost host) throws IOException {
+        host.define("CAROUSEL_SAM_GUARD=db/5 CAROUSEL_SAM_FENCING_TOKEN=4711");
+        host.write("proc/5/exe", "");
+        host.write("proc/5/cgroup", "0::/carousel-guard-db.scope\n");
+        host.write("systemd/part", "ActiveState=active\n");
+        host.write("systemd/part.stopped", "ActiveState=inactive\n");
+    }
+
+    private static void assertStartsNothing(ScriptHost host) throws Exception {
+        assertNotEquals(0, host.run(RUN));
+        assertFalse(host.hasCalled(START));
+    }
+
+    private static void assertProbe(String response, ScriptHost host) throws Exception {
+        host.write("device", "");
+        host.run("disk lock", "idle", "device", "");
+        assertEquals(response, host.output().split(" ", -1)[0]);
+    }
+
+    @Test
+    void failedStartFailsTheInstance() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    guarded(host);
+                    host.write("systemd/restart.fails", "");
+                    assertEquals(64, host.run(RUN));
+                    assertEquals("CAROUSEL_SAM_FENCING_TOKEN=4711\n", host.read("part.env"));
+                },
+                new Bug("unit", "wait $starter ||", "true ||"),
+                new Bug("unit", "[ \"$1\" = success ]", "true"),
+                new Bug("unit", "${CAROUSEL_SAM_FENCING_TOKEN:-0}", "0"));
+    }
+
+    @Test
+    void startsNothingWithoutARecordForTheGuard() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    guarded(host);
+                    host.define("mv() { false; }");
+                    assertStartsNothing(host);
+                },
+                new Bug("unit", "    write_parts \"$@\" || exit 1", "write_parts \"$@\""));
+    }
+
+    @Test
+    void startsNothingWithoutTheLock() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    guarded(host);
+                    host.define("flock() { false; }");
+                    assertStartsNothing(host);
+                },
+                new Bug("unit", "flock 9 || exit 1", "flock 9"));
+    }
+
+    @Test
+    void startsNothingWithoutTheFileOfTheToken() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    guarded(host);
+                    Files.createDirectory(host.path("part.env"));
+                    assertStartsNothing(host);
+                },
+                new Bug("unit", ".env\" || exit 1", ".env\""));
+    }
+
+    @Test
+    void startsNothingWhileTheGuardWouldDieWithTheNode() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    guarded(host);
+                    host.write("proc/5/cgroup", "0::/corosync.service\n");
+                    assertStartsNothing(host);
+                },
+                new Bug("unit", "until grep", "until true"));
+    }
+
+    @Test
+    void unitsDoNotOutliveTheGuard() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    guarded(host);
+                    Files.delete(host.path("proc/5/exe"));
+                    assertEquals(1, host.run(RUN));
+                    assertTrue(host.hasCalled("systemctl kill --signal=KILL -- part"));
+                },
+                new Bug("unit", "sleep 1\n        require_guard", "sleep 1"));
+    }
+
+    @Test
+    void commandDoesNotRunOutsideItsCgroup() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    assertEquals(126, host.run("start  missing true"));
+                },
+                new Bug("start", " || exit 126", ""));
+    }
+
+    @Test
+    void guardSleepsUntilTheEndOfTheLease() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    host.define("sleep() { echo \"sleep $1\" >> calls; }");
+                    host.write("proc/self/stat", "9 (sh)\n");
+                    host.write("proc/self/fd/3", "");
+                    host.run("guard db", "permit 4711 TERM", "group 77", "lease 1131 1321", "end");
+                    assertTrue(host.hasCalled("sleep 1.23"));
+                    assertEquals("tick 9\n", host.read("proc/self/fd/3"));
+                    assertEquals("", host.output());
+                },
+                new Bug("guard", "ticks / 100", "ticks / 10"),
+                new Bug("guard", "wake_at \"$lease_end\"", "wake_at \"$kill_time\""),
+                new Bug("guard", "echo \"tick $self\"", "true"));
+    }
+
+    @Test
+    void guardReadsTheClockWhenItWakesAndThenKills() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    host.define("sleep() { :; }; wait() { echo 13.21 0 > proc/uptime; }");
+                    host.run("guard db", "permit 4711 TERM", "group 77", "lease 1131 1321", "tick 9", "end");
+                    assertEquals("4711", host.output());
+                    assertTrue(host.hasCalled("kill -s KILL -- -77"));
+                },
+                new Bug("guard", "read -r now _ < /proc/uptime", "now=10.08"),
+                new Bug("guard", "wake_time=\n            check_lease", "wake_time="),
+                new Bug("guard", "killed\n        end_all", "killed"));
+    }
+
+    @Test
+    void renewalAfterTheEndOfTheLeaseDoesNotPostponeTheKill() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    host.define("sleep() { echo \"sleep $1\" >> calls; }; wait() { echo 12.00 0 > proc/uptime; }");
+                    host.run(
+                            "guard db",
+                            "permit 1 TERM",
+                            "group 77",
+                            "lease 1008 1198",
+                            "lease 5000 5190",
+                            "tick 9",
+                            "end");
+                    assertTrue(host.hasCalled("sleep 1.90"));
+                    assertTrue(host.hasCalled("kill -s KILL -- -77"));
+                },
+                new Bug("guard", "if [ $phase = valid ]; then", "if true; then"),
+                new Bug("guard", "ended) wake_at", "ended) true"));
+    }
+
+    @Test
+    void guardKillsEverythingAndReleasesTheUnitsWhenTheNodeIsGone() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    guarded(host);
+                    host.write("db.parts", "service part\n");
+                    host.write("sys/fs/cgroup/system.slice/part/cgroup.kill", "");
+                    host.write("killed", "");
+                    host.define("mkdir cgroup$$; ln -s ../killed cgroup$$/cgroup.kill");
+                    host.define("mkdir proc/88; printf %s CAROUSEL_SAM_GUARD=db$$ > proc/88/environ");
+                    host.run("guard db cgroup ./db");
+                    assertEquals("1\n", host.read("killed"));
+                    assertEquals("1\n", host.read("sys/fs/cgroup/system.slice/part/cgroup.kill"));
+                    assertTrue(host.hasCalled("kill -s KILL 88"));
+                    assertFalse(Files.exists(host.path("db.parts")));
+                },
+                new Bug("guard", "[ \"$word\" != end ]", "false"),
+                new Bug("guard", "echo 1 > \"$cgroup/cgroup.kill\"", ""),
+                new Bug("guard", "kill -s KILL \"${process%/environ}\"", ""),
+                new Bug("guard", "release_for_guard &", "true &"),
+                new Bug("parts", "echo 1 > \"$file\"", "true"));
+    }
+
+    @Test
+    void guardKillsServicesWithoutWaitingForTheLockOfTheInstance() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    guarded(host);
+                    host.write("db.parts", "service part\n");
+                    host.define("flock() { false; }");
+                    host.run("guard db  ./db");
+                    assertTrue(host.hasCalled("systemctl kill --signal=KILL -- part"));
+                },
+                new Bug("guard", "|| kill_services", ""));
+    }
+
+    @Test
+    void guardThatMustExitKillsTheInstance() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    host.define("wait() { exit 2; }");
+                    host.run("guard db", "group 77", "tick 9");
+                    assertTrue(host.hasCalled("kill -s KILL -- -77"));
+                },
+                new Bug("guard", "trap 'end_all 2> /dev/null' EXIT", ""));
+    }
+
+    @Test
+    void diskIsReadableOnlyAfterADirectReadOfAnUnusedDevice() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    host.define("dd() { echo 1+0 records in; }");
+                    assertProbe("readable", host);
+                    host.define("dd() { echo 1+0 records in; case $* in *iflag=direct*) return 1 ;; esac; }");
+                    assertProbe("unreadable", host);
+                    host.define("perl() { case $3 in *O_EXCL*) echo 16 ;; esac; }");
+                    assertProbe("in-use", host);
+                },
+                new Bug("disk", "status=$?", "status=0"),
+                new Bug("disk", "iflag=direct", ""),
+                new Bug("disk", " | O_EXCL", ""));
+    }
+}

@@ -1,0 +1,247 @@
+package carousel.service.sam.internal.host;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.service.sam.internal.host.ScriptHost.Bug;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that {@code unit.sh release} succeeds only with the evidence that docs/protocol/singletons.md lists. */
+class ReleaseScriptsTest {
+    private static final String INACTIVE = "ActiveState=inactive\n";
+    private static final String FAILED = "ActiveState=failed\n";
+    private static final String STOP_FAILED = "ExecStop={ path=/bin/stop ; pid=7 ; code=exited ; status=1 }\n";
+    private static final String MOUNTED = "30 1 8:16 / /srv rw - ext4 /dev/fake rw\n";
+
+    @TempDir
+    Path directory;
+
+    private static void started(ScriptHost host, String kind, String properties) throws IOException {
+        host.write("db.parts", kind + " part\n");
+        host.write("part.env", "");
+        host.write("systemd/part", properties);
+    }
+
+    private static void unmounted(ScriptHost host) throws IOException {
+        started(host, "mount", INACTIVE + "Where=/srv\n");
+        host.write("db.devices", "part 8:16 /dev/fake\n");
+    }
+
+    private static void assertHeld(ScriptHost host) throws Exception {
+        assertEquals(1, host.run("unit release ./db 0"));
+        assertTrue(Files.exists(host.path("db.parts")));
+    }
+
+    private static void assertReleased(ScriptHost host) throws Exception {
+        assertEquals(0, host.run("unit release ./db 0"));
+        assertFalse(Files.exists(host.path("part.env")));
+    }
+
+    @Test
+    void activeUnitIsKilledAndHeldUntilItHasStopped() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    started(host, "service", "ActiveState=active\n");
+                    assertHeld(host);
+                    assertEquals("Not released: part", host.output());
+                    assertTrue(host.hasCalled("systemctl kill --signal=KILL -- part"));
+                    assertTrue(Files.exists(host.path("part.stopping")));
+                    host.write("systemd/part.stopped", INACTIVE);
+                    assertReleased(host);
+                },
+                new Bug("evidence", "is_inactive && ", ""),
+                new Bug("parts", "then\n            return 1", "then return 0"),
+                new Bug("parts", "\"$unit\"\n            return 1", "\"$unit\"; return 0"),
+                new Bug("unit", "\"$grace_ticks\"", "\"$grace_ticks\" || true"),
+                new Bug("parts", "read -r ticks _ < /proc/uptime", "ticks=1.00"),
+                new Bug("parts", "$1))\n    forbid_starts", "$1))"),
+                new Bug("parts", "rm -f \"${record%/*}/$unit.env\"", ""));
+    }
+
+    @Test
+    void failedQueryIsNoEvidence() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    started(host, "service", INACTIVE);
+                    host.write("systemd/show.fails", "");
+                    assertHeld(host);
+                    assertEquals(1, host.run("unit release ./unrecorded 0 part"));
+                },
+                new Bug("evidence", "\"$unit\") || return", "\"$unit\")"),
+                new Bug("evidence", "read_state || return", "read_state || return 0"),
+                new Bug("unit", "|| write_parts \"$@\" || exit 1", "|| write_parts \"$@\""));
+    }
+
+    @Test
+    void pendingJobHoldsAUnit() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    started(host, "service", INACTIVE + "Job=17\n");
+                    assertHeld(host);
+                },
+                new Bug("evidence", "[ -z \"$job\" ] && ", ""));
+    }
+
+    @Test
+    void remainingOrUnknownProcessesHoldAUnit() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    started(host, "service", INACTIVE + "ControlGroup=/part\n");
+                    host.write("sys/fs/cgroup/part/child/cgroup.procs", "77\n");
+                    assertHeld(host);
+                    host.define("grep() { return 2; }");
+                    assertHeld(host);
+                },
+                new Bug("evidence", " && has_no_processes", ""),
+                new Bug("evidence", "[ $? = 1 ]", "true"));
+    }
+
+    @Test
+    void failedStopCommandHoldsAUnitAcrossAReloadUntilItIsReset() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    started(host, "service", FAILED + STOP_FAILED);
+                    host.write("part.requested", "");
+                    assertHeld(host);
+                    host.write("systemd/part", FAILED);
+                    assertHeld(host);
+                    host.write("systemd/part", INACTIVE);
+                    assertReleased(host);
+                },
+                new Bug("evidence", "*) outcome=failed", "*) outcome=ok"),
+                new Bug("evidence", " && ! has_failed_to_stop", ""),
+                new Bug("evidence", "    mark held", ""));
+    }
+
+    @Test
+    void failedCleanupHoldsEvenADaemon() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    started(host, "service", FAILED + "Type=notify\n" + STOP_FAILED.replace("Stop", "StopPost"));
+                    assertHeld(host);
+                },
+                new Bug("evidence", "= ok ] || return 0", "= ok ]"));
+    }
+
+    @Test
+    void interruptedStartHoldsAOneshotUnit() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    started(host, "oneshot", FAILED + "Result=timeout\nExecStop={ ; pid=0 ; code=(null) }\n");
+                    assertHeld(host);
+                },
+                new Bug("evidence", "outcome=skipped", "outcome=ok"));
+    }
+
+    @Test
+    void killedClientHoldsAContainer() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    started(host, "container", FAILED + "ExecMainCode=2\n");
+                    assertHeld(host);
+                },
+                new Bug("evidence", "[ \"$main_code\" -gt 1 ]", "false"));
+    }
+
+    @Test
+    void mountIsHeldWhileTheMountTableHasItOrIsUnreadable() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    unmounted(host);
+                    host.define("sleep() { :; }"); // so that the attempts run out before the time does
+                    host.write("proc/1/mountinfo", "30 1 0:50 / /srv rw - nfs server:/srv rw\n");
+                    assertHeld(host);
+                    Files.delete(host.path("proc/1/mountinfo"));
+                    assertHeld(host);
+                    host.write("proc/1/mountinfo", "");
+                    assertReleased(host);
+                },
+                new Bug("evidence", "is_unmounted || return", "is_unmounted"),
+                new Bug("mounts", "&& [ -z \"$device\" ] ", ""),
+                new Bug("mounts", "read_mount &&", "read_mount;"),
+                new Bug("parts", "ATTEMPTS ] || return 1", "ATTEMPTS ] || return 0"));
+    }
+
+    @Test
+    void deviceIsHeldIfTheExclusiveOpenIsDeniedOrKilled() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    unmounted(host);
+                    host.define("perl() { case $3 in *O_EXCL*) echo 16 ;; *) echo 0 ;; esac; }");
+                    assertHeld(host);
+                    host.define("perl() { return 137; }");
+                    assertHeld(host);
+                },
+                new Bug("mounts", " | O_EXCL", ""),
+                new Bug("mounts", "0:16) return 0", "0:16)"),
+                new Bug("mounts", "*) return 0", "*)"));
+    }
+
+    @Test
+    void deviceIsHeldByItsSuperblockOnAHostWithoutPerl() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    unmounted(host);
+                    host.define("perl() { return 127; }");
+                    host.write("sys/fs/ext4/fake", "");
+                    assertHeld(host);
+                },
+                new Bug("mounts", "! has_superblock && ", ""));
+    }
+
+    @Test
+    void deviceIsHeldByAnotherNamespaceAfterTheUnmount() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    started(host, "mount", INACTIVE + "Where=/srv\n");
+                    host.write("proc/1/mountinfo", MOUNTED);
+                    assertHeld(host);
+                    host.write("proc/1/mountinfo", "");
+                    host.write("proc/77/mountinfo", MOUNTED);
+                    assertHeld(host);
+                },
+                new Bug("mounts", "[ -n \"$(namespaces_with_device)\" ]", "false"),
+                new Bug("mounts", "*:/dev/*) record_device", "*:/dev/*) true"));
+    }
+
+    @Test
+    void unreadableRecordIsNoEvidence() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    Files.createDirectory(host.path("db.parts"));
+                    assertHeld(host);
+                },
+                new Bug("parts", "{ [ ! -e \"$record.parts\" ]; return; }", "return 0"));
+    }
+
+    @Test
+    void lockOfAnInstanceHoldsItsUnits() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    started(host, "service", INACTIVE);
+                    host.define("exec 8> db.lock; flock 8");
+                    assertHeld(host);
+                },
+                new Bug("unit", "units.\"\n        exit 1", "units.\"; exit 0"),
+                new Bug("unit", "flock --shared --nonblock 9", "true"));
+    }
+}
