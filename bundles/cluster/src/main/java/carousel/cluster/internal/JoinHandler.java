@@ -49,13 +49,16 @@ record JoinHandler(ManagedNode node, NodeStore store, NodeRuntime host) implemen
                     : request.kind().isReplacement()
                             ? "join --replace "
                             : request.kind().isWitness() ? "join --witness " : "join ";
-            // A new node could not get its vote without quorum, so only a replacement can be forced.
+            // A new node could not get its vote without quorum, so only a replacement overrides that check.
             boolean isForced = request.isForced() && request.kind().isReplacement();
             Change change = Change.of(
                     base -> edit(base, request, fingerprint),
                     new ChangeOptions(false, isForced, false),
                     request.user(),
                     action + request.name() + (isForced ? " --force" : ""));
+            if (!request.isForced()) {
+                change = change.with(Change.Condition.SAFE_PROMOTION);
+            }
             Revision revision = node.change(
                             request.kind().isReplacement() ? change.with(Change.Condition.ALL_MANAGED) : change,
                             line -> {},

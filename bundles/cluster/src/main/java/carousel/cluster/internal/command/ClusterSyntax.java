@@ -86,7 +86,7 @@ final class ClusterSyntax {
                                         replace a FILE that is not a backup.
               -y, --yes                 Do not ask before a change that interrupts a service.
               --force                   Setup: replace an existing configuration. remove, history, diff,
-                                        backup: proceed without a majority. Any change, join --replace:
+                                        backup: proceed without a majority. Any change, join:
                                         accept the risk that it reported, such as a missing quorum.
               --json                    Print JSON.
 

@@ -14,6 +14,8 @@ public record Change(
     public enum Condition {
         /** The change fails if a running node is not managed. */
         ALL_MANAGED,
+        /** The change fails if a node that it admits could not safely get its vote afterwards. */
+        SAFE_PROMOTION,
         /** The change is only previewed if it would interrupt a service. */
         NOT_DISRUPTIVE
     }

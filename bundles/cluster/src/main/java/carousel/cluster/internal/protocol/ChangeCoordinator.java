@@ -3,12 +3,13 @@ package carousel.cluster.internal.protocol;
 import carousel.api.config.ChangeEffect;
 import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.ConfigText;
+import carousel.cluster.internal.store.NodeStore;
 import carousel.cluster.internal.store.Origin;
 import carousel.cluster.internal.store.Revision;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,12 @@ public final class ChangeCoordinator {
     public interface Edit {
         Revision apply(Revision base) throws ClusterException;
     }
+
+    private static final String AUTOMATIC = "(automatic)";
+    private static final String UNDO = "undo the failed change";
+    private static final String FORCE_ADVICE =
+            "\nUse --force only if the missing nodes are powered off, and the services"
+                    + " that need quorum are stopped or protected by fencing.";
 
     private final ChangeParticipant local;
     private final Network network;
@@ -61,7 +68,7 @@ public final class ChangeCoordinator {
                             ? current
                             : Edits.promote(current, newcomer.getAsInt()),
                     ChangeOptions.NONE,
-                    "(automatic)",
+                    AUTOMATIC,
                     "finish joining");
             change(promotion, line -> {}, line -> {});
         }
@@ -131,36 +138,7 @@ public final class ChangeCoordinator {
         };
     }
 
-    /**
-     * Passes a decision to the nodes that could stay quorate with the old votes, before any other node learns it. If
-     * one of them has been cut off meanwhile, the others therefore keep the old votes too.
-     *
-     * @return the responses of these nodes
-     */
-    private MemberReplies handOver(MemberReplies status, Revision decided) throws ClusterException {
-        Revision base = status.revision();
-        MemberReplies replies = new MemberReplies(base, new TreeMap<>());
-        List<Integer> first = new VoteChange(base, decided).firstToLearn(status.succeeded());
-        if (!first.isEmpty() && decided.member(local.nodeId()).isEmpty()) {
-            throw new ClusterException("An interrupted change removes this node. A node that stays must finish it.");
-        }
-        for (int id : first) {
-            replies = replies.updatedBy(
-                    decided.member(id).isPresent()
-                            ? agreement.send(MemberRequest.Kind.COMMIT, decided, List.of(id))
-                            : agreement.send(MemberRequest.Kind.RETIRE, base, List.of(id)));
-            if (!replies.failed().isEmpty()) {
-                throw ClusterException.undecided("The change is decided, but " + base.name(id)
-                        + " has not confirmed it, and could stay quorate with the old votes. The nodes finish the change"
-                        + " when it responds. If it has stopped permanently, run \"carousel cluster remove --force\""
-                        + " for it." + replies.failures());
-            }
-        }
-        return replies;
-    }
-
     private void finish(MemberReplies status, Revision decided) throws ClusterException {
-        handOver(status, decided);
         agreement.send(MemberRequest.Kind.COMMIT, decided, status.succeeded());
         agreement.synchronise();
     }
@@ -202,8 +180,17 @@ public final class ChangeCoordinator {
         } else {
             votes.check(status.succeeded(), host::hasQuorum);
         }
-        List<ChangeEffect> effects = preflight.effects(validate(preflight, preview));
-        preflight.show(effects, preview);
+        List<ChangeEffect> effects = preflight.effects(validate(preflight, preflight.participants(), preview));
+        if (change.conditions().contains(Change.Condition.SAFE_PROMOTION)) {
+            checkPromotion(status, next);
+        }
+        List<Revision> steps = plan(preflight, preview);
+        int count = steps.size();
+        next = steps.get(count - 1);
+        new Preflight(status, next, preflight.ring(), options).show(effects, preview);
+        if (count > 1) {
+            preview.accept("The votes change in " + count + " steps, so that only one partition can be quorate.");
+        }
         if (options.isDryRun()) {
             output.accept("This was a dry run. Nothing was changed.");
             return new ChangeResult(ChangeResult.State.DRY_RUN, base, next, effects);
@@ -213,14 +200,133 @@ public final class ChangeCoordinator {
             return new ChangeResult(ChangeResult.State.UNCONFIRMED, base, next, effects);
         }
         evacuate(preflight, output);
-        Revision decided = agreement.decide(status, next, !Preflight.hasMajority(status), guard(base, next, options));
+        if (count == 1) {
+            apply(preflight, output);
+        } else {
+            applySteps(status, steps, options, output);
+        }
+        return new ChangeResult(ChangeResult.State.APPLIED, base, next, effects);
+    }
+
+    /** Checks a promotion at the admission, because it happens later in the background, where it has no user to ask. */
+    private void checkPromotion(MemberReplies status, Revision admitted) throws ClusterException {
+        List<Integer> added = new ArrayList<>(admitted.nodeIds());
+        added.removeAll(status.revision().nodeIds());
+        for (int id : added) {
+            VotesInUse inUse = agreement.votesInUse(status).after(admitted);
+            Optional<String> risk = inUse.risk(Edits.promote(admitted, id));
+            if (risk.isPresent()) {
+                throw new ClusterException(
+                        risk.get() + " Nothing was changed." + (inUse.lagging().isEmpty() ? FORCE_ADVICE : ""));
+            }
+        }
+    }
+
+    /** Returns the revisions that make up a change. The last has its content. */
+    private List<Revision> plan(Preflight change, Consumer<String> preview) throws ClusterException {
+        Revision base = change.status().revision();
+        Revision target = change.next();
+        List<Revision> contents = new ArrayList<>();
+        if (change.mayNeedSteps()) {
+            try {
+                contents.addAll(VoteSteps.before(target, agreement.votesInUse(change.status())));
+            } catch (ClusterException e) {
+                if (!change.options().isForced()) {
+                    throw new ClusterException(e.reason() + " Nothing was changed." + FORCE_ADVICE);
+                }
+                preview.accept("Warning: --force overrides this check. " + e.reason());
+            }
+        }
+        if (contents.isEmpty()) {
+            return List.of(target);
+        }
+        contents.add(target.with(target.text().withVersion(target.text().version() - 1)));
+        List<Revision> steps = new ArrayList<>();
+        Revision step = base;
+        for (Revision content : contents) {
+            step = successor(step, content).with(target.origin().asStep(steps.size() + 1, contents.size()));
+            steps.add(step);
+        }
+        return steps;
+    }
+
+    /** Applies each step when the previous one is in effect. Every step is a safe place to stop. */
+    private void applySteps(MemberReplies first, List<Revision> steps, ChangeOptions options, Consumer<String> output)
+            throws ClusterException {
+        Revision target = steps.get(steps.size() - 1);
+        for (int done = 0; done < steps.size(); done++) {
+            Revision step = steps.get(done);
+            try {
+                MemberReplies status = done == 0 ? first : confirm(steps.get(done - 1), step);
+                Preflight rest = new Preflight(status, target, host.ring(), options);
+                rest.check();
+                // The validation of the target has already accepted any edits by hand, which the last step restores.
+                Preflight preflight = new Preflight(
+                        status,
+                        step,
+                        rest.ring(),
+                        new ChangeOptions(false, options.isForced(), options.overwrites() || done == 0));
+                validate(preflight, rest.participants(), line -> {});
+                apply(preflight, output);
+            } catch (ClusterException e) {
+                throw done == 0 ? e : stopSteps(first.revision(), steps, done, e);
+            }
+        }
+    }
+
+    /** Undoes the finished steps if the next one was rolled back, and returns the error of the command. */
+    private ClusterException stopSteps(Revision start, List<Revision> steps, int done, ClusterException cause) {
+        Revision last = steps.get(done - 1);
+        Revision current = local.committed();
+        String message = "The change stopped after step " + done + " of " + steps.size() + ". "
+                + cause.reason().replace("Nothing was changed", "Nothing more was changed");
+        boolean hasSameNodes =
+                current.members().equals(start.members()) && current.nodeIds().equals(start.nodeIds());
+        boolean isRolledBack =
+                current.sequence() == last.sequence() + 2 && NodeStore.isSameFile(current.text(), last.text());
+        if (isRolledBack && hasSameNodes && !last.origin().user().equals(AUTOMATIC)) {
+            try {
+                Edit undo = base -> Edits.unchangedSince(current, base).with(start.text());
+                Revision restored = change(Change.of(undo, ChangeOptions.NONE, AUTOMATIC, UNDO), line -> {}, line -> {})
+                        .next();
+                return new ClusterException(message + "\nThe earlier steps were rolled back too, up to config_version "
+                        + restored.text().version() + ".");
+            } catch (ClusterException e) {
+                message += "\nThe earlier steps could not be rolled back. " + e.reason();
+            }
+        }
+        long version = start.text().version();
+        return ClusterException.undecided(message + "\nThe finished steps stay in effect. "
+                + (hasSameNodes
+                        ? "Repeat the command, or run \"carousel cluster rollback " + version + "\"."
+                        : "Remove any remaining nodes. If \"carousel cluster diff " + version
+                                + "\" shows a new quorum.expected_votes, delete it with \"carousel cluster edit\"."));
+    }
+
+    /** Returns the members' status, if it shows that the next step can follow the previous one. */
+    private MemberReplies confirm(Revision previous, Revision next) throws ClusterException {
+        MemberReplies status = agreement.synchronise();
+        Edits.unchangedSince(previous, status.revision());
+        Optional<String> risk = agreement.votesInUse(status).risk(next);
+        if (risk.isPresent()) {
+            throw new ClusterException(risk.get() + status.failures());
+        }
+        // A reload only queues a node's new votes. This message passes through the ring after them.
+        host.reloadRing();
+        return status;
+    }
+
+    private void apply(Preflight change, Consumer<String> output) throws ClusterException {
+        MemberReplies status = change.status();
+        Revision next = change.next();
+        Revision decided = agreement.decide(
+                status, next, !Preflight.hasMajority(status), guard(status.revision(), next, change.options()));
         if (!decided.equals(next)) {
             finish(status, decided);
             throw new ClusterException(
                     "Another change was in progress and was applied first. This one was not applied; try again.");
         }
-        rollOut(preflight, decided, output);
-        return new ChangeResult(ChangeResult.State.APPLIED, base, next, effects);
+        rollOut(change, decided, output);
     }
 
     /** A removed node loses its lease immediately, which would leave its singletons only two seconds to stop. */
@@ -251,11 +357,12 @@ public final class ChangeCoordinator {
         return next.with(text);
     }
 
-    private MemberReplies validate(Preflight change, Consumer<String> output) throws ClusterException {
+    private MemberReplies validate(Preflight change, List<Integer> nodeIds, Consumer<String> output)
+            throws ClusterException {
         Revision base = change.status().revision();
         MemberReplies replies = network.call(
                 base,
-                change.participants(),
+                nodeIds,
                 new MemberRequest(MemberRequest.Kind.VALIDATE, base.sequence(), 0, change.next(), change.options()));
         if (!replies.failed().isEmpty()) {
             throw new ClusterException("The change was rejected. Nothing was changed." + replies.failures());
@@ -272,22 +379,11 @@ public final class ChangeCoordinator {
         Revision base = change.status().revision();
         // A removed node may already have stopped, and a promotion would only be attempted again.
         boolean isReversible = change.removed().isEmpty() && next.voterIds().equals(base.voterIds());
-        MemberReplies first = handOver(change.status(), next);
-        first.messages(first.succeeded()).forEach(output);
         MemberReplies replies = agreement.send(MemberRequest.Kind.COMMIT, next, change.participants());
         replies.messages(replies.succeeded()).forEach(output);
         if (!replies.succeeded().isEmpty() && (replies.rejected().isEmpty() || !isReversible)) {
-            retire(change, first, output);
-            // A promoted witness reloads first, so that its vote is counted before the others expect it.
-            List<Integer> promoted = next.witnessIds().stream()
-                    .filter(id ->
-                            next.voterIds().contains(id) && !base.voterIds().contains(id))
-                    .filter(replies.succeeded()::contains)
-                    .toList();
-            if (!promoted.isEmpty()) {
-                agreement.send(MemberRequest.Kind.ACTIVATE, next, promoted);
-            }
-            replies = activate(replies);
+            retire(change, output);
+            replies = activate(base, replies);
         }
         if (!replies.rejected().isEmpty() && isReversible) {
             throw rollBack(base, replies);
@@ -297,7 +393,9 @@ public final class ChangeCoordinator {
                     "The change is decided, but these nodes could not apply it yet. They keep trying."
                             + replies.failures());
         }
-        if (replies.failed().isEmpty() && !next.text().equals(base.text())) {
+        if (replies.failed().isEmpty()
+                && !next.text().equals(base.text())
+                && !change.next().origin().hasLaterStep()) {
             try {
                 host.reloadRing();
             } catch (ClusterException e) {
@@ -313,9 +411,18 @@ public final class ChangeCoordinator {
                 "Applied config_version " + next.text().version() + " on " + next.names(replies.succeeded()) + ".");
     }
 
-    /** Reloads this node first. For a key change, that reloads the whole ring, and the others only confirm it. */
-    private MemberReplies activate(MemberReplies committed) {
+    private MemberReplies activate(Revision base, MemberReplies committed) {
         List<Integer> nodes = committed.succeeded();
+        VoteWeights before = VoteWeights.of(base);
+        VoteWeights after = VoteWeights.of(committed.revision());
+        // A node reloads its own votes first, so that the ring counts them before it expects their new sum.
+        List<Integer> changed = nodes.stream()
+                .filter(id -> before.votesOf(id) != after.votesOf(id))
+                .toList();
+        if (!changed.isEmpty()) {
+            agreement.send(MemberRequest.Kind.ACTIVATE, committed.revision(), changed);
+        }
+        // For a key change, this node reloads the whole ring, and the others only confirm it.
         agreement.send(
                 MemberRequest.Kind.ACTIVATE,
                 committed.revision(),
@@ -323,14 +430,12 @@ public final class ChangeCoordinator {
         return committed.updatedBy(agreement.send(MemberRequest.Kind.ACTIVATE, committed.revision(), nodes));
     }
 
-    /** @param first the responses to {@link #handOver}, which may already have stopped some nodes */
-    private void retire(Preflight change, MemberReplies first, Consumer<String> output) {
+    private void retire(Preflight change, Consumer<String> output) {
         Revision base = change.status().revision();
         List<Integer> running = change.removed().stream()
                 .filter(change.status().succeeded()::contains)
-                .filter(id -> !first.succeeded().contains(id))
                 .toList();
-        MemberReplies replies = first.updatedBy(agreement.send(MemberRequest.Kind.RETIRE, base, running));
+        MemberReplies replies = agreement.send(MemberRequest.Kind.RETIRE, base, running);
         replies.messages(replies.rejected()).forEach(warning -> output.accept("Warning from " + warning));
         for (int id : change.removed()) {
             output.accept(
@@ -350,8 +455,8 @@ public final class ChangeCoordinator {
         Revision failed = failure.revision();
         String obstacle = "Another change was applied in the meantime.";
         try {
-            Revision restored = successor(failed, previous)
-                    .with(Origin.now(failed.name(local.nodeId()), "(automatic)", "undo the failed change"));
+            Revision restored =
+                    successor(failed, previous).with(Origin.now(failed.name(local.nodeId()), AUTOMATIC, UNDO));
             MemberReplies status = agreement.send(
                     MemberRequest.Kind.STATUS, failed, failure.byNode().keySet());
             // The failed reload may have cost the ring its quorum, so only the votes of the responding nodes count.
@@ -359,9 +464,8 @@ public final class ChangeCoordinator {
                     status,
                     restored,
                     false,
-                    (value, reachable) -> new VoteChange(failed, value).check(reachable, () -> true));
-            handOver(status, decided);
-            activate(agreement.send(MemberRequest.Kind.COMMIT, decided, status.succeeded()));
+                    (value, reachable) -> new VoteChange(failed, value, true).check(reachable, () -> true));
+            activate(failed, agreement.send(MemberRequest.Kind.COMMIT, decided, status.succeeded()));
             if (decided.equals(restored)) {
                 return new ClusterException(
                         "The change failed and was rolled back. The previous configuration is now config_version "

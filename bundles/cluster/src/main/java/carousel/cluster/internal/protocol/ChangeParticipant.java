@@ -7,6 +7,7 @@ import carousel.cluster.internal.store.Revision;
 import carousel.cluster.internal.store.RevisionHistory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +22,7 @@ public final class ChangeParticipant {
     private final NodeStore store;
     private final NodeRuntime host;
     private final RevisionHistory history;
+    private final AtomicLong settledSequence = new AtomicLong();
 
     // These fields are written with the lock held. Status requests read them without it, so a reload does not delay
     // them.
@@ -63,6 +65,15 @@ public final class ChangeParticipant {
 
     public boolean isRetired() {
         return isRetired;
+    }
+
+    /** Returns the newest revision that all nodes are known to have reloaded. It is 0 after a start. */
+    long settledSequence() {
+        return settledSequence.get();
+    }
+
+    void recordSettled(long sequence) {
+        settledSequence.accumulateAndGet(sequence, Math::max);
     }
 
     /** Executes a request of the peer that authenticated with this fingerprint. */
@@ -148,7 +159,8 @@ public final class ChangeParticipant {
                 revision.text().version(),
                 snapshot.vote().promised(),
                 snapshot.vote().acceptedBallot(),
-                activeSequence == revision.sequence());
+                activeSequence == revision.sequence(),
+                settledSequence());
     }
 
     private NodeRuntime.Validation validate(MemberRequest request) throws ClusterException {

@@ -52,7 +52,7 @@ public record Findings(List<ChangeEffect> effects, List<Rejection> rejections, L
                                 ClusterCodec.readText(data), ClusterCodec.readText(data), data.readBoolean())));
     }
 
-    /** Writes the resources. They end a reply, where releases before 0.6.0 ignore them. */
+    /** Writes the resources. They follow the fields of release 0.5.0, which ignores them. */
     void writeResources(DataOutputStream out) throws IOException {
         out.writeShort(resources.size());
         for (Resource resource : resources) {
@@ -61,7 +61,7 @@ public record Findings(List<ChangeEffect> effects, List<Rejection> rejections, L
         }
     }
 
-    /** Returns a copy with the resources that end a reply, if it has any. */
+    /** Returns a copy with the resources of a reply, if it has any. */
     Findings readResources(DataInputStream in) throws IOException {
         if (!ClusterCodec.hasExtension(in)) {
             return this;

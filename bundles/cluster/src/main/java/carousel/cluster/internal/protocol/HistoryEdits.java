@@ -29,7 +29,8 @@ public record HistoryEdits(RevisionHistory history, String keyFile) {
         Edits.checkVersion(file);
         boolean isOutdated = file.value("totem", "config_version").isPresent()
                 && file.version() < base.text().version()
-                && !NodeStore.isSameFile(file, base.text());
+                && !NodeStore.isSameFile(file, base.text())
+                && !hasOnlyUnfinishedStepsSince(file.version(), base);
         if (isOutdated && !isForced) {
             throw new ClusterException(outdated(base, file)
                     + "\nMake your change again with \"carousel cluster edit\", or in a new copy of corosync.conf."
@@ -43,6 +44,17 @@ public record HistoryEdits(RevisionHistory history, String keyFile) {
             warnIfLastChangeIsUndone(base, file, warnings);
         }
         return next;
+    }
+
+    /** Returns whether no command has finished since a version, so that an interrupted one can be repeated. */
+    private boolean hasOnlyUnfinishedStepsSince(long version, Revision base) {
+        Optional<RevisionHistory.Entry> entry = history.entry(base.sequence());
+        while (entry.isPresent()
+                && entry.get().version() > version
+                && entry.get().origin().hasLaterStep()) {
+            entry = history.entry(entry.get().sequence() - 1);
+        }
+        return entry.isPresent() && entry.get().version() <= version;
     }
 
     /** Replaces the configuration with the result of editing a revision, unless the file has changed since. */
@@ -114,14 +126,16 @@ public record HistoryEdits(RevisionHistory history, String keyFile) {
     }
 
     private Revision latest(Revision newest, Predicate<Revision> condition) throws ClusterException {
+        Revision later = newest;
         for (long sequence = newest.sequence() - 1; sequence >= RevisionHistory.oldestSequence(newest); sequence--) {
             Optional<Revision> earlier = history.read(sequence);
             if (earlier.isEmpty()) {
                 break; // Skipping it could undo two changes instead of one.
             }
-            if (condition.test(earlier.get())) {
+            if (!later.origin().hasEarlierStep() && condition.test(earlier.get())) {
                 return earlier.get();
             }
+            later = earlier.get();
         }
         throw new ClusterException("The history does not have the configuration before the last change."
                 + " \"carousel cluster history\" lists the versions that are kept.");

@@ -36,9 +36,25 @@ public record MemberReply(
      *
      * @param acceptedBallot 0 unless the receiver holds a proposal that it does not know to be decided
      * @param isActive whether the receiver has installed and reloaded its committed revision
+     * @param settledSequence see {@link ChangeParticipant#settledSequence}; 0 from releases before 0.6.0
      */
     public record Progress(
-            long sequence, long revisionId, long version, long promised, long acceptedBallot, boolean isActive) {}
+            long sequence,
+            long revisionId,
+            long version,
+            long promised,
+            long acceptedBallot,
+            boolean isActive,
+            long settledSequence) {
+        public Progress(
+                long sequence, long revisionId, long version, long promised, long acceptedBallot, boolean isActive) {
+            this(sequence, revisionId, version, promised, acceptedBallot, isActive, 0);
+        }
+
+        Progress withSettled(long settled) {
+            return new Progress(sequence, revisionId, version, promised, acceptedBallot, isActive, settled);
+        }
+    }
 
     public MemberReply(Result result, String text, Progress progress, @Nullable Revision revision) {
         this(result, text, progress, revision, Findings.NONE, true);
@@ -85,6 +101,7 @@ public record MemberReply(
         if (knowsWitnesses) {
             Revision.writeSignature(out, revision);
             findings.writeResources(out);
+            out.writeLong(progress.settledSequence());
         }
     }
 
@@ -101,6 +118,8 @@ public record MemberReply(
         revision = Revision.readOrigin(in, revision);
         boolean knowsWitnesses = ClusterCodec.hasExtension(in);
         revision = Revision.readSignature(in, revision);
-        return new MemberReply(result, text, progress, revision, findings.readResources(in), knowsWitnesses);
+        findings = findings.readResources(in);
+        progress = progress.withSettled(ClusterCodec.hasExtension(in) ? in.readLong() : 0);
+        return new MemberReply(result, text, progress, revision, findings, knowsWitnesses);
     }
 }

@@ -42,6 +42,18 @@ record Preflight(MemberReplies status, Revision next, NodeRuntime.Ring ring, Cha
                 .toList();
     }
 
+    /** Returns whether the votes change, and the administrator has not already accepted that they do so in one step. */
+    boolean mayNeedSteps() {
+        // With --force, the administrator states that the missing nodes are powered off.
+        boolean removesLostNodes = options.isForced()
+                && !removed().isEmpty()
+                && (!hasMajority(status) || removed().stream().noneMatch(status.succeeded()::contains));
+        // A promotion adds one vote. Where even that is unsafe, the join needed --force.
+        boolean isAdmitted = !base().voterIds().containsAll(next.voterIds())
+                && VotesInUse.laggingNodes(status).isEmpty();
+        return !removesLostNodes && !isAdmitted && !VoteWeights.of(base()).equals(VoteWeights.of(next));
+    }
+
     static boolean hasMajority(MemberReplies status) {
         Revision base = status.revision();
         return base.voterIds().stream().filter(status.succeeded()::contains).count()

@@ -109,10 +109,36 @@ final class RevisionAgreement {
 
     /** Sends a request about a decided revision to those of the nodes that are its members. */
     MemberReplies send(MemberRequest.Kind kind, Revision revision, Collection<Integer> nodeIds) {
-        return call(
+        MemberReplies replies = call(
                 revision,
                 revision.memberIds().stream().filter(nodeIds::contains).toList(),
                 MemberRequest.of(kind, revision));
+        if (local.settledSequence() < revision.sequence()) {
+            recordSettled(replies);
+        }
+        return replies;
+    }
+
+    private void recordSettled(MemberReplies replies) {
+        Revision revision = replies.revision();
+        List<Integer> witnesses = revision.witnessIds();
+        replies.byNode().forEach((id, reply) -> {
+            if (reply.isUpToDate(revision) && !witnesses.contains(id)) {
+                local.recordSettled(reply.progress().settledSequence());
+            }
+        });
+        if (VotesInUse.laggingNodes(replies).isEmpty()) {
+            local.recordSettled(revision.sequence());
+        }
+    }
+
+    /** Returns the votes that the nodes may be counting, according to a result of {@link #synchronise}. */
+    VotesInUse votesInUse(MemberReplies status) throws ClusterException {
+        if (local.settledSequence() < status.revision().sequence()
+                && !VotesInUse.laggingNodes(status).isEmpty()) {
+            completeHistory(status);
+        }
+        return VotesInUse.of(status, local.history(), local.settledSequence());
     }
 
     private MemberReplies call(Revision revision, List<Integer> nodeIds, MemberRequest request) {

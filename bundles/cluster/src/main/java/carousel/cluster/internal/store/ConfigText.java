@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable corosync.conf that can be edited. An edit keeps every other byte, including comments, indentation, line
@@ -53,6 +54,9 @@ public final class ConfigText {
     private final List<String> lines;
 
     private final List<Section> sections = new ArrayList<>();
+
+    /** The nodelist, once it has been read. Every request needs it several times. */
+    private volatile @Nullable List<ListedNode> nodes;
 
     private ConfigText(List<String> lines) {
         this.lines = lines;
@@ -150,6 +154,15 @@ public final class ConfigText {
 
     public List<Section> sections(String path) {
         return sections.stream().filter(section -> section.path().equals(path)).toList();
+    }
+
+    List<ListedNode> nodes() {
+        List<ListedNode> known = nodes;
+        if (known == null) {
+            known = sections(ListedNode.PATH).stream().map(ListedNode::of).toList();
+            nodes = known;
+        }
+        return known;
     }
 
     public Optional<String> value(String path, String key) {

@@ -2,6 +2,7 @@ package carousel.cluster.internal.store;
 
 import carousel.text.Printable;
 import carousel.text.value.Booleans;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -20,7 +21,7 @@ public record ListedNode(
     public static final int MAX_LINKS = 8;
 
     public static List<ListedNode> all(ConfigText text) {
-        return text.sections(PATH).stream().map(ListedNode::of).toList();
+        return text.nodes();
     }
 
     public static Optional<ListedNode> find(ConfigText text, int id) {
@@ -38,14 +39,14 @@ public record ListedNode(
                         + nodes.stream().map(ListedNode::name).collect(Collectors.joining(", ")) + "."));
     }
 
-    private static ListedNode of(ConfigText.Section section) {
+    static ListedNode of(ConfigText.Section section) {
         SortedMap<Integer, String> addresses = new TreeMap<>();
         IntStream.range(0, MAX_LINKS)
                 .forEach(link -> section.value(addressKey(link)).ifPresent(address -> addresses.put(link, address)));
         return new ListedNode(
                 (int) ConfigText.number(section.value("nodeid"), 0),
                 section.value("name").orElseGet(() -> addresses.getOrDefault(0, "")),
-                addresses,
+                Collections.unmodifiableSortedMap(addresses),
                 ConfigText.number(section.value("quorum_votes"), 1),
                 section);
     }

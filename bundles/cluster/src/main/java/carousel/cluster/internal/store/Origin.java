@@ -6,6 +6,8 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * When, where and by whom a revision was proposed.
@@ -19,12 +21,34 @@ public record Origin(long timeMillis, String node, String user, String action) i
 
     private static final int MAX_LENGTH = 256;
 
+    /** The step is part of the action, so that nodes of release 0.5.0 store it and pass it on. */
+    private static final Pattern STEP = Pattern.compile("step ([0-9]+) of ([0-9]+): ");
+
     public static Origin now(String node, String user, String action) {
         return new Origin(
                 System.currentTimeMillis(),
                 Printable.masked(node, MAX_LENGTH),
                 Printable.masked(user, MAX_LENGTH),
                 Printable.masked(action, MAX_LENGTH));
+    }
+
+    /** Returns the origin of one of the revisions that a command makes. The first has the number 1. */
+    public Origin asStep(int number, int count) {
+        return count == 1
+                ? this
+                : new Origin(timeMillis, node, user, "step " + number + " of " + count + ": " + action);
+    }
+
+    /** Returns whether the same command made the previous revision. */
+    public boolean hasEarlierStep() {
+        Matcher step = STEP.matcher(action);
+        return step.lookingAt() && !step.group(1).equals("1");
+    }
+
+    /** Returns whether the command needed a further revision. */
+    public boolean hasLaterStep() {
+        Matcher step = STEP.matcher(action);
+        return step.lookingAt() && !step.group(1).equals(step.group(2));
     }
 
     public boolean isKnown() {

@@ -138,6 +138,7 @@ class ChangeCoordinatorTest {
 
     @Test
     void minorityCanOnlyRemoveAllMissingNodesByForce() throws ClusterException {
+        cluster.checksQuorum = false;
         cluster.node(2).isUp = false;
         cluster.node(3).isUp = false;
         Failures.expect("remove --force n2 n3", () -> first.change(setToken(1), FORCE));

@@ -32,9 +32,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests on its own each rule that keeps a change from making two partitions quorate, or from undoing another change. */
 class ChangeRulesTest {
     private static final Revision BASE = AgreementRulesTest.nodes(3);
-    private static final Revision FIVE = AgreementRulesTest.nodes(5);
 
-    private static List<Integer> numbers(@Nullable String list) {
+    static List<Integer> numbers(@Nullable String list) {
         return list == null
                 ? List.of()
                 : Stream.of(list.split(" ", -1)).map(Integer::valueOf).toList();
@@ -45,7 +44,7 @@ class ChangeRulesTest {
         return withVotes(BASE, description);
     }
 
-    private static Revision withVotes(Revision base, String description) throws Exception {
+    static Revision withVotes(Revision base, String description) throws Exception {
         List<String> words = List.of(description.split(" ", -1));
         ConfigText text = base.text();
         for (int id : base.nodeIds()) {
@@ -55,7 +54,10 @@ class ChangeRulesTest {
             String[] parts = setting.split("=", -1);
             text = parts[0].equals("device")
                     ? ConfigText.parse(Bytes.of(new String(text.bytes().array(), UTF_8)
-                            .replace("quorum {", "quorum {\ndevice {\nmodel: net\nvotes: " + parts[1] + "\n}")))
+                            .replace(
+                                    "quorum {",
+                                    "quorum {\ndevice {\nmodel: net\n"
+                                            + (parts[1].isEmpty() ? "" : "votes: " + parts[1]) + "\n}")))
                     : text.with("quorum", parts[0], parts[1]);
         }
         return base.with(text);
@@ -108,7 +110,7 @@ class ChangeRulesTest {
     })
     void absentNodeMustNotBeAbleToFormASecondQuorum(String before, String after, @Nullable String risk)
             throws Exception {
-        assertBegins(risk, new VoteChange(votes(before), votes(after)).risk(List.of(1, 2), () -> true));
+        assertBegins(risk, new VoteChange(votes(before), votes(after), true).risk(List.of(1, 2), () -> true));
     }
 
     @ParameterizedTest
@@ -119,49 +121,10 @@ class ChangeRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "1 1 1, 3 1 1, 2 3",
-        "3 2 2, 9 2 2, 2 3",
-        "1 1 3, 1 1 1, 3",
-        "1 1 1, 2 1 1, ",
-        "1 1 1, 1 1 1, ",
-        "1 1 1, 1 1 1 device=4, 1 2"
-    })
-    void nodesThatCouldKeepTheOldQuorumLearnFirst(String before, String after, @Nullable String first)
-            throws Exception {
-        assertEquals(numbers(first), new VoteChange(votes(before), votes(after)).firstToLearn(List.of(1, 2, 3)));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"1 1 2 2 2, 1 1 1 1 9, 3 4", "1 1 1 1 1, 6 1 1 1 1, 2 3 4"})
-    void nodesWithManyOldAndFewNewVotesLearnFirstIfNoNodeIsInEveryOldQuorum(String before, String after, String first)
-            throws Exception {
-        VoteChange change = new VoteChange(withVotes(FIVE, before), withVotes(FIVE, after));
-
-        assertEquals(numbers(first), change.firstToLearn(FIVE.nodeIds()));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"1 1 3, true, ", "1 1 3, false, The old and the new votes", "3 1 1, true, The old and the new votes"})
+    @CsvSource({"1 1 3, true, ", "3 1 1, false, ", "3 1 1, true, The old and the new votes"})
     void partitionFinishesAnInterruptedChangeThatMayHaveMadeTheAbsentNodesQuorate(
             String after, boolean isInterrupted, @Nullable String risk) throws Exception {
         assertBegins(risk, new VoteChange(votes("1 1 1"), votes(after), isInterrupted).risk(List.of(1, 2), () -> true));
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "1 1 3 3 3, 1 1 1 1 1, false, A network failure during this change",
-        "3 3 3 1 1, 1 1 1 1 1, true, ",
-        "3 3 3 1 1, 1 3 3 1 1, false, ",
-        "5 3 1 1 1, 1 1 1 1 1, false, ",
-        "3 1 1 1 1, 30 1 1 1 1, false, ",
-        "1 1 1 1 1, 6 1 1 1 1, false, "
-    })
-    void changeDoesNotBeginIfAnOldQuorumCouldNeitherLearnOfItNorFinishIt(
-            String before, String after, boolean isInterrupted, @Nullable String risk) throws Exception {
-        VoteChange change = new VoteChange(withVotes(FIVE, before), withVotes(FIVE, after), isInterrupted);
-
-        assertBegins(risk, change.risk(FIVE.nodeIds(), () -> true));
     }
 
     private static Revision withNewMachine(Revision base, int id) {

@@ -43,6 +43,7 @@ class CoordinatorRulesTest {
 
     @Test
     void oldQuorumGivesWayToAnAbsentNodeThatMayHaveTheNewVotes() throws ClusterException {
+        cluster.checksQuorum = false; // Only --force or release 0.5.0 proposes such a jump.
         interrupt(setVotes(3, 3));
         cluster.node(3).partition = 1;
 
@@ -50,42 +51,6 @@ class CoordinatorRulesTest {
 
         assertFalse(first.host.countsQuorum());
         assertFalse(cluster.node(2).host.countsQuorum());
-    }
-
-    @Test
-    void newProposalIsNotTakenForAnInterruptedOne() {
-        cluster.node(3).replies = (request, reply) ->
-                request.kind() == Kind.PREPARE ? MemberReply.unreachable("The reply was lost.") : reply;
-
-        Failures.expect("would keep the old ones", () -> first.change(setVotes(3, 3)));
-    }
-
-    @Test
-    void interruptedChangeIsAlsoHandedOverFirst() throws ClusterException {
-        interrupt(setVotes(1, 3));
-        cluster.node(2).unwritable = SimulatedCluster.CONFIGURATION::equals;
-
-        Failures.expect("n2 has not confirmed", first::recover);
-        assertEquals(BASE, first.participant.committed());
-    }
-
-    @Test
-    void nodeDoesNotFinishItsOwnRemovalIfThatNeedsAHandOver() throws ClusterException {
-        first.change(setVotes(1, 3));
-        interrupt(base -> Edits.remove(base, List.of("n1"), 2));
-
-        Failures.expect("A node that stays must finish it", first::recover);
-        assertFalse(first.host.isStopped);
-    }
-
-    @Test
-    void nodeWithTheOldMajorityStopsBeforeAnyOtherLearnsOfItsRemoval() throws ClusterException {
-        Revision before = first.change(setVotes(3, 3));
-        cluster.atStep = () -> assertTrue(cluster.node(3).host.isStopped || before.equals(cluster.newest()));
-
-        assertEquals(
-                List.of(1, 2),
-                first.change(base -> Edits.remove(base, List.of("n3"), 1)).nodeIds());
     }
 
     @Test
@@ -209,33 +174,22 @@ class CoordinatorRulesTest {
 
     @Test
     void votesAreRolledBackEvenWithoutQuorum() {
-        cluster.node(3).host.unloadableSetting = "nodelist.node[3].quorum_votes: 9";
+        cluster.node(3).host.unloadableSetting = "nodelist.node[3].quorum_votes: 2";
         first.host.isQuorate = () -> BASE.equals(cluster.newest());
 
-        Failures.expect("was rolled back", () -> first.change(setVotes(3, 9)));
+        Failures.expect("was rolled back", () -> first.change(setVotes(3, 2)));
     }
 
     @Test
-    void votesAreNotRolledBackWithoutANodeThatIsQuorateWithThem() {
-        cluster.node(2).host.unloadableSetting = "nodelist.node[3].quorum_votes: 9";
+    void votesAreNotRolledBackWithoutANodeThatIsQuorateWithThem() throws ClusterException {
+        Revision before = first.change(setVotes(3, 2));
+        cluster.node(2).host.unloadableSetting = "nodelist.node[3].quorum_votes: 3";
         cluster.node(3).replies = (request, reply) ->
-                request.kind() == Kind.STATUS && request.sequence() > BASE.sequence()
+                request.kind() == Kind.STATUS && request.sequence() > before.sequence()
                         ? MemberReply.unreachable("")
                         : reply;
 
-        Failures.expect("could not be rolled back", () -> first.change(setVotes(3, 9)));
+        Failures.expect("could not be rolled back", () -> first.change(setVotes(3, 3)));
         assertNull(first.participant.state().vote().accepted());
-    }
-
-    @Test
-    void rollbackOfVotesIsAlsoHandedOverFirst() {
-        cluster.node(2).host.unloadableSetting = "nodelist.node[3].quorum_votes: 9";
-        cluster.node(3).replies = (request, reply) ->
-                request.kind() == Kind.COMMIT && reply.progress().sequence() == BASE.sequence() + 2
-                        ? MemberReply.unreachable("")
-                        : reply;
-
-        assertFalse(attempt(() -> first.change(setVotes(3, 9))));
-        assertEquals(9, first.participant.committed().node(3).votes());
     }
 }

@@ -23,7 +23,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Checks that all nodes end with the old configuration or all with the new one, wherever a change is interrupted, and
- * that no change without {@code --force} leaves two partitions quorate.
+ * that no change without {@code --force} could make two partitions quorate. {@link QuorumInvariant} checks that at
+ * every message and disk write.
  */
 class CrashSimulationTest {
     private static final int SEEDS = 100;
@@ -125,22 +126,23 @@ class CrashSimulationTest {
         ChangeCoordinator.Edit edit = command.equals("remove")
                 ? base -> Edits.remove(base, List.of("n1"), 2)
                 : SimulatedCluster.setVotes(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]));
+        Revision start = new SimulatedCluster(size, 1).node(1).change(SimulatedCluster.setVotes(1, votes));
         for (int isolated = 1; isolated <= size; isolated++) {
             for (int step = 0; ; step++) {
-                SimulatedCluster cluster = new SimulatedCluster(size, step);
-                cluster.node(1).change(SimulatedCluster.setVotes(1, votes));
+                SimulatedCluster cluster = SimulatedCluster.of(start);
+                cluster.random.setSeed(step);
                 Machine victim = cluster.node(isolated);
                 AtomicInteger left = new AtomicInteger(step);
-                cluster.atStep = () -> victim.partition |= left.getAndDecrement() == 0 ? 1 : 0;
+                cluster.inFlight = () -> victim.partition |= left.getAndDecrement() == 0 ? 1 : 0;
                 boolean isApplied =
                         SimulatedCluster.attempt(() -> cluster.node(2).change(edit));
-                cluster.atStep = () -> {};
+                cluster.inFlight = () -> {};
                 if (victim.partition == 0) {
                     assertTrue(isApplied, "the change must succeed without a fault");
                     cluster.healAndCheck();
                     break;
                 }
-                cluster.assertAtMostOneQuorateSide("after node " + isolated + " was cut off at step " + step);
+                cluster.recoverAll();
             }
         }
     }
@@ -160,7 +162,9 @@ class CrashSimulationTest {
                 }
             };
             SimulatedCluster.attempt(() -> cluster.node(5).change(SimulatedCluster.setVotes(target, newVotes)));
-            cluster.assertAtMostOneQuorateSide("after split " + split);
+            cluster.recoverAll();
+            cluster.healAndCheck();
+            cluster.node(5).change(SimulatedCluster.setVotes(target, newVotes));
             assertEquals(newVotes, cluster.healAndCheck().node(target).votes());
         }
     }
@@ -169,35 +173,49 @@ class CrashSimulationTest {
     void leavesAtMostOneQuorateSideInRandomHistoriesWithUnequalVotes() throws ClusterException {
         int applied = 0;
         for (int seed : Seeds.range(0, SEEDS, 1954204067, 1954204448)) {
-            SimulatedCluster cluster = new SimulatedCluster(3 + seed % 3, seed);
-            Random random = cluster.random;
-            List<Machine> founders = List.copyOf(cluster.machines.values());
-            cluster.node(1).change(SimulatedCluster.setVotes(1, 1 + random.nextInt(6)));
-            for (int round = 0; round < 10; round++) {
-                boolean isWhole = random.nextInt(3) == 0;
-                cluster.machines.values().forEach(machine -> machine.partition = isWhole ? 0 : random.nextInt(2));
-                cluster.assertAtMostOneQuorateSide("with seed " + seed);
-                Machine initiator = founders.get(random.nextInt(founders.size()));
-                Set<Machine> moved = new HashSet<>();
-                for (int count = seed % 5 < 2 ? 2 : 1; count > 0; count--) {
-                    moved.add(founders.get(random.nextInt(founders.size())));
-                }
-                AtomicInteger left = new AtomicInteger(random.nextInt(120));
-                cluster.atStep = () -> {
-                    if (left.getAndDecrement() == 0) {
-                        moved.forEach(machine -> machine.partition ^= 1);
-                    }
-                };
-                if (initiator.isRunning() && SimulatedCluster.attempt(() -> changeVotes(cluster, initiator))) {
-                    applied++;
-                }
-                cluster.atStep = () -> {};
-                cluster.assertAtMostOneQuorateSide("with seed " + seed);
+            try {
+                applied += changeVotesRandomly(seed);
+            } catch (AssertionError | RuntimeException e) {
+                throw new AssertionError("seed " + seed, e);
             }
         }
         assertTrue(
                 Seeds.isExploring() || applied > SEEDS,
                 "the partitions must let some changes succeed, but only " + applied + " did");
+    }
+
+    /** Returns how many changes succeeded. */
+    private static int changeVotesRandomly(int seed) throws ClusterException {
+        int applied = 0;
+        SimulatedCluster cluster = new SimulatedCluster(3 + seed % 3, seed);
+        Random random = cluster.random;
+        List<Machine> founders = List.copyOf(cluster.machines.values());
+        cluster.node(1).change(SimulatedCluster.setVotes(1, 1 + random.nextInt(6)));
+        for (int round = 0; round < 10; round++) {
+            boolean isWhole = random.nextInt(3) == 0;
+            cluster.machines.values().forEach(machine -> machine.partition = isWhole ? 0 : random.nextInt(2));
+            cluster.recoverAll();
+            Machine initiator = founders.get(random.nextInt(founders.size()));
+            Set<Machine> moved = new HashSet<>();
+            for (int count = seed % 5 < 2 ? 2 : 1; count > 0; count--) {
+                moved.add(founders.get(random.nextInt(founders.size())));
+            }
+            AtomicInteger left = new AtomicInteger(random.nextInt(300));
+            cluster.atStep = () -> {
+                if (left.getAndDecrement() == 0) {
+                    moved.forEach(machine -> machine.partition ^= 1);
+                }
+            };
+            if (initiator.isRunning() && SimulatedCluster.attempt(() -> changeVotes(cluster, initiator))) {
+                applied++;
+            }
+            cluster.atStep = () -> {};
+            cluster.recoverAll();
+            if (initiator.isRunning() && random.nextInt(3) == 0) {
+                initiator.boot(); // The node forgets which revision all others have reloaded.
+            }
+        }
+        return applied;
     }
 
     private static void changeVotes(SimulatedCluster cluster, Machine initiator) throws ClusterException {

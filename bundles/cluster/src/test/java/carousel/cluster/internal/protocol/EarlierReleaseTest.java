@@ -100,9 +100,10 @@ class EarlierReleaseTest {
                 List.of(ChangeEffect.disruptive("Web stops.")),
                 List.of(new Findings.Rejection("web", "no user", true)),
                 List.of(new Findings.Resource("disk", "It would break.")));
-        MemberReply.Progress progress = new MemberReply.Progress(1, 2, 3, 4, 5, true);
+        MemberReply.Progress progress = new MemberReply.Progress(1, 2, 3, 4, 5, true, 6);
         MemberReply reply = new MemberReply(MemberReply.Result.OK, "", progress, revision, findings, true);
         MemberReply read = ClusterCodec.decode(ClusterCodec.encode(reply), MemberReply::read);
+        assertEquals(progress, read.progress());
         assertEquals(findings, read.findings());
         assertEquals(ORIGIN, Objects.requireNonNull(read.revision()).origin());
     }

@@ -58,6 +58,11 @@ public final class SimulatedCluster {
     /** Every revision that any node has committed, by sequence number. */
     final SortedMap<Long, Revision> history = new TreeMap<>();
 
+    /** False while a test uses --force or another documented exception to the invariant. */
+    boolean checksQuorum = true;
+
+    private final QuorumInvariant invariant = new QuorumInvariant(this);
+
     Runnable atStep = () -> {};
 
     /** Runs while a request is in flight. It may start another operation, which then overtakes the request. */
@@ -192,16 +197,6 @@ public final class SimulatedCluster {
         return newest;
     }
 
-    /** Lets each partition finish what it can, and checks that at most one of them is then quorate. */
-    void assertAtMostOneQuorateSide(String context) {
-        recoverAll();
-        Map<Integer, List<Integer>> quorate = machines.values().stream()
-                .filter(machine -> machine.isRunning() && machine.host.countsQuorum())
-                .collect(Collectors.groupingBy(
-                        machine -> machine.partition, Collectors.mapping(machine -> machine.id, Collectors.toList())));
-        assertTrue(quorate.size() <= 1, "several sides are quorate: " + quorate.values() + " " + context);
-    }
-
     void recoverAll() {
         for (int round = 0; round < 3; round++) {
             machines.values().stream().filter(Machine::isRunning).forEach(machine -> attempt(machine::recover));
@@ -299,6 +294,9 @@ public final class SimulatedCluster {
 
         private void step() {
             atStep.run();
+            if (checksQuorum) {
+                invariant.check();
+            }
             if (!isUp) {
                 throw new Killed();
             }

@@ -31,6 +31,8 @@ public final class SimulatedNodeRuntime implements NodeRuntime {
 
     volatile IntConsumer duringEvacuation = nodeId -> {};
 
+    volatile SimulatedCluster.Action duringRingReload = () -> {};
+
     public volatile boolean isStopped;
 
     /** Whether the quorum service reports quorum. */
@@ -66,6 +68,12 @@ public final class SimulatedNodeRuntime implements NodeRuntime {
         return text != null && ConfiguredVotes.of(text, ring()).isQuorate();
     }
 
+    /** Returns the file that this node has loaded, or null before its first start. */
+    @Nullable
+    ConfigText loaded() {
+        return running;
+    }
+
     @Override
     public boolean hasQuorum() {
         return isQuorate.getAsBoolean();
@@ -96,7 +104,9 @@ public final class SimulatedNodeRuntime implements NodeRuntime {
     }
 
     @Override
-    public void reloadRing() {}
+    public void reloadRing() throws ClusterException {
+        duringRingReload.run();
+    }
 
     @Override
     public void evacuate(int nodeId) {

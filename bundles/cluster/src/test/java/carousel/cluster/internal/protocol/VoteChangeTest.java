@@ -59,6 +59,7 @@ class VoteChangeTest {
         Failures.expect("has no quorum", () -> cluster.replace(second, "n1"));
         second.change(setToken(7000));
         second.change(cluster.rotateKey());
+        cluster.checksQuorum = false;
         second.change(REMOVE_FIRST, FORCE);
         assertTrue(cluster.output.toString().contains("Warning: --force overrides"));
         assertEquals(List.of(2, 3), cluster.healAndCheck().nodeIds());
@@ -75,28 +76,28 @@ class VoteChangeTest {
     @Test
     void interruptedChangeOfVotesWaitsForQuorumAndThenFinishes() throws ClusterException {
         Revision before = second.change(setVotes(1, 3));
-        cluster.inFlight = () -> {
+        cluster.atStep = () -> {
             if (second.participant.state().vote().accepted() != null) {
                 cluster.node(1).partition = 1;
+                second.isUp = false;
             }
         };
-        Failures.expect("n1 has not confirmed", () -> second.change(setVotes(1, 1)));
-        cluster.inFlight = () -> {};
+        assertFalse(SimulatedCluster.attempt(() -> second.change(setVotes(1, 2))));
+        cluster.atStep = () -> {};
+        second.boot();
         Failures.expect("has no quorum", second::recover);
         Failures.expect("An interrupted change", () -> second.change(setToken(7000)));
         assertEquals(before, cluster.newest());
-        assertEquals(1, cluster.healAndCheck().node(1).votes());
+        assertEquals(2, cluster.healAndCheck().node(1).votes());
     }
 
     @Test
-    void forcedRemovalRepairsAnInterruptedRemovalOfTheNodeWithMostVotes() throws ClusterException {
+    void interruptedRemovalOfTheNodeWithMostVotesFinishesByItself() throws ClusterException {
         second.change(setVotes(1, 3));
         cluster.atStep = () -> second.isUp &= !cluster.node(1).host.isStopped;
         assertFalse(SimulatedCluster.attempt(() -> second.change(REMOVE_FIRST)));
         cluster.atStep = () -> {};
         second.boot();
-        Failures.expect("has no quorum", second::recover);
-        Failures.expect("was applied first", () -> second.change(REMOVE_FIRST, FORCE));
         assertEquals(List.of(2, 3), cluster.healAndCheck().nodeIds());
     }
 
@@ -110,7 +111,7 @@ class VoteChangeTest {
     @Test
     void quorateSideMovesTheMajorityOnlyWhileAllNodesRespond() throws ClusterException {
         cluster.node(3).isUp = false;
-        Failures.expect("keep the old ones because they do not respond: n3", () -> second.change(setVotes(1, 3)));
+        Failures.expect("with earlier votes: n3", () -> second.change(setVotes(1, 3)));
         second.change(setVotes(1, 2));
         second.change(base -> Edits.remove(base, List.of("n3"), 2));
     }

@@ -55,7 +55,12 @@ class WitnessTest {
 
     private static MemberReply ofRelease040(MemberRequest request, MemberReply reply) {
         return new MemberReply(
-                reply.result(), reply.text(), reply.progress(), reply.revision(), reply.findings(), false);
+                reply.result(),
+                reply.text(),
+                reply.progress().withSettled(0),
+                reply.revision(),
+                reply.findings(),
+                false);
     }
 
     @Test
