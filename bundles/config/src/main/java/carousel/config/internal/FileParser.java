@@ -30,7 +30,8 @@ final class FileParser {
 
     /**
      * The comment with which {@code carousel cluster init} of 0.3.0 and 0.4.0 began its file. Fast times were the default
-     * then, so these files have no key for them. Later releases write the key and another comment.
+     * then, so these files have no key for them. Later releases write the key and another comment, and a managed
+     * cluster gets both at its next change.
      */
     private static final String EARLIER_INIT_COMMENT =
             "# To change this file on all nodes, run \"carousel cluster edit\".";

@@ -158,7 +158,7 @@ public final class ChangeCoordinator {
         if (change.conditions().contains(Change.Condition.ALL_MANAGED)) {
             Preflight.checkAllManaged(status, host.ring(), "Nothing was changed.");
         }
-        Revision edited = change.edit().apply(base);
+        Revision edited = ImpliedTimes.madeExplicit(base, change.edit().apply(base));
         boolean isClean = status.where(reply -> reply.isOk()
                         && (!reply.text().isEmpty()
                                 || !reply.isUpToDate(base)

@@ -187,7 +187,11 @@ public final class ChangeParticipant {
         if (store.isTextEdited(snapshot)
                 && (next == null
                         || store.currentText()
-                                .filter(text -> NodeStore.isSameFile(text, next.text()))
+                                .filter(text -> NodeStore.isSameFile(text, next.text())
+                                        || NodeStore.isSameFile(
+                                                ImpliedTimes.madeExplicit(
+                                                        snapshot.committed().text(), text),
+                                                next.text()))
                                 .isEmpty())) {
             edits.add(store.configuration() + " was edited by hand or by another tool. "
                     + (snapshot.committed().isWitness(nodeId())

@@ -30,6 +30,7 @@ public record HistoryEdits(RevisionHistory history, String keyFile) {
         boolean isOutdated = file.value("totem", "config_version").isPresent()
                 && file.version() < base.text().version()
                 && !NodeStore.isSameFile(file, base.text())
+                && !NodeStore.isSameFile(ImpliedTimes.madeExplicit(base.text(), file), base.text())
                 && !hasOnlyUnfinishedStepsSince(file.version(), base);
         if (isOutdated && !isForced) {
             throw new ClusterException(outdated(base, file)
@@ -119,9 +120,11 @@ public record HistoryEdits(RevisionHistory history, String keyFile) {
 
     /** Returns the revision before the last change that a rollback can undo. */
     public Revision beforeLastSettingsChange(Revision newest) throws ClusterException {
+        ConfigText current = ImpliedTimes.madeExplicit(newest.text(), newest.text());
         return latest(
                 newest,
-                earlier -> !SettingsDiff.between(newest.text(), restored(newest, earlier))
+                earlier -> !SettingsDiff.between(
+                                current, ImpliedTimes.madeExplicit(newest.text(), restored(newest, earlier)))
                         .isEmpty());
     }
 

@@ -219,6 +219,18 @@ public final class ConfigText {
                 .toList();
     }
 
+    /** Returns whether any line contains an ASCII string. */
+    public boolean contains(String text) {
+        return lines.stream().anyMatch(line -> line.contains(text));
+    }
+
+    /** Replaces an ASCII string in all comments. */
+    public ConfigText withCommentReplaced(String old, String replacement) {
+        return new ConfigText(lines.stream()
+                .map(line -> trim(line).startsWith("#") ? line.replace(old, replacement) : line)
+                .toList());
+    }
+
     /** Returns all settings as {@code path.key: value}. The paths of nodes and links include their number. */
     public Set<String> settings() {
         Set<String> settings = new LinkedHashSet<>();
