@@ -4,6 +4,7 @@ import carousel.api.os.FileErrors;
 import carousel.common.file.AtomicFiles;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -37,10 +38,21 @@ public final class LocalDisk implements MemberDisk {
     @Override
     public void write(Path file, Bytes content, String mode) throws ClusterException {
         try {
-            Files.createDirectories(directory(file));
+            createDurably(directory(file));
             AtomicFiles.writePrivate(file, content.array(), temporary -> setAccess(temporary, file, mode));
         } catch (IOException e) {
             throw failure("write", file, e);
+        }
+    }
+
+    /** Syncs the parent of each new directory, because a power loss could otherwise drop it with all its files. */
+    private static void createDurably(Path path) throws IOException {
+        if (!Files.isDirectory(path)) {
+            createDurably(directory(path));
+            Files.createDirectories(path);
+            try (FileChannel parent = FileChannel.open(directory(path))) {
+                parent.force(true);
+            }
         }
     }
 
