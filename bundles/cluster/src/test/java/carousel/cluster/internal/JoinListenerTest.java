@@ -182,4 +182,15 @@ public class JoinListenerTest {
         assertEquals(before, node.participant().committed());
         assertFalse(host.isStopped);
     }
+
+    @Test
+    void lifetimeOfATokenFollowsTheWallClock() throws ClusterException {
+        node.issueToken(LONG);
+        long issuedMillis = System.currentTimeMillis();
+        while (System.currentTimeMillis() <= issuedMillis) {
+            Thread.onSpinWait();
+        }
+
+        assertTrue(node.tokens().remainingMillis().get(0) < LONG.toMillis());
+    }
 }

@@ -6,6 +6,7 @@ import carousel.common.file.AtomicFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -66,7 +67,10 @@ final class TrackingFile {
         try {
             if (Files.isRegularFile(file) && Files.isWritable(file)) {
                 // Overwriting in place needs no free block, so it works on a full disk.
-                Files.write(file, bytes, StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
+                Files.write(file, bytes, StandardOpenOption.WRITE);
+                try (FileChannel channel = FileChannel.open(file)) {
+                    channel.force(false);
+                }
             } else {
                 AtomicFiles.writeDurable(file, bytes);
             }
