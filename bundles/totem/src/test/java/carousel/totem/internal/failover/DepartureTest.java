@@ -60,6 +60,6 @@ class DepartureTest {
         cluster.millisUntil(() -> cluster.node(2).totem.status().state() == RingState.GATHER);
         AtomicBoolean hasLeft = new AtomicBoolean();
         cluster.node(2).totem.leave(() -> hasLeft.set(true));
-        assertEquals(2000, cluster.millisUntil(hasLeft::get), 10);
+        assertEquals(2000.0, (double) cluster.millisUntil(hasLeft::get), 10.0);
     }
 }
