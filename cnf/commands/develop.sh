@@ -17,7 +17,7 @@ dependencies, and runs only that module's tests. CLASS selects among them, and m
              tests of rings, reloads, links and load balancers; then the release criterion and "./carousel explore"
   --mutations
              checks with PIT that the tests of the safety rules notice changes to the code; the areas are lease,
-             singletons, raft and changes (default: all)
+             singletons, raft, changes, modes, release, watchdog and system (default: all)
 
 A test is skipped if it needs root, Corosync daemons or another program that is missing. The last lines of the output
 give the reasons. Exit status: 0 all tests passed, 1 a test or the build failed, 2 usage error.
