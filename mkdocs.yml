@@ -55,6 +55,7 @@ nav:
       - operating/migration.md
       - operating/nodes.md
       - operating/configuration.md
+      - operating/guarantees.md
       - operating/quorum.md
       - operating/failure-detection.md
       - operating/networks.md

@@ -11,8 +11,8 @@ import org.osgi.annotation.versioning.ProviderType;
  *
  * <p>An application that must run in only one partition registers a {@link QuorumListener} and stops working when
  * quorum is lost. In a ring that uses a {@link Lease}, {@link #state} is never quorate in two partitions at once,
- * unless a hypervisor's pause stops a node's clocks. A process can also be paused between the query and its action, so
- * protect shared resources with fencing.
+ * with the exceptions in {@code docs/operating/guarantees.md}, such as a hypervisor's pause. A process can also be
+ * paused between the query and its action, so protect shared resources with fencing.
  *
  * <p>If the lease ends during a pause of the node, the node tries to renew it for up to one second before it notifies
  * listeners. If that succeeds, they are only notified that the node is quorate.

@@ -8,7 +8,7 @@ import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * Manages the applications that the node supervises: those configured in corosync.conf and those added through this
- * service. An application never outlives its node, even if the node is killed.
+ * service. An application stops with its node, even if the node is killed; see {@code docs/operating/guarantees.md}.
  *
  * <p>Each method acts only on this node. A singleton that is stopped or marked as failed here moves to another node.
  *

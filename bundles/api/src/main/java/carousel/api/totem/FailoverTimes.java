@@ -26,8 +26,8 @@ public record FailoverTimes(
     /** The mechanism that prevents two quorate partitions. */
     public enum Guarantee {
         /**
-         * A node is quorate only while it holds a {@link Lease}, so two partitions are never quorate at once, unless a
-         * hypervisor's pause stops a node's clocks.
+         * A node is quorate only while it holds a {@link Lease}, so two partitions are never quorate at once, with the
+         * exceptions in {@code docs/operating/guarantees.md}.
          */
         LEASE,
         /** Corosync's timeouts apply. Two partitions can be quorate for up to {@link #overlapMillis}. */

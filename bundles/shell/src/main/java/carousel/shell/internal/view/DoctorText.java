@@ -63,7 +63,7 @@ final class DoctorText {
 
     private static String guarantee(FailoverTimes times) {
         return switch (times.guarantee()) {
-            case LEASE -> "lease; two partitions are never quorate at the same time, unless a hypervisor pauses a node";
+            case LEASE -> "lease; only one partition is quorate, with the exceptions in docs/operating/guarantees.md";
             case TIMEOUTS -> "timeouts; two partitions can be quorate for up to " + times.overlapMillis() + " ms";
             case NONE -> "none; both sides of a partition stay quorate";
         };
