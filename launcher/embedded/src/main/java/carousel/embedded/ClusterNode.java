@@ -491,9 +491,6 @@ public final class ClusterNode implements AutoCloseable {
                 return; // The first caller waits for this callback, and stops the node afterwards.
             }
             opened.close(); // This waits for callbacks, which may call this method, so it must not hold the monitor.
-            if (isFirst) {
-                home.members().ifPresent(RingMembers::leave);
-            }
         }
         stop();
     }
@@ -513,6 +510,10 @@ public final class ClusterNode implements AutoCloseable {
         boolean wasInterrupted = Thread.interrupted();
         try {
             framework.stop();
+            if (coordinator != null) {
+                // The voters drop their links to a pod that they remove, so its leave message must be sent first.
+                home.members().ifPresent(RingMembers::leave);
+            }
         } catch (InterruptedException e) {
             throw interrupted(e);
         } finally {
