@@ -33,7 +33,7 @@ public final class Candidacy implements AutoCloseable {
         this.listener = listener;
         locks = objects.locks();
         callbacks = objects.callbacks();
-        request = locks.request(lockName, null);
+        request = locks.requestTerm(lockName);
     }
 
     static Candidacy start(String name, String lockName, LeaderListener listener, SharedObjects objects) {
@@ -48,7 +48,7 @@ public final class Candidacy implements AutoCloseable {
 
     private synchronized void queueUp() {
         if (!isClosed) {
-            request = locks.request(lockName, null);
+            request = locks.requestTerm(lockName);
             awaitTerm(request);
         }
     }

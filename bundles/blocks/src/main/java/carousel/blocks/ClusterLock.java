@@ -50,11 +50,13 @@ public final class ClusterLock implements AutoCloseable {
 
         /** Returns the fencing token. It is higher than all earlier ones. */
         public long token() {
+            request.use.touch();
             return token;
         }
 
         /** Returns whether this member still considers itself the holder. Another member may already hold the lock. */
         public boolean isHeld() {
+            request.use.touch();
             return request.isHeld();
         }
 
@@ -108,7 +110,7 @@ public final class ClusterLock implements AutoCloseable {
     public CompletableFuture<Holding> acquire() {
         LockRequests.Request request = requests.request(LOCK, null);
         return request.deliver(
-                outcome -> new Holding(request, outcome.orElseThrow().fencingToken()));
+                outcome -> new Holding(request, outcome.orElseThrow().token()));
     }
 
     /** See {@link ReplicatedState#continueAfterLoss}. */
@@ -118,7 +120,8 @@ public final class ClusterLock implements AutoCloseable {
 
     /**
      * Leaves the group. If this member holds the lock, it passes to the next waiting member after the callbacks of
-     * {@link Holding#lost} have returned. Blocks for up to 10 seconds for these, even if the thread is interrupted.
+     * {@link Holding#lost} have returned, and other threads have closed their holdings. Blocks for up to 10 seconds
+     * for these, even if the thread is interrupted.
      */
     @Override
     public void close() {

@@ -9,6 +9,7 @@ import carousel.api.CorosyncStatus;
 import carousel.api.cpg.Cpg;
 import carousel.blocks.admin.Administration;
 import carousel.blocks.internal.callbacks.Callbacks;
+import carousel.blocks.internal.callbacks.LockUse;
 import carousel.blocks.internal.host.HostedCoordinator;
 import carousel.blocks.internal.host.NodeList;
 import carousel.blocks.internal.jmx.BeanRegistration;
@@ -175,7 +176,8 @@ public final class Coordinator implements AutoCloseable {
 
         /**
          * Sets how long a voluntary release waits for {@link LeaderListener#revoked}, and for the callbacks of {@link
-         * LockHandle#lost}, before the lock passes on regardless. The default is 10 seconds.
+         * LockHandle#lost}, before the lock passes on regardless. {@link Coordinator#close} waits as long for other
+         * threads to release their locks. The default is 10 seconds.
          *
          * @throws IllegalArgumentException if the timeout is negative
          */
@@ -354,14 +356,16 @@ public final class Coordinator implements AutoCloseable {
      *
      * <ol>
      * <li>No handle is held any more, and waiting lock requests fail.
-     * <li>{@link LeaderListener#revoked} and the callbacks of {@link LockHandle#lost} run, for at most the {@linkplain
-     *     Builder#revocationTimeout revocation timeout}. Reads and writes still work.
+     * <li>{@link LeaderListener#revoked} and the callbacks of {@link LockHandle#lost} run, and other threads release
+     *     their locks, for at most the {@linkplain Builder#revocationTimeout revocation timeout}. Reads and writes still
+     *     work, and each lock passes on when its holder has finished.
      * <li>Pending operations fail, and this member's locks and ephemeral entries are removed.
      * <li>The data directory is closed, for at most 10 seconds.
      * </ol>
      *
      * <p>An interrupt does not shorten the wait, and the thread keeps its interrupt status. Concurrent calls all wait.
-     * A call from a holder's callback does not wait for that holder, so stop its work first.
+     * A call from a holder's callback does not wait for that holder, so stop its work first. Neither does a call
+     * from the thread that has acquired a handle, unless another thread has read the handle's token or state.
      */
     @Override
     public void close() {
@@ -444,6 +448,11 @@ public final class Coordinator implements AutoCloseable {
             rejoins++;
             objects.replica().rejoin();
             objects.locks().resume();
+        }
+
+        @Override
+        public LockUse awaitAtClose(String lock) {
+            return objects.locks().awaitAtClose(lock);
         }
 
         @Override

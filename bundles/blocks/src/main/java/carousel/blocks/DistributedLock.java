@@ -1,6 +1,7 @@
 package carousel.blocks;
 
 import carousel.blocks.concurrent.FencedLock;
+import carousel.blocks.internal.callbacks.LockUse;
 import carousel.blocks.internal.objects.LockQueue;
 import carousel.blocks.internal.objects.ObjectNames;
 import carousel.common.log.Futures;
@@ -54,10 +55,21 @@ public final class DistributedLock {
 
     private Optional<LockHandle> awaitUninterruptibly(@Nullable Duration timeout) {
         try {
-            return objects.locks().request(name, timeout).outcome.join();
+            return requestForThisThread(timeout).outcome.join();
         } catch (CompletionException e) {
             throw DeferredOperation.unchecked(Futures.cause(e));
+        } finally {
+            LockUse.endWaiting();
         }
+    }
+
+    private LockRequests.Request requestForThisThread(@Nullable Duration timeout) {
+        if (timeout == null) {
+            LockUse.beginWaiting(() -> objects.locks().currentGrant(name));
+        }
+        LockRequests.Request request = objects.locks().request(name, timeout);
+        request.use.claim();
+        return request;
     }
 
     /**
@@ -75,7 +87,7 @@ public final class DistributedLock {
     }
 
     private Optional<LockHandle> await(@Nullable Duration timeout) throws InterruptedException {
-        LockRequests.Request request = objects.locks().request(name, timeout);
+        LockRequests.Request request = requestForThisThread(timeout);
         try {
             return request.outcome.get();
         } catch (InterruptedException e) {
@@ -83,6 +95,8 @@ public final class DistributedLock {
             throw e;
         } catch (ExecutionException e) {
             throw DeferredOperation.unchecked(Objects.requireNonNull(e.getCause()));
+        } finally {
+            LockUse.endWaiting();
         }
     }
 

@@ -1,6 +1,7 @@
 package carousel.blocks;
 
 import carousel.blocks.internal.callbacks.Callbacks;
+import carousel.blocks.internal.callbacks.LockUse;
 import java.util.concurrent.CompletableFuture;
 
 /** One grant of a lock, or one term of a leader. Any thread may use and close it. */
@@ -20,6 +21,7 @@ public final class LockHandle implements AutoCloseable {
      * protected resource, and make the resource reject a token that is lower than the highest it has seen.
      */
     public long fencingToken() {
+        request.use.touch();
         return fencingToken;
     }
 
@@ -29,6 +31,7 @@ public final class LockHandle implements AutoCloseable {
      * however, and an operator can take the lock away, so only the {@link #fencingToken} protects a resource.
      */
     public boolean isHeld() {
+        request.use.touch();
         return request.isHeld();
     }
 
@@ -40,7 +43,7 @@ public final class LockHandle implements AutoCloseable {
      *
      * <p>A member that gives up the lock voluntarily first waits for the actions that were attached with {@code
      * thenRun} or another method without "Async", for at most the {@linkplain Coordinator.Builder#revocationTimeout
-     * revocation timeout}.
+     * revocation timeout}. It also waits for {@link #close}, so close the handle when the work has stopped.
      *
      * <p>Each call returns a new future, which is kept until the lock ends. In a loop, call {@link #isHeld} instead.
      */
@@ -73,6 +76,15 @@ public final class LockHandle implements AutoCloseable {
         }
     }
 
+    /** Returns the fencing token without counting as a use of the handle. */
+    long token() {
+        return fencingToken;
+    }
+
+    LockUse use() {
+        return request.use;
+    }
+
     /** Returns the lock's name in the replicated state, including the prefix of its kind. */
     String lockName() {
         return request.name();
@@ -85,6 +97,6 @@ public final class LockHandle implements AutoCloseable {
 
     @Override
     public String toString() {
-        return "LockHandle[fencingToken=" + fencingToken + ", held=" + isHeld() + "]";
+        return "LockHandle[fencingToken=" + fencingToken + ", held=" + request.isHeld() + "]";
     }
 }

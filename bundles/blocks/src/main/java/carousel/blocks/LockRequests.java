@@ -1,9 +1,11 @@
 package carousel.blocks;
 
+import carousel.blocks.internal.objects.ObjectNames;
 import carousel.api.CorosyncStatus;
 import carousel.blocks.internal.callbacks.Callbacks;
 import carousel.blocks.internal.callbacks.HolderCall;
 import carousel.blocks.internal.callbacks.HolderCalls;
+import carousel.blocks.internal.callbacks.LockUse;
 import carousel.blocks.internal.objects.LockQueue;
 import carousel.blocks.internal.objects.LockQueue.Ticket;
 import carousel.blocks.internal.objects.ObjectCommands.LockAction;
@@ -33,8 +35,9 @@ import org.slf4j.LoggerFactory;
  * outcome is simply repeated.
  *
  * <p>A grant ends in two steps. It is first <em>revoked</em>: its handle is no longer held, and the holder's callbacks
- * are started. Its ticket is removed only when these have returned or the revocation timeout has passed. The next
- * holder therefore starts after this one has stopped, unless the group ends this member's session in the meantime.
+ * are started. Its ticket is removed only when these have returned or the revocation timeout has passed. A member that
+ * leaves also waits for the release of each handle. The next holder therefore starts after this one has stopped, unless
+ * the group ends this member's session in the meantime.
  *
  * <p>Thread-safe; only the methods named {@code ...AndWait} block. All decisions are made in one serial executor that
  * runs no application code.
@@ -69,8 +72,11 @@ final class LockRequests {
     private final AtomicLong acquired = new AtomicLong();
     private final AtomicLong lost = new AtomicLong();
 
-    /** Counts the events that invalidate all handles. It rises before the serial executor gets to them. */
+    /** Counts the losses of availability. It rises before the serial executor gets to them. */
     private final AtomicLong interruptions = new AtomicLong();
+
+    /** Counts the calls of {@link #suspend} likewise. They invalidate the handles, but the locks stay exclusive. */
+    private final AtomicLong suspensions = new AtomicLong();
 
     /** Includes the calls for grants that were lost, because a JVM that exits would cut those short too. */
     private final HolderCalls allCalls = new HolderCalls();
@@ -84,6 +90,7 @@ final class LockRequests {
     // Used only in the serial executor.
     private final Map<Long, Request> requests = new LinkedHashMap<>();
     private long handledInterruptions;
+    private long handledSuspensions;
     private BooleanSupplier period = () -> false;
     private boolean isSuspended;
     private boolean hasBeenAvailable;
@@ -112,6 +119,8 @@ final class LockRequests {
         /** Completes when the lock is lost, and is cancelled when it is released. */
         final CompletableFuture<Void> loss = new CompletableFuture<>();
 
+        final LockUse use;
+
         /** Completes when the ticket is removed, or when that has to wait for a majority. */
         private final CompletableFuture<Void> removal = new CompletableFuture<>();
 
@@ -126,9 +135,14 @@ final class LockRequests {
 
         private volatile boolean isOverLimit;
 
+        /** Whether the ticket is no longer at the head of its queue, although it was granted. */
+        private volatile boolean isDisplaced;
+
         // Used only in the serial executor.
         private Runnable cancelTimer = () -> {};
         private @Nullable LockHandle handle;
+
+        private long suspensionsAtGrant;
         private boolean isWanted = true;
         private boolean mayBeQueued;
         private boolean isSending;
@@ -148,6 +162,7 @@ final class LockRequests {
             this.name = name;
             this.number = number;
             this.onlyIfFree = onlyIfFree;
+            use = new LockUse(ObjectNames.withoutPrefix(name), callbacks);
         }
 
         /** Returns whether the request was rejected because of {@link Limits#MAX_LOCK_REQUESTS}. */
@@ -185,7 +200,7 @@ final class LockRequests {
          * caller will see the handle, so the request is withdrawn.
          */
         <T> CompletableFuture<T> deliver(Function<Optional<LockHandle>, T> conversion) {
-            return callbacks.toApplication(outcome.thenApply(conversion), () -> Futures.ignore(release()));
+            return callbacks.toApplication(outcome.thenApply(conversion), use, () -> Futures.ignore(release()));
         }
 
         /** Releases the lock or withdraws the request, whichever applies by then. */
@@ -197,6 +212,7 @@ final class LockRequests {
                     advance(this);
                 });
             }
+            use.end();
             return removal;
         }
 
@@ -216,8 +232,20 @@ final class LockRequests {
      * @param timeout how long to wait: null for no limit, or zero to take the lock only if it is free
      */
     Request request(String name, @Nullable Duration timeout) {
+        return submit(name, timeout, false);
+    }
+
+    /** Requests a leadership. Its listener shows when the work has ended, so no release of the handle is awaited. */
+    Request requestTerm(String name) {
+        return submit(name, null, true);
+    }
+
+    private Request submit(String name, @Nullable Duration timeout, boolean isTerm) {
         boolean onlyIfFree = timeout != null && (timeout.isZero() || timeout.isNegative());
         Request request = new Request(name, lastNumber.incrementAndGet(), onlyIfFree);
+        if (isTerm) {
+            request.use.end();
+        }
         if (open.incrementAndGet() > Limits.MAX_LOCK_REQUESTS) {
             open.decrementAndGet();
             request.isOverLimit = true;
@@ -271,12 +299,14 @@ final class LockRequests {
      * Revokes all grants, and makes no further ones until {@link #resume}. The member stays available, so the holders'
      * callbacks can still write.
      *
-     * @return a future that completes when the callbacks have returned or timed out, and never fails
+     * @return a future that completes when the holders have finished or timed out, and never fails
      */
     CompletableFuture<Void> suspend() {
-        interruptions.incrementAndGet();
+        synchronized (suspensions) {
+            suspensions.incrementAndGet();
+        }
         serial.execute(() -> {
-            handledInterruptions++;
+            handledSuspensions++;
             isSuspended = true;
             advanceAll();
         });
@@ -309,6 +339,19 @@ final class LockRequests {
         allCalls.finishOnCurrentThread();
         allCalls.awaitUninterruptibly(revoked);
         return true;
+    }
+
+    /** Makes a leaving member wait for the current thread's work. */
+    LockUse awaitAtClose(String name) {
+        LockUse use = new LockUse(name, callbacks);
+        use.claim();
+        allCalls.add(use.call());
+        return use;
+    }
+
+    /** Returns the present grant of a lock, as the local copy shows it. */
+    LockUse.Grant currentGrant(String name) {
+        return new LockUse.Grant(name, queue(name).token());
     }
 
     /** Returns whether the current thread is inside a callback that a release waits for. */
@@ -404,8 +447,10 @@ final class LockRequests {
         Ticket ticket = self == null ? null : new Ticket(request.number, self);
         boolean isFirst = ticket != null && ticket.equals(queue.holder());
         LockHandle handle = request.handle;
-        if (handle != null
-                && !(isFirst && queue.token() == handle.fencingToken() && request.isGrantValid.getAsBoolean())) {
+        if (!isFirst && (handle != null || request.awaitsCalls)) {
+            request.isDisplaced = true;
+        }
+        if (handle != null && !(isFirst && queue.token() == handle.token() && request.isGrantValid.getAsBoolean())) {
             abandon(request, true);
         }
         if (isSuspended && request.isWanted && (request.onlyIfFree || isClosing.get())) {
@@ -458,14 +503,35 @@ final class LockRequests {
         if (!periodAtGrant.getAsBoolean()) {
             return; // The lease has ended, and the report of that advances the request.
         }
+        if (!registerUse(request)) {
+            return; // The queued suspension advances the request.
+        }
         long interruptionsAtGrant = handledInterruptions;
+        long suspensionsAtGrant = handledSuspensions;
+        BooleanSupplier isExclusive = () -> interruptionsAtGrant == interruptions.get() && periodAtGrant.getAsBoolean();
+        request.use.granted(
+                new LockUse.Grant(request.name, token), () -> !request.isDisplaced && isExclusive.getAsBoolean());
+
+        request.suspensionsAtGrant = suspensionsAtGrant;
         LockHandle handle = new LockHandle(request, token, callbacks);
         request.handle = handle;
-        request.isGrantValid = () -> interruptionsAtGrant == interruptions.get() && periodAtGrant.getAsBoolean();
+        request.isGrantValid = () -> suspensionsAtGrant == suspensions.get() && isExclusive.getAsBoolean();
         request.cancelTimer.run();
         held.incrementAndGet();
         acquired.incrementAndGet();
         request.outcome.complete(Optional.of(handle));
+    }
+
+    /** Returns false if a suspension has begun, which would not wait for the holder. */
+    private boolean registerUse(Request request) {
+        synchronized (suspensions) {
+            if (handledSuspensions != suspensions.get()) {
+                return false;
+            }
+            allCalls.add(request.use.call());
+        }
+        request.calls.add(request.use.call());
+        return true;
     }
 
     /** Ends the caller's part of a request. Its ticket may still have to be removed. */
@@ -479,6 +545,9 @@ final class LockRequests {
         }
         request.handle = null;
         held.decrementAndGet();
+        if (request.suspensionsAtGrant == suspensions.get()) {
+            request.use.end(); // Only a member that leaves voluntarily can keep the lock for its holder.
+        }
         if (isLost) {
             lost.incrementAndGet();
             request.loss.complete(null);

@@ -49,7 +49,7 @@ final class SharedObjects {
     private final long maxStateBytes;
     private final ObjectMachine machine = new ObjectMachine(new Observer());
     private final LockRequests locks;
-    private final ThreadHolds holds = new ThreadHolds();
+    private final ThreadHolds holds = new ThreadHolds(LockHandle::use);
     private final AvailabilityEvents availability;
     private final ExpiryTimer expiryTimer;
     private final Replica replica;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.blocks.concurrent.FencedLock;
 import carousel.common.log.Futures;
 import carousel.itest.doubles.SimulatedGroup;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -179,6 +181,74 @@ class BlockingHandOverTest {
                         .join());
         member.close();
         assertTrue(stopped.isDone());
+    }
+
+    /** Works on another thread from before the close until well after its beginning, and checks for an overlap. */
+    private void assertCloseWaitsFor(Callable<LockHandle> acquire, Consumer<LockHandle> release) throws Exception {
+        CompletableFuture<Void> began = new CompletableFuture<>();
+        FutureTask<Void> worker = new FutureTask<>(() -> {
+            LockHandle held = acquire.call();
+            try {
+                assertTrue(held.isHeld());
+                began.complete(null);
+                held.lost().join();
+                assertEquals(Optional.empty(), rival.lock("a").tryAcquire(Duration.ofMillis(300)));
+                assertTrue(member.transaction().ifHeld(held).commit());
+            } finally {
+                release.accept(held);
+            }
+            return null;
+        });
+        new Thread(worker).start();
+        began.join();
+        member.close();
+        worker.get();
+        assertTrue(rival.lock("a").acquire().isHeld());
+    }
+
+    @Test
+    void closeWaitsForTheHandleOfAnotherThread() throws Exception {
+        assertCloseWaitsFor(member.lock("a")::acquire, LockHandle::close);
+    }
+
+    @Test
+    void closeWaitsForAHandleThatItsCallerHasPassedOn() throws Exception {
+        LockHandle held = member.lock("a").acquireAsync().join();
+        assertCloseWaitsFor(() -> held, LockHandle::close);
+    }
+
+    @Test
+    void closeWaitsForAReentrantLockWhichIsNotLostMeanwhile() throws Exception {
+        FencedLock lock = member.lock("a").asLock();
+        assertCloseWaitsFor(
+                () -> {
+                    assertTrue(lock.tryLock());
+                    return lock.handle();
+                },
+                held -> {
+                    assertTrue(lock.isHeldByCurrentThread() && lock.tryLock());
+                    lock.unlock();
+                    lock.unlock();
+                });
+    }
+
+    @Test
+    void closeDoesNotWaitForHoldersThatCannotBeWorking() throws Exception {
+        lead("idle leader", leadership -> {}, leadership -> {});
+        assertTrue(member.lock("own").acquireAsync().join().isHeld());
+        Thread ended = new Thread(member.lock("ended").asLock()::lock);
+        ended.start();
+        ended.join();
+        CompletableFuture<LockHandle> first = new CompletableFuture<>();
+        FutureTask<LockHandle> successor = new FutureTask<>(() -> {
+            first.complete(member.lock("a").acquire());
+            return rival.lock("a").acquire();
+        });
+        new Thread(successor).start();
+        first.join();
+
+        member.close();
+        assertTrue(successor.get().isHeld());
     }
 
     @Test

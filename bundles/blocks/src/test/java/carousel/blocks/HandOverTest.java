@@ -126,10 +126,31 @@ class HandOverTest {
         long startMillis = cluster.group.clockMillis();
         CompletableFuture<Void> closed = slow.leave();
         assertFalse(plain.join().isHeld());
-        assertTrue(cluster.await(next).isHeld(), "a handle without callbacks delays nothing");
+        cluster.settle();
+        assertFalse(next.isDone());
+        Futures.ignore(plain.join().releaseAsync());
+        assertTrue(cluster.await(next).isHeld(), "a released lock does not wait for the others");
         assertFalse(closed.isDone());
         cluster.group.advance(startMillis + TIMEOUT.toMillis() + 1000 - cluster.group.clockMillis());
         assertTrue(closed.isDone());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CLOSE", "WITHDRAWAL"})
+    void openHandleKeepsItsLockUntilTheTimeoutAndLearnsOfTheLossFirst(Release how) {
+        CompletableFuture<LockHandle> plain = slow.lock("plain").acquireAsync();
+        runStalled();
+        CompletableFuture<Void> lost = plain.join().lost();
+        CompletableFuture<Boolean> overlapped = cluster.node(1)
+                .lock("plain")
+                .acquireAsync()
+                .thenApply(next -> plain.join().use().isProtected() || !lost.isDone());
+
+        release(how, slow, join(cluster.node(1), "jobs", "unrelated"));
+        cluster.group.advance(TIMEOUT.toMillis() - 1);
+        assertFalse(overlapped.isDone());
+        assertTrue(plain.join().use().isProtected());
+        assertFalse(cluster.await(overlapped));
     }
 
     @Test

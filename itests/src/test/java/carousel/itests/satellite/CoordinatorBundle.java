@@ -79,7 +79,10 @@ public final class CoordinatorBundle implements BundleActivator {
                 .orElseThrow()
                 .lock("invoices")
                 .tryAcquire()
-                .map(held -> "" + held.fencingToken())
+                .map(held -> {
+                    var unused = held.lost().thenRun(held::close); // The bundle's stop waits for the handle.
+                    return "" + held.fencingToken();
+                })
                 .orElse("taken");
     }
 

@@ -60,6 +60,7 @@ public final class LedgerBundle implements BundleActivator {
 
     @Override
     public void stop(BundleContext bundle) {
+        lock.ifPresent(LockHandle::close);
         coordinator.ifPresent(Coordinator::close);
     }
 

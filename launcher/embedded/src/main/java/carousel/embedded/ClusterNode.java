@@ -476,7 +476,7 @@ public final class ClusterNode implements AutoCloseable {
 
     /**
      * Leaves the cluster cleanly and blocks until the node has stopped. The node first revokes its locks, and waits for
-     * their callbacks up to the {@linkplain NodeBuilder#revocationTimeout revocation timeout}. It then ends its sessions,
+     * their holders up to the {@linkplain NodeBuilder#revocationTimeout revocation timeout}. It then ends its sessions,
      * notifies the other nodes and releases its resources. It also does so on a thread whose interrupt status is set, and
      * keeps that status. Further calls do nothing.
      *

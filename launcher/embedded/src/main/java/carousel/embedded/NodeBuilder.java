@@ -308,7 +308,8 @@ public final class NodeBuilder {
 
     /**
      * Sets how long the node waits for the callbacks of a leader that steps down, before it releases the leadership anyway.
-     * This also applies when the node is closed or removed. The default is 10 seconds.
+     * A node that is closed or removed also waits this long for other threads to release their locks. The default is 10
+     * seconds.
      *
      * @throws IllegalArgumentException if the timeout is negative
      */

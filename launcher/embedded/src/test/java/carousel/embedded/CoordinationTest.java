@@ -114,6 +114,7 @@ class CoordinationTest {
                 2,
                 3);
         LockHandle held = cluster.node(3).lock("a").acquire();
+        CompletableFuture<Void> released = held.lost().thenRun(held::close);
         CompletableFuture<Void> elected = new CompletableFuture<>();
         CompletableFuture<Void> revoking = new CompletableFuture<>();
         CompletableFuture<Void> jobsStopped = new CompletableFuture<>();
@@ -149,7 +150,7 @@ class CoordinationTest {
         assertTrue(successorFoundJobsStopped.get(40, SECONDS));
         successor.close();
         assertTrue(cluster.node(2).lock("a").tryAcquire(Duration.ofSeconds(40)).isPresent());
-        held.lost().get(40, SECONDS);
+        released.get(40, SECONDS);
 
         cluster.node(1).addMember(3, cluster.address(3));
         cluster.node(3).awaitAvailable(Duration.ofSeconds(40));

@@ -4,6 +4,8 @@ import carousel.api.CorosyncException;
 import carousel.blocks.Coordinator;
 import carousel.blocks.DistributedMap;
 import carousel.blocks.OutcomeUnknownException;
+import carousel.blocks.internal.callbacks.LockUse;
+import carousel.blocks.internal.host.HostedCoordinator;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.UUID;
@@ -21,7 +23,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A lock stays taken until it is released or {@code lockAtMostFor} has passed, even if its member leaves the
  * cluster: a member that is cut off may still be running the task. Each member compares the expiry time with its own
- * clock, so the clocks must be synchronised.
+ * clock, so the clocks must be synchronised. A member that is being closed waits for its tasks to unlock, up to its
+ * revocation timeout.
  *
  * <p>All operations block, and throw {@link LockException} if the cluster does not confirm them, for example without a
  * majority. An interrupt ends an attempt to lock or extend, but never an unlock.
@@ -33,6 +36,7 @@ public final class CarouselLockProvider implements ExtensibleLockProvider {
     private static final Logger LOG = LoggerFactory.getLogger(CarouselLockProvider.class);
 
     private final DistributedMap<JobLease> leases;
+    private final HostedCoordinator member;
 
     /** Creates a provider on the map {@value #DEFAULT_MAP_NAME}, usually of {@code ClusterNode.coordinator()}. */
     public CarouselLockProvider(Coordinator coordinator) {
@@ -42,6 +46,7 @@ public final class CarouselLockProvider implements ExtensibleLockProvider {
     /** Creates a provider whose locks are independent of those in other maps. The map must hold nothing else. */
     public CarouselLockProvider(Coordinator coordinator, String mapName) {
         leases = coordinator.map(mapName, JobLease.CODEC);
+        member = HostedCoordinator.of(coordinator);
     }
 
     @Override
@@ -50,7 +55,9 @@ public final class CarouselLockProvider implements ExtensibleLockProvider {
         JobLease lease = new JobLease(
                 UUID.randomUUID(), configuration.getLockAtMostUntil().toEpochMilli());
         try {
-            return acquire(name, lease) ? Optional.of(new HeldLock(configuration, lease.owner())) : Optional.empty();
+            return acquire(name, lease)
+                    ? Optional.of(new HeldLock(configuration, lease.owner(), member.awaitAtClose(name)))
+                    : Optional.empty();
         } catch (OutcomeUnknownException e) {
             abandon(name, lease);
             throw failure("acquire", name, e);
@@ -88,13 +95,16 @@ public final class CarouselLockProvider implements ExtensibleLockProvider {
 
     private final class HeldLock extends AbstractSimpleLock {
         private final UUID owner;
+        private final LockUse work;
 
         /** Whether a release was sent, so that a missing lease is no surprise. */
         private volatile boolean mayBeReleased;
 
-        HeldLock(LockConfiguration configuration, UUID owner) {
+        HeldLock(LockConfiguration configuration, UUID owner, LockUse work) {
             super(configuration);
             this.owner = owner;
+            this.work = work;
+            work.expireAfter(configuration.getLockAtMostFor());
         }
 
         @Override
@@ -115,6 +125,7 @@ public final class CarouselLockProvider implements ExtensibleLockProvider {
                     }
                 }
             } finally {
+                work.end();
                 if (wasInterrupted) {
                     Thread.currentThread().interrupt();
                 }
@@ -144,11 +155,14 @@ public final class CarouselLockProvider implements ExtensibleLockProvider {
             JobLease lease = new JobLease(owner, extended.getLockAtMostUntil().toEpochMilli());
             try {
                 Optional<JobLease> own = ownLease();
-                return own.isPresent()
-                                && !own.get().isExpiredAt(ClockProvider.now())
-                                && leases.compareAndSet(name, own.get(), lease)
-                        ? Optional.of(new HeldLock(extended, owner))
-                        : Optional.empty();
+                boolean isExtended = own.isPresent()
+                        && !own.get().isExpiredAt(ClockProvider.now())
+                        && leases.compareAndSet(name, own.get(), lease);
+                if (!isExtended) {
+                    work.end();
+                    return Optional.empty();
+                }
+                return Optional.of(new HeldLock(extended, owner, work));
             } catch (CorosyncException e) {
                 throw failure("extend", name, e);
             }

@@ -92,6 +92,26 @@ class CarouselLockProviderTest extends AbstractExtensibleLockProviderIntegration
     }
 
     @Test
+    void closeWaitsUntilATaskHasUnlocked() throws Exception {
+        try (LoopbackCluster single = Carousel.loopback(1)) {
+            var coordinator = single.node(1).coordinator();
+            SimpleLock held = new CarouselLockProvider(coordinator)
+                    .lock(new LockConfiguration(ClockProvider.now(), "report", HOUR, Duration.ZERO))
+                    .orElseThrow();
+            Thread closer = new Thread(coordinator::close);
+            closer.start();
+            closer.join(300);
+            held.extend(HOUR, Duration.ZERO).orElseThrow().unlock();
+            closer.join();
+            assertEquals(
+                    Optional.empty(),
+                    coordinator
+                            .map(CarouselLockProvider.DEFAULT_MAP_NAME, JobLease.CODEC)
+                            .getLocal("report"));
+        }
+    }
+
+    @Test
     void unlocksOnAnInterruptedThread() {
         SimpleLock held = lock(1, "interrupted", HOUR).orElseThrow();
         Thread.currentThread().interrupt();

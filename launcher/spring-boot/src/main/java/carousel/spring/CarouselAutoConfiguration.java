@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
@@ -36,6 +37,11 @@ public final class CarouselAutoConfiguration {
                 NodeBuilders.create(properties, environment.getProperty("spring.application.name"), !ordered.isEmpty());
         ordered.forEach(customizer -> customizer.customize(builder));
         return builder.start();
+    }
+
+    @Bean
+    ShutdownOrder carouselShutdownOrder(ConfigurableListableBeanFactory beans) {
+        return new ShutdownOrder(beans);
     }
 
     /** The other members need this node's vote even if no bean uses it, so it is exempt from lazy initialisation. */

@@ -14,6 +14,9 @@ import org.osgi.annotation.versioning.ProviderType;
  * attempt to lock or unlock throws {@link LockLostException}, until it has called {@link #unlock} once for each hold.
  * Only the {@link #fencingToken} protects a resource from such a holder.
  *
+ * <p>A member that is being closed keeps the lock for its holder, up to the revocation timeout. Long work can check
+ * {@code handle().isHeld()}, which becomes false when the closing begins.
+ *
  * <p>Between the threads of one member, the lock has the memory effects of a monitor. A thread that ends without
  * unlocking keeps the lock until its member leaves. The methods that lock can fail like the requests of a {@code
  * DistributedLock}, for example after the coordinator has been closed.
@@ -52,7 +55,7 @@ public interface FencedLock extends Lock {
     @Override
     Condition newCondition();
 
-    /** Returns whether the current thread has a hold, and the lock is not lost; see {@link LockHandle#isHeld}. */
+    /** Returns whether the current thread has a hold, and the lock is not lost. */
     boolean isHeldByCurrentThread();
 
     /** Returns the number of calls of {@link #unlock} that the current thread still has to make. */

@@ -20,7 +20,7 @@ import org.springframework.stereotype.Component;
 
 /** Numbers invoices under a lock that all pods share, and keeps a second lock for as long as the pod runs. */
 @Component
-class Invoices {
+class Invoices implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Invoices.class);
 
     private final ClusterNode node;
@@ -28,8 +28,8 @@ class Invoices {
     private final String pod;
     private final DistributedMap<Long> totals;
 
-    /** A replacement of this pod asks for the same lock. Used only by the scheduler's thread. */
-    private @Nullable LockHandle mailbox;
+    /** A replacement of this pod asks for the same lock. */
+    private volatile @Nullable LockHandle mailbox;
 
     Invoices(ClusterNode node, Audit audit, @Value("${carousel.discovery.service:local}") String service) {
         this.node = node;
@@ -51,10 +51,11 @@ class Invoices {
 
     private void keepMailbox() {
         long nowNanos = System.nanoTime();
-        if (mailbox == null) {
+        LockHandle held = mailbox;
+        if (held == null) {
             mailbox = node.lock("mailbox-" + node.id()).tryAcquire().orElse(null);
-        } else if (mailbox.isHeld()) {
-            audit.record("held", pod, "mailbox-" + node.id(), mailbox.fencingToken(), nowNanos);
+        } else if (held.isHeld()) {
+            audit.record("held", pod, "mailbox-" + node.id(), held.fencingToken(), nowNanos);
         } else {
             audit.record("lost", pod);
             mailbox = null;
@@ -106,5 +107,14 @@ class Invoices {
                 status.reachableVoters().size(),
                 node.status().nodeNames().size(),
                 status.conflict().isPresent());
+    }
+
+    /** The node would otherwise wait for this lock until its revocation timeout. */
+    @Override
+    public void close() {
+        LockHandle held = mailbox;
+        if (held != null) {
+            held.close();
+        }
     }
 }

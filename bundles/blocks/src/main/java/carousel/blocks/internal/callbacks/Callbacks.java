@@ -124,16 +124,16 @@ public final class Callbacks {
 
     /** Returns a future that gets the outcome of {@code source} on the application's executor. */
     public <T extends @Nullable Object> CompletableFuture<T> toApplication(CompletableFuture<T> source) {
-        return relay(source, this::runApplication);
+        return relay(source, new CompletableFuture<>(), this::runApplication);
     }
 
     /**
-     * Returns a future like {@link #toApplication(CompletableFuture)}.
+     * Returns the future of a lock request, like {@link #toApplication(CompletableFuture)}.
      *
      * @param onUndelivered runs if the future fails, or if the application completes it first with another value
      */
-    public <T> CompletableFuture<T> toApplication(CompletableFuture<T> source, Runnable onUndelivered) {
-        CompletableFuture<T> result = toApplication(source);
+    public <T> CompletableFuture<T> toApplication(CompletableFuture<T> source, LockUse use, Runnable onUndelivered) {
+        CompletableFuture<T> result = relay(source, new GrantFuture<>(use), this::runApplication);
         Futures.whenDone(result, LOG, "Undoing an operation", (value, failure) -> {
             boolean isDelivered = failure == null
                     && source.isDone()
@@ -148,13 +148,12 @@ public final class Callbacks {
 
     /** Returns a future that gets the outcome of {@code source} on the own threads. */
     public <T extends @Nullable Object> CompletableFuture<T> toOwn(CompletableFuture<T> source) {
-        return relay(source, own);
+        return relay(source, new CompletableFuture<>(), own);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // The result receives every outcome.
     private static <T extends @Nullable Object> CompletableFuture<T> relay(
-            CompletableFuture<T> source, Executor executor) {
-        CompletableFuture<T> result = new CompletableFuture<>();
+            CompletableFuture<T> source, CompletableFuture<T> result, Executor executor) {
         // The result has no dependent actions yet, so an outcome that is known already can be set on this thread.
         Executor completer = source.isDone() ? Runnable::run : executor;
         source.whenComplete((value, failure) -> completer.execute(() -> {

@@ -7,14 +7,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Application code that must return before a lock passes on: the calls of {@code elected} and {@code revoked} for one
- * term, or the dependent actions of one {@code lost()} future. It exists from the moment the code is known, which may
- * be long before it runs. Thread-safe.
+ * term, the dependent actions of one {@code lost()} future, or a {@link LockUse}. It exists from the moment the code is
+ * known, which may be long before it runs. Thread-safe.
  *
  * <p>A thread that waits for such code can be the reason why it does not return. There are three cases:
  *
@@ -30,6 +31,7 @@ public final class HolderCall {
 
     private final String description;
     private final Callbacks callbacks;
+    private final BooleanSupplier isIdle;
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
     private final AtomicBoolean hasDeadline = new AtomicBoolean();
 
@@ -40,6 +42,12 @@ public final class HolderCall {
 
     /** @param description names the code in the log, as in "listener of the election x" */
     public HolderCall(String description, Callbacks callbacks) {
+        this(description, callbacks, () -> false);
+    }
+
+    /** @param isIdle tests on a waiting thread whether the wait is pointless */
+    HolderCall(String description, Callbacks callbacks, BooleanSupplier isIdle) {
+        this.isIdle = isIdle;
         this.description = description;
         this.callbacks = callbacks;
     }
@@ -123,8 +131,15 @@ public final class HolderCall {
         return finished.thenRun(cancelTimer);
     }
 
+    void finishIfIdle() {
+        if (isIdle.getAsBoolean()) {
+            finish();
+        }
+    }
+
     /** Resolves the cases in which the call cannot return while the current thread waits for it. */
     void unblock() {
+        finishIfIdle();
         Thread running = thread;
         if (running == null) {
             if (callbacks.isOnApplicationExecutor()) {
@@ -135,7 +150,7 @@ public final class HolderCall {
         }
     }
 
-    private static boolean isExiting(Thread thread) {
+    static boolean isExiting(Thread thread) {
         return Arrays.stream(thread.getStackTrace())
                 .anyMatch(frame -> frame.getClassName().equals(Runtime.class.getName())
                         && frame.getMethodName().equals("exit"));

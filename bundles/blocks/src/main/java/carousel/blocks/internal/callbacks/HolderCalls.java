@@ -45,9 +45,10 @@ public final class HolderCalls {
         return snapshot().stream().anyMatch(HolderCall::isOnCurrentThread);
     }
 
-    /** Stops waiting for the calls that the current thread is inside of. */
+    /** Stops waiting for the calls that the current thread is inside of, and for idle holders. */
     public void finishOnCurrentThread() {
         snapshot().stream().filter(HolderCall::isOnCurrentThread).forEach(HolderCall::finish);
+        snapshot().forEach(HolderCall::finishIfIdle);
     }
 
     /** Blocks until a future that depends on these calls has completed. The future must not fail. */

@@ -1,6 +1,7 @@
 package carousel.blocks.internal.host;
 
 import carousel.blocks.Coordinator;
+import carousel.blocks.internal.callbacks.LockUse;
 import carousel.blocks.internal.replication.Replica;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -44,4 +45,9 @@ public abstract class HostedCoordinator {
 
     /** Returns whether the current thread is inside a holder's callback that {@link Coordinator#close} waits for. */
     public abstract boolean isInCallback();
+
+    /**
+     * Makes {@link Coordinator#close} wait for the current thread's work under a lock that an adapter keeps in a map.
+     */
+    public abstract LockUse awaitAtClose(String lock);
 }

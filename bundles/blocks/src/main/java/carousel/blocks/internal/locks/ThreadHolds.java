@@ -6,12 +6,14 @@ import carousel.blocks.LockHandle;
 import carousel.blocks.NotAppliedException;
 import carousel.blocks.concurrent.FencedLock;
 import carousel.blocks.concurrent.LockLostException;
+import carousel.blocks.internal.callbacks.LockUse;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,9 +25,24 @@ public final class ThreadHolds {
     /** Several threads have a hold on one lock if all but one of them have lost it. */
     private record Owner(String lock, Thread thread) {}
 
-    private record Hold(LockHandle handle, int count) {}
+    /** Only its own thread uses a hold. */
+    private static final class Hold {
+        final LockHandle handle;
+        final LockUse use;
+        int count = 1;
+
+        Hold(LockHandle handle, LockUse use) {
+            this.handle = handle;
+            this.use = use;
+        }
+    }
 
     private final Map<Owner, Hold> holds = new ConcurrentHashMap<>();
+    private final Function<LockHandle, LockUse> uses;
+
+    public ThreadHolds(Function<LockHandle, LockUse> uses) {
+        this.uses = uses;
+    }
 
     /**
      * Returns the view of a lock.
@@ -100,7 +117,11 @@ public final class ThreadHolds {
         }
 
         private boolean enter(Optional<LockHandle> grant) {
-            grant.ifPresent(handle -> holds.put(owner(), new Hold(handle, 1)));
+            grant.ifPresent(handle -> {
+                Hold hold = new Hold(handle, uses.apply(handle));
+                hold.use.bindToThread();
+                holds.put(owner(), hold);
+            });
             return grant.isPresent();
         }
 
@@ -109,22 +130,20 @@ public final class ThreadHolds {
             if (hold == null) {
                 return false;
             }
-            if (!hold.handle().isHeld()) { // A new grant would hide the gap from the code that has the outer hold.
+            if (!hold.use.isProtected()) { // A new grant would hide the gap from the code that has the outer hold.
                 throw lost(hold);
             }
-            holds.put(owner(), new Hold(hold.handle(), Math.incrementExact(hold.count())));
+            hold.count = Math.incrementExact(hold.count);
             return true;
         }
 
         @Override
         public void unlock() {
             Hold hold = requireHold();
-            boolean isLost = !hold.handle().isHeld();
-            if (hold.count() > 1) {
-                holds.put(owner(), new Hold(hold.handle(), hold.count() - 1));
-            } else {
+            boolean isLost = !hold.use.isProtected();
+            if (--hold.count == 0) {
                 holds.remove(owner());
-                hold.handle().close();
+                hold.handle.close();
             }
             if (isLost) {
                 throw lost(hold);
@@ -133,7 +152,7 @@ public final class ThreadHolds {
 
         private LockLostException lost(Hold hold) {
             return new LockLostException("The lock \"" + name + "\" with the fencing token "
-                    + hold.handle().fencingToken() + " was lost while this thread held it. This member was cut off or"
+                    + hold.handle.fencingToken() + " was lost while this thread held it. This member was cut off or"
                     + " closed, or an operator has released the lock.");
         }
 
@@ -153,13 +172,13 @@ public final class ThreadHolds {
         @Override
         public boolean isHeldByCurrentThread() {
             Hold hold = holds.get(owner());
-            return hold != null && hold.handle().isHeld();
+            return hold != null && hold.use.isProtected();
         }
 
         @Override
         public int getHoldCount() {
             Hold hold = holds.get(owner());
-            return hold == null ? 0 : hold.count();
+            return hold == null ? 0 : hold.count;
         }
 
         @Override
@@ -169,7 +188,7 @@ public final class ThreadHolds {
 
         @Override
         public LockHandle handle() {
-            return requireHold().handle();
+            return requireHold().handle;
         }
 
         private ThreadHolds member() {

@@ -10,4 +10,9 @@ public final class ObjectNames {
     public static final String COUNTER_TABLE = "c";
 
     private ObjectNames() {}
+
+    /** Returns the name that the application has chosen. The only lock of a {@code ClusterLock} has none. */
+    public static String withoutPrefix(String name) {
+        return name.isEmpty() ? name : name.substring(1);
+    }
 }
