@@ -170,18 +170,52 @@ class FencedLockTest {
     }
 
     @Test
-    void lossIsReportedUntilEachHoldHasEnded() {
+    void lossIsThrownOnceWhileNestedHoldsUnwind() {
+        holdTwiceAndLose();
+        assertThrows(LockLostException.class, lock::unlock);
+        lock.unlock();
+        assertThrowsExactly(IllegalMonitorStateException.class, lock::unlock);
+        assertLocksAgain();
+    }
+
+    @Test
+    void threadThatUnlocksOnlyIfHeldCanLockAgain() {
+        holdTwiceAndLose();
+        assertFalse(lock.isHeldByCurrentThread());
+        assertEquals(0, lock.getHoldCount());
+        assertLocksAgain();
+    }
+
+    @Test
+    void threadThatCatchesTheLossCanRetryWithoutUnlocking() {
+        holdTwiceAndLose();
+        assertThrows(LockLostException.class, lock::lock);
+        assertLocksAgain();
+    }
+
+    @Test
+    void threadThatStopsAtTheLossAndAlwaysUnlocksCanLockAgain() {
+        holdTwiceAndLose();
+        assertFalse(lock.isHeldByCurrentThread());
+        assertThrows(LockLostException.class, lock::unlock);
+        assertLocksAgain();
+    }
+
+    private void holdTwiceAndLose() {
         lock.lock();
         lock.lock();
         var lost = lock.handle().lost();
         assertTrue(voter.administration().forceRelease("a", lock.fencingToken()));
         lost.join();
-        assertFalse(lock.isHeldByCurrentThread());
-        assertThrows(LockLostException.class, lock::lock);
-        assertThrows(LockLostException.class, lock::unlock);
-        assertThrows(LockLostException.class, lock::tryLock);
-        assertThrows(LockLostException.class, lock::unlock);
-        assertTrue(lock.tryLock());
+    }
+
+    private void assertLocksAgain() {
+        lock.lock();
+        assertEquals(1, lock.getHoldCount());
+        assertFalse(rival.tryLock());
+        lock.unlock();
+        assertTrue(rival.tryLock());
+        rival.unlock();
     }
 
     @Test

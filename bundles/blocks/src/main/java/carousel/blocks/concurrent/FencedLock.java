@@ -11,8 +11,9 @@ import org.osgi.annotation.versioning.ProviderType;
  * one name on one coordinator are equal, and share each thread's hold count. Requests are served in order. Thread-safe.
  *
  * <p>Unlike a local lock, it can be <b>lost</b>, for example in a partition. The holder is not interrupted. Its next
- * attempt to lock or unlock throws {@link LockLostException}, until it has called {@link #unlock} once for each hold.
- * Only the {@link #fencingToken} protects a resource from such a holder.
+ * attempt to lock or unlock throws {@link LockLostException} once, and its remaining calls of {@link #unlock} are
+ * optional. After that exception, or after {@link #isHeldByCurrentThread} has returned false, the thread can lock again.
+ * Only the {@link #fencingToken} protects a resource from a holder that has not noticed the loss yet.
  *
  * <p>A member that is being closed keeps the lock for its holder, up to the revocation timeout. Long work can check
  * {@code handle().isHeld()}, which becomes false when the closing begins.
@@ -45,7 +46,7 @@ public interface FencedLock extends Lock {
     /**
      * Ends one hold. The last one releases the lock like {@link LockHandle#close}.
      *
-     * @throws LockLostException if the lock was lost; the hold has ended nevertheless
+     * @throws LockLostException if the lock was lost and no call has thrown that yet; the hold has ended nevertheless
      * @throws IllegalMonitorStateException if the current thread has no hold
      */
     @Override
@@ -58,7 +59,7 @@ public interface FencedLock extends Lock {
     /** Returns whether the current thread has a hold, and the lock is not lost. */
     boolean isHeldByCurrentThread();
 
-    /** Returns the number of calls of {@link #unlock} that the current thread still has to make. */
+    /** Returns the number of calls of {@link #unlock} that the current thread still has to make: 0 after a reported loss. */
     int getHoldCount();
 
     /**

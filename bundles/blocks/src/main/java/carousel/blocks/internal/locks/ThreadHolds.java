@@ -31,6 +31,12 @@ public final class ThreadHolds {
         final LockUse use;
         int count = 1;
 
+        /** Whether the thread knows of the loss, so that it may lock again. */
+        boolean isLossKnown;
+
+        /** Whether an exception has reported the loss. A second one would hide it while the stack unwinds. */
+        boolean hasThrown;
+
         Hold(LockHandle handle, LockUse use) {
             this.handle = handle;
             this.use = use;
@@ -130,6 +136,11 @@ public final class ThreadHolds {
             if (hold == null) {
                 return false;
             }
+            if (hold.isLossKnown) {
+                holds.remove(owner());
+                hold.handle.close();
+                return false;
+            }
             if (!hold.use.isProtected()) { // A new grant would hide the gap from the code that has the outer hold.
                 throw lost(hold);
             }
@@ -145,12 +156,22 @@ public final class ThreadHolds {
                 holds.remove(owner());
                 hold.handle.close();
             }
-            if (isLost) {
+            if (isLost && !hold.hasThrown) {
                 throw lost(hold);
             }
         }
 
+        private void noteLoss(Hold hold) {
+            if (!hold.isLossKnown) {
+                hold.isLossKnown = true;
+                // A thread need not unlock after a loss, so its hold can outlive it.
+                holds.keySet().removeIf(owner -> !owner.thread().isAlive());
+            }
+        }
+
         private LockLostException lost(Hold hold) {
+            noteLoss(hold);
+            hold.hasThrown = true;
             return new LockLostException("The lock \"" + name + "\" with the fencing token "
                     + hold.handle.fencingToken() + " was lost while this thread held it. This member was cut off or"
                     + " closed, or an operator has released the lock.");
@@ -172,13 +193,16 @@ public final class ThreadHolds {
         @Override
         public boolean isHeldByCurrentThread() {
             Hold hold = holds.get(owner());
-            return hold != null && hold.use.isProtected();
+            if (hold != null && !hold.use.isProtected()) {
+                noteLoss(hold);
+            }
+            return hold != null && !hold.isLossKnown;
         }
 
         @Override
         public int getHoldCount() {
             Hold hold = holds.get(owner());
-            return hold == null ? 0 : hold.count;
+            return hold == null || hold.isLossKnown ? 0 : hold.count;
         }
 
         @Override
