@@ -6,12 +6,9 @@ import carousel.common.log.Futures;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** One candidate of a {@link LeaderElection}, from {@link LeaderElection#join} until it is closed. Thread-safe. */
 public final class Candidacy implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Candidacy.class);
 
     /** Keeps a candidate that fails each time from occupying the group with elections. */
     private static final Duration DELAY_AFTER_FAILURE = Duration.ofSeconds(1);
@@ -54,9 +51,10 @@ public final class Candidacy implements AutoCloseable {
     }
 
     private void awaitTerm(LockRequests.Request queued) {
-        Futures.whenDone(queued.outcome, LOG, "Waiting for the leadership", (outcome, failure) -> {
+        callbacks.whenDone(queued.outcome, (outcome, failure) -> {
             if (failure == null) {
-                outcome.ifPresent(handle -> callbacks.runApplication(() -> lead(queued, handle)));
+                outcome.ifPresent(
+                        handle -> callbacks.runApplication(callbacks.lostTasks().guard(() -> lead(queued, handle))));
             } else if (queued.isOverLimit()) {
                 callbacks.schedule(DELAY_AFTER_FAILURE, this::queueUp);
             } // Any other failure means that the member has left its group.
@@ -78,11 +76,9 @@ public final class Candidacy implements AutoCloseable {
         if (!hasStarted) {
             Futures.ignore(granted.release());
         }
-        Futures.whenDone(
+        callbacks.whenDone(
                 granted.loss,
-                LOG,
-                "Ending the leadership",
-                (lost, released) -> term.submit(() -> {
+                (lost, released) -> term.submit(callbacks.lostTasks().guard(() -> {
                     callbacks.callListener(description, () -> term.run(() -> listener.revoked(handle)));
                     term.finish();
                     if (hasStarted) {
@@ -90,7 +86,7 @@ public final class Candidacy implements AutoCloseable {
                     } else {
                         callbacks.schedule(DELAY_AFTER_FAILURE, this::queueUp);
                     }
-                }));
+                })));
     }
 
     /** Returns whether this candidate considers itself the leader, with the caveat of {@link LockHandle#isHeld}. */

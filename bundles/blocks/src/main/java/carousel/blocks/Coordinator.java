@@ -11,6 +11,7 @@ import carousel.blocks.admin.Administration;
 import carousel.blocks.internal.callbacks.Callbacks;
 import carousel.blocks.internal.callbacks.LockUse;
 import carousel.blocks.internal.host.HostedCoordinator;
+import carousel.blocks.internal.host.MemberWatchdog;
 import carousel.blocks.internal.host.NodeList;
 import carousel.blocks.internal.jmx.BeanRegistration;
 import carousel.blocks.internal.replication.Environment;
@@ -215,6 +216,7 @@ public final class Coordinator implements AutoCloseable {
             Callbacks callbacks = Callbacks.create(executor);
             Coordinator coordinator = open(store, SystemEnvironment.INSTANCE, callbacks);
             coordinator.bean = BeanRegistration.start(coordinator.administration, callbacks::runOwn);
+            coordinator.objects.watchdog().start();
             return coordinator;
         }
 
@@ -226,7 +228,7 @@ public final class Coordinator implements AutoCloseable {
                     .withStatusListener(
                             status -> Objects.requireNonNull(statusTask.get()).run());
             SharedObjects objects = new SharedObjects(
-                    machine -> GroupReplica.open(cpg, settings, machine, environment),
+                    machine -> GroupReplica.open(cpg, settings, machine, environment, callbacks.lostTasks()),
                     environment,
                     callbacks,
                     maxStateBytes);
@@ -403,6 +405,7 @@ public final class Coordinator implements AutoCloseable {
         if (registered != null) {
             registered.close();
         }
+        objects.watchdog().close();
         objects.locks().unavailable();
         objects.availability().set(false);
         objects.replica().close();
@@ -453,6 +456,11 @@ public final class Coordinator implements AutoCloseable {
         @Override
         public LockUse awaitAtClose(String lock) {
             return objects.locks().awaitAtClose(lock);
+        }
+
+        @Override
+        public MemberWatchdog watchdog() {
+            return objects.watchdog();
         }
 
         @Override

@@ -55,7 +55,7 @@ public record CoordinatorStatus(
         CONFLICT,
         /** The member's configuration contradicts the group's, so it has left. */
         REJECTED,
-        /** The disk or the node failed, so the member has left. */
+        /** The disk, the node or a task failed, so the member has left. It returns by itself only from a full disk. */
         FAILED,
         /** The member was closed. */
         CLOSED

@@ -58,9 +58,16 @@ public final class DistributedLock {
             return requestForThisThread(timeout).outcome.join();
         } catch (CompletionException e) {
             throw DeferredOperation.unchecked(Futures.cause(e));
+        } catch (OutOfMemoryError e) {
+            throw orphaned(e);
         } finally {
             LockUse.endWaiting();
         }
+    }
+
+    /** The request may still be granted, and no caller could then release the lock. */
+    private OutOfMemoryError orphaned(OutOfMemoryError failure) {
+        return objects.callbacks().lostTasks().rethrow(failure);
     }
 
     private LockRequests.Request requestForThisThread(@Nullable Duration timeout) {
@@ -95,6 +102,8 @@ public final class DistributedLock {
             throw e;
         } catch (ExecutionException e) {
             throw DeferredOperation.unchecked(Objects.requireNonNull(e.getCause()));
+        } catch (OutOfMemoryError e) {
+            throw orphaned(e);
         } finally {
             LockUse.endWaiting();
         }

@@ -1,6 +1,5 @@
 package carousel.blocks;
 
-import carousel.blocks.internal.objects.ObjectNames;
 import carousel.api.CorosyncStatus;
 import carousel.blocks.internal.callbacks.Callbacks;
 import carousel.blocks.internal.callbacks.HolderCall;
@@ -9,6 +8,7 @@ import carousel.blocks.internal.callbacks.LockUse;
 import carousel.blocks.internal.objects.LockQueue;
 import carousel.blocks.internal.objects.LockQueue.Ticket;
 import carousel.blocks.internal.objects.ObjectCommands.LockAction;
+import carousel.blocks.internal.objects.ObjectNames;
 import carousel.blocks.internal.objects.Tree;
 import carousel.blocks.internal.replication.ReplicaMember;
 import carousel.common.log.Futures;
@@ -26,8 +26,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One member's requests for locks. It sends commands until the replicated queues contain exactly the requests that a
@@ -45,7 +43,6 @@ import org.slf4j.LoggerFactory;
 final class LockRequests {
     static final Duration DEFAULT_REVOCATION_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final Logger LOG = LoggerFactory.getLogger(LockRequests.class);
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
     /** How long a request may wait after its timeout to learn whether the lock was free. It outlasts an election. */
@@ -200,17 +197,25 @@ final class LockRequests {
          * caller will see the handle, so the request is withdrawn.
          */
         <T> CompletableFuture<T> deliver(Function<Optional<LockHandle>, T> conversion) {
-            return callbacks.toApplication(outcome.thenApply(conversion), use, () -> Futures.ignore(release()));
+            try {
+                return callbacks.toApplication(outcome.thenApply(conversion), use, () -> Futures.ignore(release()));
+            } catch (OutOfMemoryError e) {
+                throw callbacks.lostTasks().rethrow(e);
+            }
         }
 
         /** Releases the lock or withdraws the request, whichever applies by then. */
         CompletableFuture<Void> release() {
             boolean wasLost = !isHeld();
             if (isEnded.compareAndSet(false, true)) {
-                serial.execute(() -> {
-                    abandon(this, wasLost);
-                    advance(this);
-                });
+                try {
+                    serial.execute(() -> {
+                        abandon(this, wasLost);
+                        advance(this);
+                    });
+                } catch (OutOfMemoryError e) {
+                    throw callbacks.lostTasks().rethrow(e);
+                }
             }
             use.end();
             return removal;
@@ -362,6 +367,11 @@ final class LockRequests {
     /** Returns false as soon as the lease of the latest period of availability has ended. */
     boolean isLeaseValid() {
         return latestPeriod.getAsBoolean();
+    }
+
+    /** Runs a task after it has passed through the timer and the serial executor. */
+    void probe(Runnable then) {
+        callbacks.schedule(Duration.ZERO, () -> serial.execute(then));
     }
 
     // ---- Events of the state machine
@@ -557,10 +567,8 @@ final class LockRequests {
         CompletableFuture<Void> returned = request.calls.allFinished(revocationTimeout);
         request.awaitsCalls = !returned.isDone();
         if (request.awaitsCalls) {
-            Futures.whenDone(
+            callbacks.whenDone(
                     returned,
-                    LOG,
-                    "Releasing a lock",
                     (done, failure) -> serial.execute(() -> {
                         request.awaitsCalls = false;
                         advance(request);
@@ -592,10 +600,8 @@ final class LockRequests {
         boolean mayHaveBeenQueued = request.mayBeQueued;
         request.isSending = true;
         request.mayBeQueued = true;
-        Futures.whenDone(
+        callbacks.whenDone(
                 queues.send(action, request.name, request.number),
-                LOG,
-                "Changing a lock",
                 (result, failure) -> serial.execute(() -> {
                     if (failure == null) {
                         request.mayBeQueued = action != LockAction.RELEASE;

@@ -8,6 +8,7 @@ import carousel.blocks.internal.callbacks.AvailabilityEvents;
 import carousel.blocks.internal.callbacks.Callbacks;
 import carousel.blocks.internal.callbacks.MapWatch;
 import carousel.blocks.internal.callbacks.MapWatches;
+import carousel.blocks.internal.host.MemberWatchdog;
 import carousel.blocks.internal.host.NodeList;
 import carousel.blocks.internal.locks.ThreadHolds;
 import carousel.blocks.internal.objects.Expiries;
@@ -49,7 +50,8 @@ final class SharedObjects {
     private final long maxStateBytes;
     private final ObjectMachine machine = new ObjectMachine(new Observer());
     private final LockRequests locks;
-    private final ThreadHolds holds = new ThreadHolds(LockHandle::use);
+    private final ThreadHolds holds;
+    private final MemberWatchdog watchdog;
     private final AvailabilityEvents availability;
     private final ExpiryTimer expiryTimer;
     private final Replica replica;
@@ -63,9 +65,10 @@ final class SharedObjects {
         this.callbacks = callbacks;
         this.maxStateBytes = maxStateBytes;
         operations = new DeferredOperation.Context(callbacks);
+        holds = new ThreadHolds(LockHandle::use, callbacks.lostTasks());
         availability = new AvailabilityEvents(callbacks);
         locks = new LockRequests(new Queues(), callbacks, 0); // The incarnation makes the tickets of a process unique.
-        expiryTimer = new ExpiryTimer(this::openedReplica, environment, callbacks::runOwn);
+        expiryTimer = new ExpiryTimer(this::openedReplica, environment, callbacks);
         synchronized (this) { // The replica's threads start here, and can call the observer before the assignment.
             replica = opener.apply(machine);
         }
@@ -73,6 +76,15 @@ final class SharedObjects {
             expiryTimer.close();
             endLockRequests();
         });
+        watchdog = new MemberWatchdog(
+                replica, callbacks.lostTasks(), then -> replica.probe(() -> locks.probe(then)), () -> {
+                    availability.set(false);
+                    endLockRequests();
+                });
+    }
+
+    MemberWatchdog watchdog() {
+        return watchdog;
     }
 
     /** Fails all lock requests with the reason why the replica has left its group. */
@@ -219,9 +231,13 @@ final class SharedObjects {
 
     CoordinatorStatus status() {
         ReplicaStatus status = replica.status();
+        // The protocol thread publishes the state, and may be stalled. The lease ends by the clock.
+        boolean lacksLease = status.state() == ReplicaStatus.State.AVAILABLE && !locks.isLeaseValid();
         return new CoordinatorStatus(
-                CoordinatorStatus.State.valueOf(status.state().name()),
-                status.reason(),
+                lacksLease
+                        ? CoordinatorStatus.State.JOINING
+                        : CoordinatorStatus.State.valueOf(status.state().name()),
+                lacksLease ? "This member is waiting for a lease." : status.reason(),
                 Optional.ofNullable(status.conflict()),
                 status.voters(),
                 status.presentVoters(),

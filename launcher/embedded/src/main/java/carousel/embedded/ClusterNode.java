@@ -6,6 +6,7 @@ import carousel.api.cfg.Cfg;
 import carousel.api.cmap.Cmap;
 import carousel.api.cpg.Cpg;
 import carousel.api.knet.LinkStatus;
+import carousel.api.loop.EventLoop;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
 import carousel.api.quorum.Quorum;
@@ -161,6 +162,7 @@ public final class ClusterNode implements AutoCloseable {
         Coordinator opened = NodeCoordination.open(cpg(), status, home);
         coordinator = opened;
         HostedCoordinator hosted = HostedCoordinator.of(opened);
+        hosted.watchdog().watchNode(this::isAlive, framework::abort);
         RingMembers ring = home.members().orElse(null);
         if (ring == null) {
             NodeCoordination.warnOfChanges(hosted);
@@ -170,6 +172,11 @@ public final class ClusterNode implements AutoCloseable {
         MemberChanges list = new MemberChanges(ring, hosted.replica(), timeout);
         changes = list;
         hosted.setNodeList(list);
+    }
+
+    private boolean isAlive() {
+        EventLoop loop = services.find(EventLoop.class);
+        return framework.exitStatus().isEmpty() && loop != null && loop.isAlive();
     }
 
     /** Throws an exception with the reason if the node has stopped by itself. */

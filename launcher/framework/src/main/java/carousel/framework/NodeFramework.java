@@ -203,6 +203,11 @@ public final class NodeFramework {
         }
     }
 
+    /** Stops the node as after a fatal error, without blocking. */
+    public void abort() {
+        exit(ExitStatus.FATAL);
+    }
+
     private void exit(int status) {
         if (status == ExitStatus.CONFIGURATION) {
             findFailureReason();

@@ -1,5 +1,6 @@
 package carousel.spring;
 
+import carousel.blocks.internal.host.HostedCoordinator;
 import carousel.embedded.ClusterNode;
 import carousel.embedded.NodeBuilder;
 import carousel.shedlock.CarouselLockProvider;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
@@ -16,7 +18,11 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -42,6 +48,23 @@ public final class CarouselAutoConfiguration {
     @Bean
     ShutdownOrder carouselShutdownOrder(ConfigurableListableBeanFactory beans) {
         return new ShutdownOrder(beans);
+    }
+
+    /** The task repeats, because Spring Boot overwrites the state when the application has started. */
+    @Bean
+    SmartInitializingSingleton carouselLiveness(
+            ObjectProvider<ClusterNode> nodes,
+            ObjectProvider<ApplicationAvailability> availability,
+            ApplicationContext context) {
+        return () -> availability.ifAvailable(current -> {
+            Runnable report = () -> {
+                if (current.getLivenessState() != LivenessState.BROKEN) {
+                    AvailabilityChangeEvent.publish(context, LivenessState.BROKEN);
+                }
+            };
+            nodes.forEach(
+                    node -> HostedCoordinator.of(node.coordinator()).watchdog().whileFailed(report));
+        });
     }
 
     /** The other members need this node's vote even if no bean uses it, so it is exempt from lazy initialisation. */

@@ -195,14 +195,22 @@ final class WorkerPool extends AbstractExecutorService {
             callThread();
             task.run();
         } catch (Throwable failure) {
-            Thread self = Thread.currentThread();
-            self.getUncaughtExceptionHandler().uncaughtException(self, failure);
+            report(failure);
         } finally {
             synchronized (this) {
                 busyThreads--;
             }
         }
         return true;
+    }
+
+    private static void report(Throwable failure) {
+        try {
+            Thread self = Thread.currentThread();
+            self.getUncaughtExceptionHandler().uncaughtException(self, failure);
+        } catch (OutOfMemoryError e) {
+            // The pool still counts on this thread, so it must not die of a full heap.
+        }
     }
 
     /** Returns the next task, or null after it has removed the current thread from the pool. */

@@ -74,7 +74,11 @@ final class NettyTimer implements LoopTimer, Runnable {
         }
         long now = loop.nanoTime();
         if (deadlineNanos - now > 0) {
-            queue(now);
+            try {
+                queue(now);
+            } catch (OutOfMemoryError e) {
+                NodeEventLoop.report(e);
+            }
             return;
         }
         running = false;

@@ -55,6 +55,10 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
     /** Corosync's exit status for a fatal error that is not caused by the configuration (config reference 3). */
     private static final int FATAL_STATUS = 15;
 
+    // The JVM's messages distinguish a full heap from a lack of threads or direct memory, which a node survives.
+    private static final String HEAP_FULL = "Java heap space";
+    private static final String GC_OVERHEAD = "GC overhead";
+
     private static final int PAGE_BYTES = 8192;
     /** Makes the allocator's chunks 1 MiB: enough for the receive buffers and one iteration's packets, yet small. */
     private static final int CHUNK_ORDER = 7;
@@ -209,6 +213,26 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
             task.run();
         } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
             LOGGER.error("A task on the event loop failed.", e);
+        } catch (OutOfMemoryError e) {
+            report(e);
+        }
+    }
+
+    /** Passes an error to {@link #uncaught}. Netty would only log it. */
+    static void report(OutOfMemoryError error) {
+        Thread thread = Thread.currentThread();
+        thread.getUncaughtExceptionHandler().uncaughtException(thread, error);
+    }
+
+    /** A full heap ends a task at an arbitrary point, for example before it restarts its timer. */
+    private void uncaught(Throwable failure, @Nullable IntConsumer exit) {
+        String message = failure instanceof OutOfMemoryError ? failure.getMessage() : null;
+        try {
+            LOGGER.error("A task on the event loop failed.", failure);
+        } finally {
+            if (message != null && (message.startsWith(HEAP_FULL) || message.startsWith(GC_OVERHEAD))) {
+                terminated(exit);
+            }
         }
     }
 
@@ -239,6 +263,7 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
         };
         Thread thread = new FastThreadLocalThread(watched, THREAD_NAME);
         thread.setDaemon(true);
+        thread.setUncaughtExceptionHandler((unused, failure) -> uncaught(failure, exit));
         return thread;
     }
 

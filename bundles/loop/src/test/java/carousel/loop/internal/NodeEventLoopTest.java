@@ -87,6 +87,22 @@ class NodeEventLoopTest {
     }
 
     @Test
+    void exitsIfAFullHeapEndsATaskButNotIfAThreadIsDenied() throws Exception {
+        CompletableFuture<Integer> status = new CompletableFuture<>();
+        try (NodeEventLoop loop = NodeEventLoop.onNio(status::complete, System::nanoTime)) {
+            loop.execute(() -> {
+                throw new OutOfMemoryError("unable to create native thread");
+            });
+            assertFalse(CompletableFuture.supplyAsync(status::isDone, loop).get());
+            loop.execute(() -> loop.newTimer(() -> {
+                        throw new OutOfMemoryError("Java heap space");
+                    })
+                    .start(0));
+            assertEquals(15, status.get());
+        }
+    }
+
+    @Test
     void closeDoesNotExitProcess() throws Exception {
         CompletableFuture<Integer> status = new CompletableFuture<>();
         NodeEventLoop loop = NodeEventLoop.onNio(status::complete, System::nanoTime);

@@ -2,6 +2,7 @@ package carousel.blocks.internal.callbacks;
 
 import carousel.api.process.ThreadPools;
 import carousel.blocks.internal.replication.CallbackExecutor;
+import carousel.blocks.internal.replication.LostTasks;
 import carousel.common.concurrent.SerialExecutor;
 import carousel.common.log.Futures;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +42,7 @@ public final class Callbacks {
     private final Executor own;
     private final @Nullable Executor application;
     private final Timer timer;
+    private final LostTasks lostTasks = new LostTasks();
     private final AtomicLong listenerFailures = new AtomicLong();
 
     /** True on each thread on which the application's executor has run a task. */
@@ -119,7 +122,7 @@ public final class Callbacks {
 
     /** Runs a task on the own threads after a delay, and returns the action that cancels it. */
     public Runnable schedule(Duration delay, Runnable task) {
-        return timer.schedule(delay, () -> own.execute(task));
+        return timer.schedule(delay, lostTasks.guard(() -> own.execute(lostTasks.guard(task))));
     }
 
     /** Returns a future that gets the outcome of {@code source} on the application's executor. */
@@ -193,7 +196,35 @@ public final class Callbacks {
 
     /** Returns an executor that runs tasks like {@link #runOwn}, in order and one at a time. */
     public Executor newOwnQueue() {
-        return new SerialExecutor(own, Callbacks::logFailure);
+        Executor queue = new SerialExecutor(own, failure -> {
+            lostTasks.add(failure);
+            logFailure(failure);
+        });
+        return task -> {
+            try {
+                queue.execute(task);
+            } catch (OutOfMemoryError e) {
+                throw lostTasks.rethrow(e);
+            }
+        };
+    }
+
+    /** Returns the record of the own queues' and timers' tasks that have failed. */
+    public LostTasks lostTasks() {
+        return lostTasks;
+    }
+
+    /** Passes the outcome of a future to a step without which the member cannot continue. */
+    public <T extends @Nullable Object> void whenDone(
+            CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> step) {
+        Futures.ignore(future.handle((result, failure) -> {
+            try {
+                step.accept(result, failure);
+            } catch (RuntimeException | Error e) {
+                lostTasks.add(e);
+            }
+            return true;
+        }));
     }
 
     /** Returns an executor that runs tasks like {@link #runApplication}, in order and one at a time. */
@@ -202,6 +233,10 @@ public final class Callbacks {
     }
 
     private static void logFailure(Throwable failure) {
-        LOG.error("A callback failed", failure);
+        try {
+            LOG.error("A callback failed", failure);
+        } catch (OutOfMemoryError e) {
+            // The queue would stop permanently if this method threw.
+        }
     }
 }

@@ -1,6 +1,5 @@
 package carousel.blocks.internal.callbacks;
 
-import carousel.common.log.Futures;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
@@ -85,10 +84,8 @@ public final class HolderCall {
         CompletableFuture<Void> result = new CompletableFuture<>();
         // The result has no dependent actions yet, so an outcome that is known already can be set on this thread.
         Executor completer = loss.isDone() ? Runnable::run : callbacks::runOwn;
-        Futures.whenDone(
+        callbacks.whenDone(
                 loss,
-                LOG,
-                "Reporting the loss of a lock",
                 (done, released) -> completer.execute(() -> {
                     if (released == null) {
                         run(() -> result.complete(null));

@@ -50,4 +50,6 @@ public abstract class HostedCoordinator {
      * Makes {@link Coordinator#close} wait for the current thread's work under a lock that an adapter keeps in a map.
      */
     public abstract LockUse awaitAtClose(String lock);
+
+    public abstract MemberWatchdog watchdog();
 }

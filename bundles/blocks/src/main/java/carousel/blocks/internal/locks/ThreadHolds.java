@@ -7,6 +7,7 @@ import carousel.blocks.NotAppliedException;
 import carousel.blocks.concurrent.FencedLock;
 import carousel.blocks.concurrent.LockLostException;
 import carousel.blocks.internal.callbacks.LockUse;
+import carousel.blocks.internal.replication.LostTasks;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -46,7 +47,11 @@ public final class ThreadHolds {
     private final Map<Owner, Hold> holds = new ConcurrentHashMap<>();
     private final Function<LockHandle, LockUse> uses;
 
-    public ThreadHolds(Function<LockHandle, LockUse> uses) {
+    /** A full heap can keep a thread from recording or finding its hold, which it could then never release. */
+    private final LostTasks lostTasks;
+
+    public ThreadHolds(Function<LockHandle, LockUse> uses, LostTasks lostTasks) {
+        this.lostTasks = lostTasks;
         this.uses = uses;
     }
 
@@ -73,7 +78,7 @@ public final class ThreadHolds {
         @Override
         public void lock() {
             if (!reenter()) {
-                enter(Optional.of(uninterruptibleAcquire.get()));
+                enter(uninterruptibleAcquire.get());
             }
         }
 
@@ -81,7 +86,7 @@ public final class ThreadHolds {
         public void lockInterruptibly() throws InterruptedException {
             checkInterrupt();
             if (!reenter()) {
-                enter(Optional.of(lock.acquire()));
+                enter(lock.acquire());
             }
         }
 
@@ -119,16 +124,28 @@ public final class ThreadHolds {
         }
 
         private Owner owner() {
-            return new Owner(name, Thread.currentThread());
+            try {
+                return new Owner(name, Thread.currentThread());
+            } catch (OutOfMemoryError e) {
+                throw lostTasks.rethrow(e);
+            }
         }
 
         private boolean enter(Optional<LockHandle> grant) {
-            grant.ifPresent(handle -> {
+            if (grant.isPresent()) {
+                enter(grant.get());
+            }
+            return grant.isPresent();
+        }
+
+        private void enter(LockHandle handle) {
+            try {
                 Hold hold = new Hold(handle, uses.apply(handle));
                 hold.use.bindToThread();
                 holds.put(owner(), hold);
-            });
-            return grant.isPresent();
+            } catch (OutOfMemoryError e) {
+                throw lostTasks.rethrow(e);
+            }
         }
 
         private boolean reenter() {

@@ -1,16 +1,13 @@
 package carousel.blocks.internal.objects;
 
+import carousel.blocks.internal.callbacks.Callbacks;
 import carousel.blocks.internal.replication.Environment;
 import carousel.blocks.internal.replication.Replica;
 import carousel.blocks.internal.replication.ReplicaMember;
 import carousel.blocks.internal.replication.ReplicaStatus;
-import carousel.common.log.Futures;
 import java.nio.ByteBuffer;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Advances the clock of the {@link Expiries} while this member's node is the leader. Thread-safe; no method blocks.
@@ -21,7 +18,6 @@ import org.slf4j.LoggerFactory;
  * No wall clock is involved.
  */
 public final class ExpiryTimer {
-    private static final Logger LOG = LoggerFactory.getLogger(ExpiryTimer.class);
 
     /** Limits the rate of the commands, and so is the precision of a time to live. */
     private static final long MIN_INTERVAL_MILLIS = 100;
@@ -36,7 +32,7 @@ public final class ExpiryTimer {
 
     private final Supplier<Replica> replica;
     private final Environment environment;
-    private final Executor executor;
+    private final Callbacks callbacks;
 
     // All guarded by this.
     private Expiries expiries = Expiries.NONE;
@@ -48,11 +44,10 @@ public final class ExpiryTimer {
     private boolean isSending;
     private boolean isClosed;
 
-    /** @param executor runs the checks, and never on the calling thread */
-    public ExpiryTimer(Supplier<Replica> replica, Environment environment, Executor executor) {
+    public ExpiryTimer(Supplier<Replica> replica, Environment environment, Callbacks callbacks) {
         this.replica = replica;
         this.environment = environment;
-        this.executor = executor;
+        this.callbacks = callbacks;
     }
 
     /**
@@ -96,7 +91,8 @@ public final class ExpiryTimer {
         long checkMillis = environment.monotonicMillis() + delayMillis;
         if (checkMillis < nextCheckMillis) {
             nextCheckMillis = checkMillis;
-            environment.schedule(delayMillis, () -> executor.execute(() -> check(checkMillis)));
+            Runnable check = callbacks.lostTasks().guard(() -> check(checkMillis));
+            environment.schedule(delayMillis, callbacks.lostTasks().guard(() -> callbacks.runOwn(check)));
         }
     }
 
@@ -104,7 +100,7 @@ public final class ExpiryTimer {
         Replica member = replica.get();
         ByteBuffer advance = nextAdvance(checkMillis, member.status());
         if (advance != null) {
-            Futures.whenDone(member.submit(advance), LOG, "Expiring entries", (result, failure) -> sent());
+            callbacks.whenDone(member.submit(advance), (result, failure) -> sent());
         }
     }
 

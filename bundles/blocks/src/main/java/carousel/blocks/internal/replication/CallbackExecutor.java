@@ -76,7 +76,12 @@ public final class CallbackExecutor implements Executor {
 
     private void callThread() {
         if (!isThreadOnItsWay.get() && isThreadOnItsWay.compareAndSet(false, true)) {
-            threads.execute(this::runTasks);
+            try {
+                threads.execute(this::runTasks);
+            } catch (OutOfMemoryError e) {
+                isThreadOnItsWay.set(false); // The next task calls a thread for the waiting ones too.
+                throw e;
+            }
         }
     }
 
@@ -108,10 +113,13 @@ public final class CallbackExecutor implements Executor {
             if (!self.equals(serving)) {
                 serving = self;
             }
-            if (!tasks.isEmpty()) {
-                callThread();
+            try {
+                if (!tasks.isEmpty()) {
+                    callThread();
+                }
+            } finally {
+                run(task);
             }
-            run(task);
         }
         serving = null;
         runAfterBurst();

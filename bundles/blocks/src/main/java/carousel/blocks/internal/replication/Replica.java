@@ -101,6 +101,12 @@ public interface Replica extends AutoCloseable {
 
     ReplicaStatus status();
 
+    /** Runs a task after it has passed through the timer and the threads of the protocol and the state machine. */
+    void probe(Runnable then);
+
+    /** Leaves the group after a {@linkplain LostTasks lost task}, even if the protocol thread no longer runs. */
+    void abort();
+
     /** Leaves the group and fails the pending operations. */
     @Override
     void close();

@@ -24,4 +24,7 @@ public interface ReplicaHost {
 
     /** Returns the latest session in the process group. */
     CpgSession session();
+
+    /** Wraps a timer's task, so that the member fails if the task does. */
+    Runnable guard(Runnable task);
 }

@@ -36,6 +36,27 @@ public record ReplicaStatus(
         List<Integer> nodesBefore05,
         NodeAddresses addresses,
         long stamp) {
+    /** Returns this status for a member that has left its group. */
+    public ReplicaStatus afterLeaving(State finalState, String why) {
+        return new ReplicaStatus(
+                finalState,
+                why,
+                null,
+                null,
+                voters,
+                List.of(),
+                0,
+                term,
+                commitIndex,
+                appliedIndex,
+                pendingCommands,
+                logBytes,
+                List.of(),
+                List.of(),
+                addresses,
+                stamp);
+    }
+
     /** Whether a member serves requests, and why not. */
     public enum State {
         /** The member is starting or catching up. Operations wait. */

@@ -52,6 +52,11 @@ public final class SerialExecutor implements Executor {
             target.execute(this::runTurn);
         } catch (RejectedExecutionException e) {
             discardTasks();
+        } catch (OutOfMemoryError e) {
+            synchronized (this) {
+                isScheduled = false; // The next task schedules the waiting ones too.
+            }
+            throw e;
         }
     }
 

@@ -300,6 +300,9 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements LinkCo
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        if (cause instanceof OutOfMemoryError) { // The event loop decides whether the node can continue.
+            Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), cause);
+        }
         if (isSending) {
             channel.eventLoop().execute(() -> failed(cause)); // The listener must not be called from within send.
         } else {

@@ -60,6 +60,9 @@ final class DatagramReceiver extends ChannelInboundHandlerAdapter {
      */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        if (cause instanceof OutOfMemoryError) { // The event loop decides whether the node can continue.
+            Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), cause);
+        }
         if (errorQueue != null && errorQueue.isInUse() && SendFailure.mayBeCausedByAnotherPacket(cause)) {
             errorQueue.drain();
         } else if (!closed) {

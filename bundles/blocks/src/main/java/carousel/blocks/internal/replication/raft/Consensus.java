@@ -174,7 +174,7 @@ final class Consensus {
 
     /** Runs a task on the protocol thread after a delay. Any thread may call this method. */
     void schedule(long delayMillis, Runnable task) {
-        environment.schedule(delayMillis, () -> host.post(task));
+        environment.schedule(delayMillis, host.guard(() -> host.post(task)));
     }
 
     /** Returns this member's identity, or 0 while it is reading its disk. */

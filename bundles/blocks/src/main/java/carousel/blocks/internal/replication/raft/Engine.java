@@ -62,6 +62,7 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
 
     private Restriction restriction = Restriction.NONE;
     private volatile boolean hasStopped;
+    private boolean hasClosedStore;
     private boolean hasJoined;
 
     /** Whether an embedded node sets the founders. It compares them with the stored voters itself. */
@@ -565,11 +566,19 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
         publisher.publish(diagnosis, null, null);
         hasStopped = true;
         leaveGroup();
-        consensus.applier.stop();
-        operations.failAll(diagnosis);
-        consensus.disk.close(onClosed);
+        finishStop();
         if (state != State.CLOSED) {
             LOG.error("Group {}: {}", settings.group(), reason, cause);
+        }
+    }
+
+    /** Releases the callers and the store of a stopped member. A full heap can make it necessary to repeat this. */
+    void finishStop() {
+        if (hasStopped && !hasClosedStore) {
+            consensus.applier.stop();
+            operations.failAll(diagnosis);
+            consensus.disk.close(onClosed);
+            hasClosedStore = true;
         }
     }
 }

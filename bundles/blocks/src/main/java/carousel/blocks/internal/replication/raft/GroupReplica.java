@@ -10,6 +10,7 @@ import carousel.api.totem.RingId;
 import carousel.blocks.internal.replication.BatchDelay;
 import carousel.blocks.internal.replication.CallbackExecutor;
 import carousel.blocks.internal.replication.Environment;
+import carousel.blocks.internal.replication.LostTasks;
 import carousel.blocks.internal.replication.Machine;
 import carousel.blocks.internal.replication.MemoryLimits;
 import carousel.blocks.internal.replication.NodeAddresses;
@@ -65,6 +66,7 @@ public final class GroupReplica implements Replica {
     private final Executor thread;
     private final Engine engine;
     private final Cpg cpg;
+    private final LostTasks lostTasks;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     private final BatchDelay batchDelay = new BatchDelay();
@@ -94,7 +96,13 @@ public final class GroupReplica implements Replica {
      * @throws carousel.api.CorosyncException if {@link Cpg#join} does
      */
     public static GroupReplica open(Cpg cpg, ReplicaSettings settings, Machine machine, Environment environment) {
-        GroupReplica replica = new GroupReplica(cpg, settings, machine, environment);
+        return open(cpg, settings, machine, environment, new LostTasks());
+    }
+
+    /** Joins a group for an owner that has tasks of its own. The member fails if either of them loses a task. */
+    public static GroupReplica open(
+            Cpg cpg, ReplicaSettings settings, Machine machine, Environment environment, LostTasks lostTasks) {
+        GroupReplica replica = new GroupReplica(cpg, settings, machine, environment, lostTasks);
         replica.thread.execute(replica::runTasks);
         return replica;
     }
@@ -116,8 +124,10 @@ public final class GroupReplica implements Replica {
         return DiskStore.isInUse(directory);
     }
 
-    private GroupReplica(Cpg cpg, ReplicaSettings settings, Machine machine, Environment environment) {
+    private GroupReplica(
+            Cpg cpg, ReplicaSettings settings, Machine machine, Environment environment, LostTasks lostTasks) {
         this.cpg = cpg;
+        this.lostTasks = lostTasks;
         this.settings = settings;
         this.environment = environment;
         limits = new MemoryLimits(environment.heapBytes());
@@ -232,11 +242,12 @@ public final class GroupReplica implements Replica {
 
     @Override
     public BooleanSupplier availability() {
-        return engine.applier().availability();
+        BooleanSupplier period = engine.applier().availability();
+        return () -> lostTasks.cause() == null && period.getAsBoolean();
     }
 
     private <T> CompletableFuture<T> start(int sizeBytes, Consumer<PendingOperation<T>> action) {
-        if (isClosing) {
+        if (isClosing || lostTasks.cause() != null) {
             return rejection(Kind.NOT_APPLIED, status().reason());
         }
         int count = pendingOperations.incrementAndGet();
@@ -260,8 +271,12 @@ public final class GroupReplica implements Replica {
                 environment.monotonicMillis() + settings.timeout().toMillis(),
                 release);
         tasks.add(() -> action.accept(operation));
-        batchDelay.submitted();
-        scheduleSubmission();
+        try {
+            batchDelay.submitted();
+            scheduleSubmission();
+        } catch (OutOfMemoryError e) {
+            throw lostTasks.rethrow(e);
+        }
         return operation.future;
     }
 
@@ -292,7 +307,7 @@ public final class GroupReplica implements Replica {
 
     @Override
     public CompletableFuture<Void> ready() {
-        if (isClosing) {
+        if (isClosing || lostTasks.cause() != null) {
             return rejection(Kind.NOT_APPLIED, status().reason());
         }
         if (engine.isReady()) {
@@ -307,25 +322,36 @@ public final class GroupReplica implements Replica {
     public ReplicaStatus status() {
         boolean hasStopped = engine.hasStopped();
         ReplicaStatus status = engine.status(pendingOperations.get());
-        return isClosing && !hasStopped
-                ? new ReplicaStatus(
-                        CLOSED.state(),
-                        CLOSED.reason(),
-                        null,
-                        null,
-                        status.voters(),
-                        List.of(),
-                        0,
-                        status.term(),
-                        status.commitIndex(),
-                        status.appliedIndex(),
-                        status.pendingCommands(),
-                        status.logBytes(),
-                        List.of(),
-                        List.of(),
-                        status.addresses(),
-                        status.stamp())
-                : status;
+        Throwable loss = lostTasks.cause();
+        if (loss != null && !(hasStopped && status.state() == State.CLOSED)) {
+            return status.afterLeaving(State.FAILED, describeLoss(loss));
+        }
+        return isClosing && !hasStopped ? status.afterLeaving(CLOSED.state(), CLOSED.reason()) : status;
+    }
+
+    private static String describeLoss(Throwable cause) {
+        return "This member has left its group, because it could not complete a task: " + cause
+                + ". Restart the application.";
+    }
+
+    @Override
+    public void probe(Runnable then) {
+        environment.schedule(
+                0,
+                lostTasks.guard(() -> enqueue(() -> {
+                    if (engine.hasStopped()) {
+                        then.run();
+                    } else {
+                        engine.applier().run(then);
+                    }
+                })));
+    }
+
+    @Override
+    public void abort() {
+        engine.endAvailability();
+        enqueue(engine::finishStop);
+        session.close();
     }
 
     @Override
@@ -349,7 +375,12 @@ public final class GroupReplica implements Replica {
 
     private void schedule() {
         if (!isScheduled.get() && isScheduled.compareAndSet(false, true)) {
-            thread.execute(this::runTasks);
+            try {
+                thread.execute(this::runTasks);
+            } catch (OutOfMemoryError e) {
+                isScheduled.set(false);
+                throw lostTasks.rethrow(e);
+            }
         }
     }
 
@@ -384,6 +415,10 @@ public final class GroupReplica implements Replica {
 
     private void runTasks(int maxCount) {
         try {
+            Throwable loss = lostTasks.cause();
+            if (loss != null && !engine.hasStopped()) {
+                engine.stop(State.FAILED, describeLoss(loss), null);
+            }
             for (int count = 0; count < maxCount; count++) {
                 Runnable task = tasks.poll();
                 if (task == null) {
@@ -396,6 +431,9 @@ public final class GroupReplica implements Replica {
             }
         } catch (Invariants.Violation e) {
             engine.stop(State.FAILED, Objects.requireNonNull(e.getMessage()), e);
+        } catch (OutOfMemoryError e) {
+            lostTasks.add(e);
+            engine.stop(State.FAILED, describeLoss(e), null);
         } catch (RuntimeException | Error e) {
             stop("replication", e);
         } finally {
@@ -429,7 +467,15 @@ public final class GroupReplica implements Replica {
 
         @Override
         public void fail(String part, Throwable cause) {
+            if (cause instanceof OutOfMemoryError) {
+                lostTasks.add(cause); // The next line may fail too.
+            }
             post(() -> stop(part, cause));
+        }
+
+        @Override
+        public Runnable guard(Runnable task) {
+            return lostTasks.guard(task);
         }
 
         @Override
