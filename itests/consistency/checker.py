@@ -22,6 +22,11 @@ def violations(history: list[Operation]) -> Iterator[str]:
             yield f"An operation never completed: {operation}"
         elif operation.outcome == Outcome.ERROR:
             yield f"An operation failed in an undocumented way: {operation}"
+        elif operation.kind == "free-lock" and operation.result == "AVAILABLE":
+            yield f"An available member did not get a free lock: {operation}"
+    for name, operations in _by_name(history, ["work"]).items():
+        if problem := _check_work(operations):
+            yield f"Lock {name} is unsafe, because {problem}"
     scans = [(each, pairs(each.result)) for each in history if each.kind == "scan" and each.is_ok]
     restores = _Restores(history)
     locks = {name: _Lock(operations) for name, operations in _by_name(history, LOCK_KINDS).items()}
@@ -60,6 +65,15 @@ def _by_name(history: list[Operation], kinds: Iterable[str]) -> dict[str, list[O
 
 def _lines(*operations: Operation) -> str:
     return "".join(f"\n    {each}" for each in operations)
+
+
+def _check_work(history: list[Operation]) -> str | None:
+    """Compares the times of the work itself. Only a holder that may have lost its lease is allowed to overlap."""
+    safe = [each for each in history if each.is_ok and each.result.endswith(("done", "stopped"))]
+    for one, other in pairwise(sorted(safe, key=lambda each: int(each.result.split()[0]))):
+        if int(other.result.split()[0]) < int(one.result.split()[1]):
+            return "two holders worked at the same time:" + _lines(one, other)
+    return None
 
 
 def _check_not_applied(history: list[Operation]) -> str | None:

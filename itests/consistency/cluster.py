@@ -27,7 +27,7 @@ MAX_PENDING_PER_NODE = 10
 
 # The library derives the size of its log from the heap, so a small heap makes snapshots frequent.
 JAVA_OPTIONS = (
-    "-Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError"
+    "-Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData"
     " -XX:+DisplayVMOutputToStderr -Xlog:disable -Dorg.slf4j.simpleLogger.showDateTime=true"
     " -Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS"
 ).split()
@@ -41,7 +41,7 @@ def prepare_java(directory: Path) -> list[str]:
     """Returns the command that runs a member. It uses copies of the classes, so a later build does not affect it."""
     library = shutil.copy(LIBRARY, directory / "library.jar")
     with zipfile.ZipFile(directory / "member.jar", "w") as jar:
-        for file in CLASSES.glob(MAIN_CLASS.replace(".", "/") + "*.class"):
+        for file in (CLASSES / MAIN_CLASS.replace(".", "/")).parent.glob("*.class"):
             jar.write(file, file.relative_to(CLASSES))
     java = f"{os.environ['JAVA_HOME']}/bin/java" if "JAVA_HOME" in os.environ else "java"
     command = [java, *JAVA_OPTIONS, f"-Djava.io.tmpdir={directory}", "-cp", f"{library}:{jar.filename}"]
@@ -62,6 +62,7 @@ class Jvm:
         self.is_ready = False
         self.is_paused = False
         self.is_stopping = False
+        self.has_filled_heap = False
         self.pending: dict[int, tuple[Operation, asyncio.Event]] = {}
 
     def has_capacity(self) -> bool:
@@ -136,7 +137,7 @@ class Cluster:
             self.counts["JVM starts"] += 1
             self._tasks.create_task(self._read(node, self.jvms[node]))
 
-    async def stop(self, nodes: list[int], number: signal.Signals = signal.SIGKILL) -> None:
+    async def stop(self, nodes: list[int], number: signal.Signals = signal.SIGKILL, gap_seconds: float = 0) -> None:
         """Sends the signal to all the nodes, and then waits for their exit."""
         async with self._changing:
             stopped = [self.jvms.pop(node) for node in nodes if node in self.jvms]
@@ -144,6 +145,8 @@ class Cluster:
                 jvm.is_stopping = True
                 jvm.signal(number)
                 jvm.signal(signal.SIGCONT)
+                if gap_seconds:
+                    await asyncio.sleep(gap_seconds)
             for jvm in stopped:
                 await jvm.process.wait()
 
@@ -192,6 +195,8 @@ class Cluster:
                 number, outcome, result = line.decode()[:-1].split(" ", 2)
                 if jvm.is_stopping and outcome == Outcome.ERROR and "IllegalStateException" in result:
                     outcome = Outcome.UNKNOWN  # This is the documented response of a closed node.
+                if jvm.has_filled_heap and outcome == Outcome.ERROR:
+                    outcome = Outcome.UNKNOWN  # Any call can fail with an OutOfMemoryError or its consequences.
                 self._complete(jvm, int(number), Outcome(outcome), result)
         if not jvm.is_stopping:
             raise Failure(f"Node {node} exited by itself with the status {await jvm.process.wait()}.")

@@ -15,6 +15,7 @@ from enum import StrEnum
 import network
 from cluster import NODES, Cluster
 from history import ABSENT
+from lifecycle import Lifecycle
 from restores import Restores
 from workload import Workload, until
 
@@ -33,7 +34,9 @@ class Kind(StrEnum):
     PAUSE_LEADER = "pause the leader"
     KILL = "kill"
     WIPE = "kill and wipe"
-    STOP = "clean stop"
+    STOP = "clean stop during work"
+    STOP_TOGETHER = "simultaneous clean stops"
+    FULL_HEAP = "full heap"
     KILL_ALL = "kill all"
     GROW_FIRST = "add then remove"
     SHRINK_FIRST = "remove then add"
@@ -43,6 +46,7 @@ class Kind(StrEnum):
 
 PARTITIONS = (Kind.SPLIT, Kind.BRIDGE, Kind.ONE_WAY)
 PAUSES = (Kind.PAUSE, Kind.PAUSE_LEADER)
+STOPS = (Kind.STOP, Kind.STOP_TOGETHER)
 REPLACEMENTS = (Kind.GROW_FIRST, Kind.SHRINK_FIRST, Kind.MOVE)
 
 
@@ -52,17 +56,22 @@ class Fault:
     victims: list[int]
 
 
+def _has_no_duplicates(kinds: list[Kind]) -> bool:
+    return kinds.count(Kind.NOISE) <= 1 and kinds.count(Kind.FULL_HEAP) <= 1
+
+
 def rounds(rng: random.Random) -> Iterator[list[Kind]]:
-    """Yields the kinds of each round's faults. The first three rounds contain every kind."""
+    """Yields the kinds of each round's faults. The first four rounds contain every kind."""
     kinds = [*Kind, Kind.SPLIT]
     while True:
         rng.shuffle(kinds)
         batch = [kinds[first : first + FAULTS_PER_ROUND] for first in range(0, len(kinds), FAULTS_PER_ROUND)]
-        if all(sum(kind in REPLACEMENTS for kind in each) <= 1 and each.count(Kind.NOISE) <= 1 for each in batch):
+        if all(sum(kind in REPLACEMENTS for kind in each) <= 1 and _has_no_duplicates(each) for each in batch):
             yield from batch
             # Later batches have more of the faults that start no JVM, which keeps a long run cheap.
             kinds = [*Kind, Kind.WIPE, Kind.KILL, *[Kind.SPLIT, Kind.SPLIT, Kind.PAUSE] * 6]
             kinds += [Kind.BRIDGE, Kind.ONE_WAY, Kind.NOISE, Kind.PAUSE_LEADER] * 4
+            kinds += [*STOPS, Kind.FULL_HEAP] * 2
 
 
 class Injector:
@@ -74,6 +83,7 @@ class Injector:
         self._tasks = tasks
         self._noise = network.Noise(random.Random(rng.random()), cluster.counts)
         self._restores = Restores(cluster, workload, random.Random(rng.random()))
+        self._lifecycle = Lifecycle(cluster, workload, random.Random(rng.random()))
         self._is_noisy = False
         self._backup: asyncio.Task[None] | None = None
         self._partition: Fault | None = None
@@ -86,6 +96,11 @@ class Injector:
         faults = self._choose_victims(kinds)
         # Each fault appears twice, for its beginning and for its end.
         steps = rng.sample(faults * 2, 2 * len(faults))
+        # A full heap comes first, because another fault would excuse a member that gets no lock afterwards.
+        for fault in faults:
+            if fault.kind == Kind.FULL_HEAP:
+                steps.remove(fault)
+                steps.insert(0, fault)
         clients = self._tasks.create_task(self._workload.run())
         for index, fault in enumerate(steps):
             if fault not in steps[:index] and fault.kind in (*PARTITIONS, Kind.PAUSE):
@@ -140,6 +155,10 @@ class Injector:
                 victims = [rng.choice(members), *(node for node in NODES if node not in members)]
             elif kind in (Kind.NOISE, Kind.BACKUP, Kind.PAUSE_LEADER):
                 victims = []
+            elif kind in (Kind.FULL_HEAP, Kind.STOP):
+                victims = [rng.choice(members)]
+            elif kind == Kind.STOP_TOGETHER:
+                victims = rng.sample(members, rng.choice([2, 2, 3]))
             elif kind == Kind.BRIDGE:
                 victims = rng.sample(members, 3)
             else:
@@ -170,11 +189,17 @@ class Injector:
             self._wiped.update(fault.victims)
             for node in fault.victims:
                 await cluster.wipe(node)
+        elif fault.kind == Kind.FULL_HEAP:
+            await self._lifecycle.fill_heap(fault.victims[0])
         else:
-            number = signal.SIGTERM if fault.kind == Kind.STOP else signal.SIGKILL
+            number, gap_seconds = signal.SIGKILL, 0.0
+            if fault.kind in STOPS:
+                number, gap_seconds = signal.SIGTERM, self._rng.choice([0, 0.015, 0.06])
+                waiters = sorted(set(cluster.members) - set(fault.victims))
+                await asyncio.gather(*(self._lifecycle.begin_work(node, waiters) for node in fault.victims))
 
             async def stop() -> bool:
-                await cluster.stop(fault.victims, number)
+                await cluster.stop(fault.victims, number, gap_seconds)
                 return True
 
             await until(f"the nodes {fault.victims} have exited", stop)

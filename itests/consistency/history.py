@@ -36,6 +36,7 @@ class Operation:
     outcome: Outcome = Outcome.OPEN
     result: str = ""
     # For a held-put: isHeld() was still true after the member had passed the write to the library.
+    # For work: the member has the lock, and has begun.
     began_while_held: bool = False
 
     @property

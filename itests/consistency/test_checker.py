@@ -229,5 +229,16 @@ class CheckerTest(unittest.TestCase):
         self.rejects("undocumented", "0 1 get k -> error NullPointerException")
 
 
+class LifecycleTest(unittest.TestCase):
+    def test_work_overlaps_only_after_a_disturbance(self):
+        for first, count in [("10 30 stopped", 1), ("10 30 disturbed", 0), ("10 19 stopped", 0)]:
+            history = parse(f"0 9 work a handle 8000 -> ok {first}", "1 9 work a handle 0 -> ok 20 21 done")
+            self.assertEqual(count, len(list(violations(history))), first)
+
+    def test_available_member_must_get_a_free_lock(self):
+        for result, count in [("AVAILABLE", 1), ("FAILED", 0), ("granted", 0)]:
+            self.assertEqual(count, len(list(violations(parse(f"0 1 free-lock -> ok {result}")))), result)
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -37,7 +37,7 @@ async def until(description: str, condition: Callable[[], Awaitable[bool]]) -> N
 
 class Workload:
     def __init__(self, cluster: Cluster, rng: random.Random, tasks: asyncio.TaskGroup) -> None:
-        self.holders = Holders(cluster, rng, self._spawn)
+        self.holders = Holders(cluster, rng, self.spawn)
         self._cluster = cluster
         self._rng = rng
         self._tasks = tasks
@@ -61,19 +61,19 @@ class Workload:
         nodes = [node for node in cluster.ready() if cluster.jvms[node].has_capacity()]
         if not nodes:
             return
-        self._spawn(cluster.call(rng.choice(nodes), "ballast", rng.randrange(8), next(self._values)))
+        self.spawn(cluster.call(rng.choice(nodes), "ballast", rng.randrange(8), next(self._values)))
         self.holders.write()
         for node in rng.choices(nodes, k=BURST_SIZE):
             kind = rng.choices(list(WEIGHTS), list(WEIGHTS.values()))[0]
             if kind in ("increment", "count"):
-                self._spawn(cluster.call(node, kind, self._counter))
+                self.spawn(cluster.call(node, kind, self._counter))
             elif kind in ("transact", "snapshot"):
-                self._spawn(self._use_group(node, kind))
+                self.spawn(self._use_group(node, kind))
             elif kind != "lock":
-                self._spawn(self._use_map(node, kind))
+                self.spawn(self._use_map(node, kind))
             elif node not in self._lock_users:
                 self._lock_users.add(node)
-                self._spawn(self._use_lock(node))
+                self.spawn(self._use_lock(node))
 
     async def contest(self, holder: int, waiter: int) -> None:
         """Lets one node hold a lock and another wait for it, as far as the present faults allow that."""
@@ -83,10 +83,10 @@ class Workload:
             grant = await self.holders.acquire(holder, CONTESTED_LOCK, 0)
             has_responded.set()
             if grant:
-                self._spawn(self.holders.use(waiter, CONTESTED_LOCK, 10_000, 0.3))
+                self.spawn(self.holders.use(waiter, CONTESTED_LOCK, 10_000, 0.3))
                 await self.holders.hold(grant, 10)
 
-        self._spawn(hold())
+        self.spawn(hold())
         with contextlib.suppress(TimeoutError):
             await asyncio.wait_for(has_responded.wait(), 0.3)
 
@@ -96,7 +96,7 @@ class Workload:
         self._group_operations += OPERATIONS_PER_GROUP
         self._counter = f"c{next(self._values)}"
 
-    def _spawn(self, client: Coroutine[None, None, object]) -> None:
+    def spawn(self, client: Coroutine[None, None, object]) -> None:
         task = self._tasks.create_task(client)
         self._clients.add(task)
         task.add_done_callback(self._clients.discard)
@@ -177,6 +177,9 @@ class Workload:
             names = (*LOCKS, CONTESTED_LOCK)
             return all([await self.holders.use(self._rng.choice(members), name, 0, 0) for name in names])
 
+        async def all_get_locks() -> bool:
+            return await self._results("free-lock") == {"granted"}
+
         async def have_converged() -> bool:
             digests = await self._results("digest", self._counter)
             return len(digests) == 1 and None not in digests
@@ -186,6 +189,7 @@ class Workload:
         await self.await_writes(members)
         await until("all operations have completed", is_idle)
         await until("all locks are free", are_locks_free)
+        await until("all members get a free lock", all_get_locks)
         await until("all replicas are equal", have_converged)
         await until("the reads after the last grants have completed", is_idle)
 

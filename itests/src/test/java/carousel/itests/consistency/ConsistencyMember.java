@@ -31,6 +31,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
@@ -57,6 +58,8 @@ public final class ConsistencyMember {
     private static final Duration REVOCATION_LIMIT = Duration.ofSeconds(5);
 
     private final ClusterNode node;
+    private final JvmTrials trials;
+    private final Phaser workers = new Phaser(1);
     private final Administration administration;
     private final DistributedMap<String> map;
     private final DistributedMap<String> ballast;
@@ -67,6 +70,7 @@ public final class ConsistencyMember {
 
     private ConsistencyMember(ClusterNode node) {
         this.node = node;
+        trials = new JvmTrials(node);
         administration = node.coordinator().administration();
         map = node.map("checked", Codec.STRING);
         ballast = node.map("ballast", Codec.STRING);
@@ -91,22 +95,52 @@ public final class ConsistencyMember {
         ExecutorService threads = Executors.newCachedThreadPool();
         try (ClusterNode node = builder.start()) {
             ConsistencyMember member = new ConsistencyMember(node);
-            System.out.println("ready");
+            // Like an application that drains its pool, the JVM does not exit in the middle of its work.
+            Runtime.getRuntime().addShutdownHook(new Thread(member.workers::arriveAndAwaitAdvance));
+            print("ready");
             BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
             for (String line = input.readLine(); line != null; line = input.readLine()) {
                 List<String> words = List.of(line.split(" ", -1));
-                threads.execute(() -> System.out.println(words.get(0) + " "
-                        + member.respond(words.get(0), words.get(1), words.subList(2, words.size()))));
+                member.accept(words.get(0), words.get(1), words.subList(2, words.size()), threads);
             }
         } finally {
             threads.shutdown();
         }
     }
 
+    private void accept(String number, String kind, List<String> arguments, ExecutorService threads) {
+        Runnable task = () -> print(number + " " + respond(number, kind, arguments));
+        switch (kind) {
+            case "fill-heap" -> task.run(); // The full heap would otherwise end the thread that reads the requests.
+            case "work" -> {
+                workers.register();
+                threads.execute(() -> {
+                    try {
+                        task.run();
+                    } finally {
+                        workers.arriveAndDeregister();
+                    }
+                });
+            }
+            default -> threads.execute(task);
+        }
+    }
+
+    /** Writes a whole line or nothing, even if the heap is full. */
+    private static void print(String line) {
+        System.out.writeBytes((line + "\n").getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** Releases a lock when it is revoked, so that a clean stop does not wait for the revocation timeout. */
+    private static LockHandle closingAtLoss(LockHandle handle) {
+        var unused = handle.lost().thenRun(handle::close);
+        return handle;
+    }
+
     private String respond(String number, String kind, List<String> arguments) {
         try {
             return "ok " + invoke(number, kind, arguments).join();
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | InterruptedException | RuntimeException e) {
             Throwable failure = e instanceof CompletionException ? e.getCause() : e;
             if (failure instanceof NotAppliedException) {
                 return "not-applied " + failure.getMessage();
@@ -119,7 +153,8 @@ public final class ConsistencyMember {
         }
     }
 
-    private CompletableFuture<?> invoke(String number, String kind, List<String> arguments) throws IOException {
+    private CompletableFuture<?> invoke(String number, String kind, List<String> arguments)
+            throws IOException, InterruptedException {
         String name = arguments.isEmpty() ? "" : arguments.get(0);
         return switch (kind) {
             case "put" -> map.putAsync(name, arguments.get(1)).thenApply(previous -> previous.orElse(ABSENT));
@@ -134,8 +169,8 @@ public final class ConsistencyMember {
             case "acquire" ->
                 node.lock(name)
                         .tryAcquireAsync(Duration.ofMillis(Long.parseLong(arguments.get(1))))
-                        .thenApply(
-                                handle -> handle.map(held -> keep(name, held)).orElse(ABSENT));
+                        .thenApply(handle -> handle.map(held -> keep(name, closingAtLoss(held)))
+                                .orElse(ABSENT));
             case "release" -> completedFuture(release(name, Long.parseLong(arguments.get(1))));
             case "elect" ->
                 completedFuture(node.lock(UUID.randomUUID().toString())
@@ -149,6 +184,18 @@ public final class ConsistencyMember {
             case "ballast" ->
                 ballast.putAsync(name, arguments.get(1) + "x".repeat(BALLAST_CHARACTERS))
                         .thenApply(previous -> "");
+            case "work" ->
+                completedFuture(trials.work(
+                                name,
+                                arguments.get(1).equals("reentrant"),
+                                Duration.ofMillis(Long.parseLong(arguments.get(2))),
+                                () -> print("held " + number))
+                        .orElse(ABSENT));
+            case "free-lock" -> completedFuture(trials.tryFreeLock());
+            case "fill-heap" -> {
+                JvmTrials.fillHeap(Long.parseLong(name));
+                yield completedFuture("");
+            }
             case "digest" -> completedFuture(digest(name));
             case "status" -> completedFuture(status());
             case "leader" ->
@@ -217,7 +264,7 @@ public final class ConsistencyMember {
         CompletableFuture<?> write = map.putAsync(entry[0], entry[1]);
         // A check before the call would prove nothing, because the JVM can be paused between the two.
         if (handles.get(terms(arguments, "lock:").get(0)).isHeld()) {
-            System.out.println("held " + number);
+            print("held " + number);
         }
         return write.thenApply(previous -> "");
     }
@@ -291,7 +338,7 @@ public final class ConsistencyMember {
 
         Candidate(String name, LockHandle witness) {
             this.name = name;
-            this.witness = witness;
+            this.witness = closingAtLoss(witness);
             candidacy = node.leaderElection(name).join(this);
         }
 
