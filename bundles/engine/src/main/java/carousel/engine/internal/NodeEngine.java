@@ -226,11 +226,10 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
         totem.leave(this::left);
     }
 
-    /** Detaches the services before aborting the synchronisation, so that they can still send final messages. */
+    /** A running synchronisation continues, because the other members and this node's queued messages wait for it. */
     private void detachServices() {
         List.copyOf(services.bySlot().values()).forEach(synchronisation::forget);
         services.detachAll();
-        synchronisation.abort();
     }
 
     private void left() {
@@ -244,7 +243,7 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
 
     private void close() {
         schedulingWatch.stop();
-        synchronisation.abort(); // a new ring may have formed while the node was leaving
+        synchronisation.abort();
         knet.close();
     }
 
@@ -264,7 +263,7 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
                 configuration.local().name(),
                 nodeNames,
                 totem.status(),
-                synchronisation.isComplete(),
+                isSynchronised(),
                 services.names(),
                 knet.links(),
                 knet.statistics(),
@@ -329,6 +328,9 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
 
     private void synchronised() {
         totem.synchronised();
+        if (stopped) {
+            return;
+        }
         LOG.info(Priority.NOTICE, "Completed service synchronization, ready to provide service.");
         eachSynchronised(ClusterService::synchronised);
         owner.synchronised();

@@ -488,6 +488,20 @@ class NodeEngineTest {
         assertFalse(two.send(), "a round runs");
     }
 
+    @Test
+    void stoppingNodeCompletesTheRoundThatItsQueuedMessagesWaitFor() {
+        running();
+        RingId next = new RingId(1, 12);
+        totem.form(next, List.of(1), List.of(1));
+        totem.leavesAtOnce = false;
+        node.stop(() -> {});
+
+        totem.synchronise(next, 2);
+
+        assertTrue(log.contains("totem synchronised"), log.toString());
+        assertFalse(node.isSynchronised());
+    }
+
     private void turn() {
         node.start();
         node.componentsReady();
