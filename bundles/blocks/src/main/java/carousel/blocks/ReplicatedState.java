@@ -6,6 +6,7 @@ import carousel.api.cpg.Cpg;
 import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.machines.StateMachineAdapter;
 import carousel.blocks.internal.replication.CallbackExecutor;
+import carousel.blocks.internal.replication.ContextLoaders;
 import carousel.blocks.internal.replication.Environment;
 import carousel.blocks.internal.replication.Replica;
 import carousel.blocks.internal.replication.ReplicaSettings;
@@ -56,7 +57,13 @@ public final class ReplicatedState implements AutoCloseable {
      * @throws CorosyncException with status INVALID_PARAM if the size is less than 1
      */
     public static ReplicatedState join(Cpg cpg, String group, int size, StateMachine machine) {
-        return new ReplicatedState(cpg, group, size, machine, CallbackExecutor.SHARED, SystemEnvironment.INSTANCE);
+        return new ReplicatedState(
+                cpg,
+                group,
+                size,
+                machine,
+                ContextLoaders.withCurrent(CallbackExecutor.SHARED),
+                SystemEnvironment.INSTANCE);
     }
 
     /** Joins like {@link #join}, but a majority of the nodes can begin a new state. */

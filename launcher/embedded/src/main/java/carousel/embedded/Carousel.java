@@ -1,6 +1,7 @@
 package carousel.embedded;
 
 import carousel.embedded.internal.Deadline;
+import carousel.embedded.internal.JdkTimer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Carousel {
     static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
+
+    static {
+        JdkTimer.start();
+    }
 
     private Carousel() {}
 

@@ -25,7 +25,7 @@ public final class ThreadPools {
     private static final int MAX_SHARED_THREADS = 256;
 
     private static final WorkerPool SHARED = new WorkerPool(
-            ThreadPools::newSharedThread,
+            task -> newSharedThread("carousel-shared", task),
             new Limits(
                     Math.max(1, Runtime.getRuntime().availableProcessors() - 1),
                     MAX_SHARED_THREADS,
@@ -79,7 +79,7 @@ public final class ThreadPools {
 
     /** Returns a timer with one thread. Do not change its thread factory or its number of threads. */
     public static ScheduledThreadPoolExecutor timer(String name) {
-        return new TimerPool(DaemonThreads.named(name), StartAttempts.LATER);
+        return new TimerPool(task -> newSharedThread(name, task), StartAttempts.LATER);
     }
 
     /**
@@ -105,9 +105,9 @@ public final class ThreadPools {
         };
     }
 
-    private static Thread newSharedThread(Runnable task) {
-        Thread thread = DaemonThreads.create("carousel-shared", task);
-        // The thread may outlive the bundle that happened to cause its start.
+    private static Thread newSharedThread(String name, Runnable task) {
+        Thread thread = DaemonThreads.create(name, task);
+        // The thread may outlive the bundle or application that happened to cause its start.
         thread.setContextClassLoader(ClassLoader.getSystemClassLoader());
         return thread;
     }

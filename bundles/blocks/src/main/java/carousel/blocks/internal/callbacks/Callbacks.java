@@ -2,6 +2,7 @@ package carousel.blocks.internal.callbacks;
 
 import carousel.api.process.ThreadPools;
 import carousel.blocks.internal.replication.CallbackExecutor;
+import carousel.blocks.internal.replication.ContextLoaders;
 import carousel.blocks.internal.replication.LostTasks;
 import carousel.common.concurrent.SerialExecutor;
 import carousel.common.log.Futures;
@@ -67,7 +68,7 @@ public final class Callbacks {
      * @param application runs the application's callbacks, or null to run them on those threads
      */
     public static Callbacks create(@Nullable Executor application) {
-        return new Callbacks(CallbackExecutor.SHARED, application, (delay, task) -> {
+        return new Callbacks(ContextLoaders.withCurrent(CallbackExecutor.SHARED), application, (delay, task) -> {
             Future<?> scheduled = TIMERS.schedule(task, TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
             return () -> scheduled.cancel(false);
         });

@@ -25,7 +25,9 @@ public final class CallbackExecutor implements Executor {
     private static final long PATIENCE_NANOS = 1_000_000;
 
     private final Executor threads = ThreadPools.upTo(
-            Integer.MAX_VALUE, "carousel-callback", Duration.ofSeconds(SystemEnvironment.IDLE_SECONDS));
+            Integer.MAX_VALUE,
+            ContextLoaders.neutralThreads("carousel-callback"),
+            Duration.ofSeconds(SystemEnvironment.IDLE_SECONDS));
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isThreadOnItsWay = new AtomicBoolean();
 

@@ -26,7 +26,8 @@ public final class SystemEnvironment implements Environment {
 
     @Override
     public Executor newSerialExecutor(String name) {
-        return ThreadPools.upTo(1, "carousel-" + name, Duration.ofSeconds(IDLE_SECONDS));
+        return ContextLoaders.withCurrent(ThreadPools.upTo(
+                1, ContextLoaders.neutralThreads("carousel-" + name), Duration.ofSeconds(IDLE_SECONDS)));
     }
 
     @Override
