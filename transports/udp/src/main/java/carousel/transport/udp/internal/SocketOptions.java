@@ -30,6 +30,7 @@ final class SocketOptions {
 
     private static final Logger LOGGER = LoggerFactory.getLogger("KNET");
 
+    private static final int MIN_BUFFER_BYTES = 131_072;
     private static final int SOL_SOCKET = 1;
     private static final int IPPROTO_IP = 0;
     private static final int IPPROTO_IPV6 = 41;
@@ -108,7 +109,7 @@ final class SocketOptions {
 
     private static void setBuffer(
             ChannelConfig config, ChannelOption<Integer> plain, IntegerUnixChannelOption forced, boolean epoll) {
-        config.setOption(plain, BUFFER_BYTES);
+        requestBuffer(config, plain, BUFFER_BYTES);
         if (bufferBytes(config, plain, epoll) >= BUFFER_BYTES) {
             return;
         }
@@ -121,12 +122,25 @@ final class SocketOptions {
             }
         }
         if (CAP_LOGGED.compareAndSet(false, true)) {
-            LOGGER.warn(
+            // This is no warning, because a container cannot change these limits.
+            LOGGER.info(
                     "The system caps {} at {} bytes instead of the requested {}, so large bursts of messages are "
                             + "slower. To avoid that, raise net.core.rmem_max and net.core.wmem_max on the host.",
                     plain.name(),
                     bufferBytes(config, plain, epoll),
                     BUFFER_BYTES);
+        }
+    }
+
+    /** Linux caps a size that is too large, but BSD systems can reject it. */
+    private static void requestBuffer(ChannelConfig config, ChannelOption<Integer> option, int bytes) {
+        try {
+            config.setOption(option, bytes);
+        } catch (ChannelException e) {
+            if (bytes <= MIN_BUFFER_BYTES) {
+                throw e;
+            }
+            requestBuffer(config, option, bytes / 2);
         }
     }
 
