@@ -7,10 +7,14 @@ import carousel.blocks.Limits;
 import carousel.blocks.concurrent.FencedLock;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.TimeoutException;
 import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.integration.util.CheckedCallable;
+import org.springframework.integration.util.CheckedRunnable;
 
 /**
  * Gives the locks of a {@link Coordinator} to Spring Integration 6 or 7. A lock needs no renewal, and an unused one
@@ -37,6 +41,32 @@ public final class CarouselLockRegistry implements LockRegistry {
         byte[] bytes = key.getBytes(UTF_8);
         boolean isName = bytes.length > 0 && bytes.length <= Limits.MAX_NAME_BYTES;
         return coordinator.lock(isName ? key : "sha256:" + hash(bytes)).asLock();
+    }
+
+    // Version 7 gave the interface a type parameter, so it is a raw supertype there, and its methods lose their types.
+
+    @Override
+    public <T, E extends Throwable> T executeLocked(Object lockKey, CheckedCallable<T, E> task)
+            throws E, InterruptedException {
+        return LockRegistry.super.executeLocked(lockKey, task);
+    }
+
+    @Override
+    public <T, E extends Throwable> T executeLocked(Object lockKey, Duration timeout, CheckedCallable<T, E> task)
+            throws E, InterruptedException, TimeoutException {
+        return LockRegistry.super.executeLocked(lockKey, timeout, task);
+    }
+
+    @Override
+    public <E extends Throwable> void executeLocked(Object lockKey, CheckedRunnable<E> task)
+            throws E, InterruptedException {
+        LockRegistry.super.executeLocked(lockKey, task);
+    }
+
+    @Override
+    public <E extends Throwable> void executeLocked(Object lockKey, Duration timeout, CheckedRunnable<E> task)
+            throws E, InterruptedException, TimeoutException {
+        LockRegistry.super.executeLocked(lockKey, timeout, task);
     }
 
     private static String text(Object key) {

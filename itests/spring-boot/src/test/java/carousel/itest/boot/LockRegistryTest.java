@@ -65,6 +65,9 @@ class LockRegistryTest {
     private static void checkExecuteLocked(ClusterNode node, CarouselLockRegistry registry) throws Throwable {
         CheckedCallable<Integer, IOException> count = () -> registry.obtain("a").getHoldCount();
         CheckedCallable<Object, Throwable> nested = () -> registry.executeLocked("a", Duration.ofNanos(1), count);
+        String typed = registry.executeLocked("a", () -> "result");
+        String timed = registry.executeLocked("a", Duration.ofMinutes(1), () -> "result");
+        assertThat(typed).isEqualTo(timed);
         Object holds = registry.executeLocked("a", nested);
         assertThat(holds).isEqualTo(2);
 
