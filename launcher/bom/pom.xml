@@ -61,6 +61,8 @@
       <dependency><groupId>carousel</groupId><artifactId>carousel.transport.sctp</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>carousel</groupId><artifactId>carousel.transport.tcp</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>carousel</groupId><artifactId>carousel.transport.udp</artifactId><version>${project.version}</version></dependency>
+      <!-- Quarkus's BOM would select version 6, with which a node cannot start. -->
+      <dependency><groupId>org.osgi</groupId><artifactId>osgi.core</artifactId><version>8.0.0</version></dependency>
     </dependencies>
   </dependencyManagement>
   <build>
