@@ -47,6 +47,8 @@ class History:
 
     def __init__(self, namespace: str) -> None:
         self.progress = Progress()
+        # Without volumes, a restart may lose the state, the counter and the total.
+        self.is_durable = True
         self.states: set[str] = set()
         self._losses: list[int] = []
         self._taken_losses = 0
@@ -89,14 +91,14 @@ class History:
 
     def check(self) -> None:
         with self._lock:
-            if len(self.states) > 1:
+            if self.is_durable and len(self.states) > 1:
                 raise self._failure(f"pods have served {len(self.states)} different states")
             for lock, grants in self._grants.items():
                 for (token, earlier), (next_token, later) in itertools.pairwise(sorted(grants.items())):
                     if later.first_nanos <= earlier.last_nanos:
                         raise self._failure(f"node {earlier.node} held {lock} with the token {token} after node "
                                             f"{later.node} had got it with the higher token {next_token}")
-            for before, after in itertools.pairwise(sorted(self._invoices)):
+            for before, after in itertools.pairwise(sorted(self._invoices) if self.is_durable else []):
                 if not all(old < new for old, new in zip(before, after, strict=True)):
                     raise self._failure(f"the token, counter and total went from {before} to {after}")
                 if after[2] - before[2] > after[1] - before[1]:

@@ -20,6 +20,23 @@ SIZES = (5, 4, 3)
 AUDIT_PORT = 9000
 # A rollout replaces one pod at a time, and each can wait for the caches of both CoreDNS and the JVM.
 RECOVERY_SECONDS_PER_POD = 100
+# This is longer than the three failures after which a liveness probe restarts a pod.
+MINORITY_SECONDS = 45
+
+
+def without_volumes(manifests: str, page: str) -> str:
+    """Makes the three edits that the page describes."""
+    (variable,) = re.findall(r"\{name: CAROUSEL_AUTOCONTINUEAFTERLOSS.*", page)
+    edits = {
+        r"  volumeClaimTemplates:\n(    .*\n)+": "",
+        r" +- \{name: data, mountPath.*\n": "",
+        r"\{name: CAROUSEL_DATADIRECTORY.*": variable,
+    }
+    for pattern, replacement in edits.items():
+        manifests, count = re.subn(pattern, replacement, manifests)
+        if count != 1:
+            raise Failed(f"the page's manifest matches {pattern} {count} times, expected once")
+    return manifests
 
 
 class OrdersScenario:
@@ -28,7 +45,8 @@ class OrdersScenario:
         self._tasks = tasks
         self._cluster = cluster
         self._allows_losses = allows_losses
-        self._manifests = "---\n".join(re.findall(r"^```yaml\n(.*?)^```", page.read_text(), re.DOTALL | re.MULTILINE))
+        self._page = page.read_text()
+        self._manifests = "---\n".join(re.findall(r"^```yaml\n(.*?)^```", self._page, re.DOTALL | re.MULTILINE))
         self._sizes = dict.fromkeys(NAMESPACES, VOTERS)
         # How often the test has killed the process of each pod, by the pod's unique id.
         self._kills: Counter[str] = Counter()
@@ -46,7 +64,9 @@ class OrdersScenario:
         for namespace in NAMESPACES:
             self._cluster.kubectl("create", "namespace", namespace)
             self._kubectl(namespace, "create", "secret", "generic", "orders-key", f"--from-file={key}")
-            self._cluster.kubectl("apply", "--filename=-", text=re.sub(r"\bshop\b", namespace, self._manifests))
+            is_durable = self.histories[namespace].is_durable
+            manifests = self._manifests if is_durable else without_volumes(self._manifests, self._page)
+            self._cluster.kubectl("apply", "--filename=-", text=re.sub(r"\bshop\b", namespace, manifests))
         self.recover()
         for namespace in NAMESPACES:
             for pod in self._pods(namespace):
@@ -74,10 +94,13 @@ class OrdersScenario:
     def _container_id(self, pod: Json) -> str:
         return str(self._container(pod).get("containerID", "")).removeprefix("containerd://")
 
+    def _process_id(self, pod: Json) -> int:
+        tasks = subprocess.check_output(["ctr", "--namespace", "k8s.io", "tasks", "list"], text=True)
+        return int(re.findall(rf"{self._container_id(pod)}\s+(\d+)", tasks)[0])
+
     def _check_restricted(self, pod: Json) -> None:
         """Asks the kernel, so that the test does not pass if the manual's manifest loses its restrictions."""
-        tasks = subprocess.check_output(["ctr", "--namespace", "k8s.io", "tasks", "list"], text=True)
-        process = Path("/proc") / re.findall(rf"{self._container_id(pod)}\s+(\d+)", tasks)[0]
+        process = Path("/proc") / str(self._process_id(pod))
         is_root = re.search(r"^Uid:\s+0\s", (process / "status").read_text(), re.MULTILINE)
         is_read_only = re.search(r"^\S+ / \S+ ro,", (process / "mounts").read_text(), re.MULTILINE)
         if is_root or not is_read_only:
@@ -97,6 +120,8 @@ class OrdersScenario:
             Kind("kill", self._kill, pods),
             # Two lost volumes can lose acknowledged writes, after which the cluster rightly waits for an operator.
             Kind("lose-volume", self._lose_volume, pods, weight=3, group="volume"),
+            Kind("break", self._break, ("shop-0", "shop-1", "shop-2"), weight=0),
+            Kind("lose-majority", self._lose_majority, sets, weight=0, group="size"),
         ]
 
     def roles(self) -> Mapping[str, str]:
@@ -152,6 +177,28 @@ class OrdersScenario:
         force = fault.choose(["--force=false", "--force=true"])
         self._kubectl(namespace, "delete", "pvc", f"data-{name}", "--ignore-not-found", "--wait=false")
         self._kubectl(namespace, "delete", "pod", name, "--ignore-not-found", "--wait=false", force)
+
+    def _break(self, fault: Fault) -> None:
+        """Makes the process's writes fail. It keeps running, so only the liveness probe can restart it."""
+        namespace, name = self._begin(fault)
+        (pod,) = (each for each in self._pods(namespace) if each["metadata"]["name"] == name)
+        self._kills[pod["metadata"]["uid"]] += 1
+        # Only the process's own user may lower its limits without a further capability.
+        user = pod["spec"]["securityContext"]
+        command = ["prlimit", f"--pid={self._process_id(pod)}", "--fsize=0"]
+        subprocess.run(command, check=True, user=user["runAsUser"], group=user["runAsGroup"])
+
+        def has_restarted() -> bool:
+            return self._container_id(pod) not in map(self._container_id, self._pods(namespace))
+
+        self._tasks.until(f"{name} has been restarted", has_restarted, 1, 2 * RECOVERY_SECONDS_PER_POD)
+
+    def _lose_majority(self, fault: Fault) -> None:
+        namespace, name = self._begin(fault)
+        self._kubectl(namespace, "scale", "statefulset", name, "--replicas=1")
+        self._tasks.until(f"{namespace} has one pod", lambda: len(self._pods(namespace)) == 1, 0.5)
+        self._tasks.sleep(MINORITY_SECONDS)
+        self._kubectl(namespace, "scale", "statefulset", name, f"--replicas={self._sizes[namespace]}")
 
     # ---- Checks
 
@@ -211,7 +258,8 @@ class OrdersScenario:
     def _check_losses(self, namespace: str) -> None:
         """One fault leaves a majority, so no running pod may lose its lock. Nor may a fault of the other namespace."""
         losses, faults = self.histories[namespace].take_losses(), self._faults[namespace]
-        if losses and len(faults) <= 1 and not any(fault.kind.name == "scale-to-zero" for fault in faults):
+        costs_locks = any(fault.kind.name in ("scale-to-zero", "lose-majority", "break") for fault in faults)
+        if losses and len(faults) <= 1 and not costs_locks:
             finding = f"the nodes {losses} of {namespace} lost their locks although a majority was running"
             if not self._allows_losses:
                 raise Failed(finding)

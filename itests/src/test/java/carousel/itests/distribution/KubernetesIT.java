@@ -30,10 +30,27 @@ class KubernetesIT {
     @Soak.Slice11
     @Timeout(TIMEOUT_SECONDS + 60)
     void keepsOneStateAndOneHolderWhilePodsChange() throws Exception {
+        run("./run", "--seed", "1", "--steps", "10");
+    }
+
+    @Test
+    @Soak.Slice11
+    @Timeout(TIMEOUT_SECONDS + 60)
+    void restartsOnlyBrokenPodsAndKeepsOneHolderWithoutVolumes() throws Exception {
+        run(
+                "./run",
+                "--without-volumes",
+                "--dns-ttl",
+                "5",
+                "--rounds",
+                "break:shop-1+lose-majority:staging,rollout:staging,scale-to-zero:staging");
+    }
+
+    private static void run(String... command) throws Exception {
         Packages.assumeInstalled(
                 "/usr/bin/python3", "/usr/bin/containerd", "/var/cache/carousel-kubernetes/bin/kubelet");
         assumeTrue("root".equals(System.getProperty("user.name")), "skipped: Kubernetes needs root");
-        ProgramRun run = ProgramRun.of(SCRIPTS, List.of("./run", "--seed", "1", "--steps", "10"), TIMEOUT_SECONDS);
+        ProgramRun run = ProgramRun.of(SCRIPTS, List.of(command), TIMEOUT_SECONDS);
         System.out.print(run.output());
         assumeTrue(run.status() != CANNOT_RUN, () -> "skipped: no container can boot here: " + run.errors());
         assertEquals(0, run.status(), run.output() + run.errors());
