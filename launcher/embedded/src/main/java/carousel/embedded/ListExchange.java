@@ -3,6 +3,7 @@ package carousel.embedded;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import carousel.api.os.JvmResolver;
+import carousel.api.os.LoopbackAddresses;
 import carousel.api.process.ThreadPools;
 import carousel.embedded.Announcement.Contact;
 import java.io.EOFException;
@@ -68,7 +69,7 @@ final class ListExchange implements AutoCloseable {
     private final Set<String> callers = new HashSet<>();
 
     /** The address of the served socket. Requests come from it, so that their recipient can call back. */
-    private volatile @Nullable InetAddress ownAddress;
+    private volatile @Nullable InetSocketAddress ownAddress;
 
     private volatile long listenEndNanos = System.nanoTime();
 
@@ -91,7 +92,7 @@ final class ListExchange implements AutoCloseable {
 
     /** Responds to requests until the socket is closed. */
     void serve(ServerSocket server) {
-        ownAddress = server.getInetAddress();
+        ownAddress = new InetSocketAddress(server.getInetAddress(), server.getLocalPort());
         listenEndNanos = System.nanoTime() + LISTEN_NANOS;
         threads.execute(() -> {
             while (!server.isClosed() && !threads.isShutdown()) {
@@ -190,6 +191,7 @@ final class ListExchange implements AutoCloseable {
         try {
             // The calls run concurrently, so that an outdated address does not delay the others.
             CompletableFuture.allOf(JvmResolver.addresses(host).stream()
+                            .map(address -> LoopbackAddresses.usable(address, port))
                             .filter(address -> !address.equals(ownAddress))
                             .map(address -> inBackground(() -> callAddress(host, address, responded)))
                             .toArray(CompletableFuture[]::new))
@@ -201,13 +203,13 @@ final class ListExchange implements AutoCloseable {
         }
     }
 
-    private void callAddress(String host, InetAddress address, Consumer<String> responded) {
+    private void callAddress(String host, InetSocketAddress address, Consumer<String> responded) {
         try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-            InetAddress source = ownAddress;
-            if (source != null && source.getAddress().length == address.getAddress().length) {
-                socket.bind(new InetSocketAddress(source, 0));
+            InetSocketAddress source = ownAddress;
+            if (source != null && source.getAddress().getClass().isInstance(address.getAddress())) {
+                socket.bind(new InetSocketAddress(source.getAddress(), 0));
             }
-            socket.connect(new InetSocketAddress(address, port), CONNECT_TIMEOUT_MILLIS);
+            socket.connect(address, CONNECT_TIMEOUT_MILLIS);
             socket.setTcpNoDelay(true);
             frames.write(socket, cluster.getBytes(UTF_8));
             receiver.accept(host, converse(host, socket));
@@ -258,9 +260,11 @@ final class ListExchange implements AutoCloseable {
         return frame.length > 0 && frame[0] == 1;
     }
 
-    private static boolean resolves(String name, InetAddress address) {
+    private boolean resolves(String name, InetAddress address) {
         try {
-            return JvmResolver.addresses(name).contains(address);
+            return JvmResolver.addresses(name).stream()
+                    .anyMatch(known ->
+                            LoopbackAddresses.usable(known, port).getAddress().equals(address));
         } catch (UnknownHostException e) {
             return false;
         }

@@ -1,5 +1,6 @@
 package carousel.embedded;
 
+import carousel.api.os.LoopbackAddresses;
 import carousel.embedded.internal.NameAddresses;
 import carousel.framework.ConfigurationText.Member;
 import java.io.IOException;
@@ -51,9 +52,11 @@ record LocalMember(Member member, @Nullable ServerSocket server) {
         }
         Map<Member, InetAddress> local = awaitLocal(candidates, timeout);
         for (Map.Entry<Member, InetAddress> entry : local.entrySet()) {
-            InetSocketAddress listAddress = new InetSocketAddress(entry.getValue(), listPort);
+            InetSocketAddress listAddress = LoopbackAddresses.usable(entry.getValue(), listPort);
             try {
-                return new LocalMember(entry.getKey(), claim(listAddress, local.size() > 1 ? port : 0));
+                return new LocalMember(
+                        entry.getKey(),
+                        claim(listAddress, local.size() > 1 ? LoopbackAddresses.usable(entry.getValue(), port) : null));
             } catch (IOException e) {
                 if (local.size() == 1) {
                     LOG.warn(
@@ -131,14 +134,15 @@ record LocalMember(Member member, @Nullable ServerSocket server) {
         return local.isEmpty() ? null : local.get(0);
     }
 
-    /** @param udpPort a port that must be free at the same address, or 0 */
-    private static ServerSocket claim(InetSocketAddress address, int udpPort) throws IOException {
+    /** @param udpAddress an address that must be free too, or null */
+    private static ServerSocket claim(InetSocketAddress address, @Nullable InetSocketAddress udpAddress)
+            throws IOException {
         ServerSocket server = new ServerSocket();
         try {
             server.bind(address);
-            if (udpPort != 0) {
+            if (udpAddress != null) {
                 // This bind fails if a Corosync daemon or another node already uses the UDP port.
-                new DatagramSocket(new InetSocketAddress(address.getAddress(), udpPort)).close();
+                new DatagramSocket(udpAddress).close();
             }
             return server;
         } catch (IOException e) {

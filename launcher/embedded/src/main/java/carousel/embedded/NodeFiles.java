@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -69,9 +68,7 @@ final class NodeFiles {
     /** Writes the cluster key, readable only by its owner, and refers to it in the configuration. */
     void writeKey(byte[] key) throws IOException {
         Path file = directory.resolve("authkey");
-        Files.deleteIfExists(file);
-        Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.write(file, key);
+        AtomicFiles.writePrivate(file, key);
         settings.set("totem.keyfile", file.toString());
     }
 

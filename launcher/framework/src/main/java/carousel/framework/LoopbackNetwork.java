@@ -1,11 +1,13 @@
 package carousel.framework;
 
+import carousel.api.os.LoopbackAddresses;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.net.UnknownHostException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -44,9 +46,20 @@ public final class LoopbackNetwork implements AutoCloseable {
     private final int block;
     private final DatagramSocket reservation;
 
+    /** Empty unless ports of 127.0.0.1 replace the addresses. */
+    private final Map<InetSocketAddress, Place> substitutes = new HashMap<>();
+
     private LoopbackNetwork(int block, DatagramSocket reservation) {
         this.block = block;
         this.reservation = reservation;
+        if (reservation.getLocalPort() != PORT) {
+            for (int link = 0; link < MAX_LINKS; link++) {
+                for (int node = 1; node <= MAX_NODE_ID; node++) {
+                    substitutes.put(
+                            LoopbackAddresses.substitute(address(block, link, node), PORT), new Place(node, link));
+                }
+            }
+        }
     }
 
     /**
@@ -87,7 +100,7 @@ public final class LoopbackNetwork implements AutoCloseable {
 
     private static @Nullable DatagramSocket bind(InetAddress address) {
         try {
-            return new DatagramSocket(new InetSocketAddress(address, PORT));
+            return new DatagramSocket(LoopbackAddresses.usable(address, PORT));
         } catch (SocketException e) {
             return null; // The address is in use.
         }
@@ -110,6 +123,11 @@ public final class LoopbackNetwork implements AutoCloseable {
         } catch (UnknownHostException e) {
             throw new AssertionError("The JDK rejected an IP address of 4 bytes.", e);
         }
+    }
+
+    /** Returns the node and link of a socket like {@link #place(InetAddress)}, also if the machine has only 127.0.0.1. */
+    public @Nullable Place place(InetSocketAddress socket) {
+        return substitutes.isEmpty() ? place(socket.getAddress()) : substitutes.get(socket);
     }
 
     /** Returns the node and link that an address belongs to, or null if it is not a node address of this cluster. */

@@ -53,7 +53,7 @@ final class FaultInjectingTransport implements TransportProvider {
     public TransportEndpoint open(
             EventLoop loop, InetSocketAddress local, TransportSettings settings, TransportListener listener)
             throws IOException {
-        Endpoint endpoint = new Endpoint(network.place(local.getAddress()), listener);
+        Endpoint endpoint = new Endpoint(network.place(local), listener);
         endpoint.real = real.open(loop, local, settings, endpoint);
         return endpoint;
     }
@@ -90,7 +90,7 @@ final class FaultInjectingTransport implements TransportProvider {
 
         @Override
         public TransportLink connect(InetSocketAddress remote) {
-            Link link = new Link(this, network.place(remote.getAddress()), real().connect(remote));
+            Link link = new Link(this, network.place(remote), real().connect(remote));
             links.add(link);
             return link;
         }
@@ -108,14 +108,14 @@ final class FaultInjectingTransport implements TransportProvider {
 
         @Override
         public void received(ByteBuffer packet, InetSocketAddress source) {
-            if (!isCut(localPlace, network.place(source.getAddress()))) {
+            if (!isCut(localPlace, network.place(source))) {
                 listener.received(packet, source);
             }
         }
 
         @Override
         public void authenticationFailed(InetSocketAddress peer) {
-            if (!isCut(localPlace, network.place(peer.getAddress()))) {
+            if (!isCut(localPlace, network.place(peer))) {
                 listener.authenticationFailed(peer);
             }
         }

@@ -15,10 +15,10 @@ import carousel.api.knet.Knet;
 import carousel.api.knet.KnetSettings;
 import carousel.api.knet.LinkSettings;
 import carousel.api.node.ExitStatus;
+import carousel.api.os.LoopbackAddresses;
 import carousel.api.totem.Totem;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -125,8 +125,8 @@ public final class RunningConfiguration {
         return new LinkSettings(
                 number,
                 settings.transport(),
-                new InetSocketAddress(from, settings.port()),
-                new InetSocketAddress(to, settings.port()),
+                LoopbackAddresses.usable(from, settings.port()),
+                LoopbackAddresses.usable(to, settings.port()),
                 settings.priority(),
                 settings.pingIntervalMillis(),
                 settings.pingTimeoutMillis(),

@@ -48,7 +48,7 @@ public final class AtomicFiles {
 
     /** Replaces a file like {@link #writeDurable}. Only its owner can read it, unless {@code access} changes that. */
     public static void writePrivate(Path file, byte[] content, Access access) throws IOException {
-        replace(file, content, true, access, OWNER_ONLY);
+        replace(file, content, true, access, ownerOnly(file));
     }
 
     /**
@@ -62,7 +62,7 @@ public final class AtomicFiles {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             throw new FileAlreadyExistsException(file.toString());
         }
-        Path temporary = Files.createTempFile(directoryOf(file), ".", ".tmp", OWNER_ONLY);
+        Path temporary = Files.createTempFile(directoryOf(file), ".", ".tmp", ownerOnly(file));
         try {
             try (OutputStream out = new BufferedOutputStream(
                     Files.newOutputStream(temporary, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS))) {
@@ -120,15 +120,28 @@ public final class AtomicFiles {
     }
 
     private static void syncDirectoryOf(Path file) throws IOException {
-        sync(directoryOf(file));
+        if (isPosix(file)) { // Java cannot open a directory on Windows.
+            sync(directoryOf(file));
+        }
     }
 
     private static Path directoryOf(Path file) {
         return Objects.requireNonNull(file.toAbsolutePath().getParent());
     }
 
+    private static boolean isPosix(Path file) {
+        return file.getFileSystem().supportedFileAttributeViews().contains("posix");
+    }
+
+    /** On Windows, a file inherits the access rules of its directory instead. */
+    private static FileAttribute<?>[] ownerOnly(Path file) {
+        return isPosix(file) ? new FileAttribute<?>[] {OWNER_ONLY} : new FileAttribute<?>[0];
+    }
+
     private static void sync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path)) {
+        // Windows flushes only a file that is open for writing.
+        StandardOpenOption mode = isPosix(path) ? StandardOpenOption.READ : StandardOpenOption.WRITE;
+        try (FileChannel channel = FileChannel.open(path, mode)) {
             channel.force(true);
         }
     }
