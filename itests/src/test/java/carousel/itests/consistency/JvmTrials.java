@@ -109,6 +109,7 @@ final class JvmTrials {
     }
 
     /** Fills the heap like an oversized request, and keeps it full for a moment. */
+    @SuppressWarnings("ReachabilityFenceUsage") // The rows are needed only until the pause has ended.
     static void fillHeap(long millis) {
         ConcurrentLinkedQueue<byte[]> rows = new ConcurrentLinkedQueue<>();
         long nanos = TimeUnit.MILLISECONDS.toNanos(millis);

@@ -56,7 +56,7 @@ public final class LockUse {
         return call;
     }
 
-    /** @param exclusive tests whether the group still keeps the lock for this grant */
+    /** Records the grant, and the test of whether the group still keeps the lock for it. */
     public void granted(Grant granted, BooleanSupplier exclusive) {
         grant = granted;
         isExclusive = exclusive;
