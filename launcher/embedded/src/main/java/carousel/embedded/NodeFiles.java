@@ -84,7 +84,7 @@ final class NodeFiles {
         if (list.isChanged()) {
             AtomicFiles.writeDurable(directory.resolve("members"), list.encode());
         } else {
-            Files.deleteIfExists(directory.resolve("members"));
+            AtomicFiles.deleteDurable(directory.resolve("members"));
         }
     }
 
