@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class Experiment {
     private static final int MAX_START_MILLIS = 500;
     private static final int SETTLE_MILLIS = 1200;
+    private static final int MAX_SETTLE_ROUNDS = 10;
     private static final int STABLE_MILLIS = 3000;
 
     /** Longer than any delay that the faults of a run with the link layer add to a packet. */
@@ -269,7 +270,16 @@ public final class Experiment {
         traffic = false;
         simulation.runUntilOneRing(MAX_DRAIN_MILLIS);
         parking.checkPromptToken();
-        simulation.runMillis(SETTLE_MILLIS); // lets the last messages reach all nodes
+        settle();
+    }
+
+    /** Lets the last messages reach all nodes. A supervisor's timer can send another one at any moment. */
+    private void settle() {
+        long accepted = -1;
+        for (int round = 0; round < MAX_SETTLE_ROUNDS && accepted != simulation.checker.messagesAccepted(); round++) {
+            accepted = simulation.checker.messagesAccepted();
+            simulation.runMillis(SETTLE_MILLIS);
+        }
     }
 
     /** Checklist 3: a round of consensus for each node that is found silent, a lost token for each failed attempt. */
