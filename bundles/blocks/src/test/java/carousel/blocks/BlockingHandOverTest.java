@@ -34,8 +34,10 @@ class BlockingHandOverTest {
     private final ExecutorService ring = Executors.newSingleThreadExecutor();
     private final ExecutorService executor = Executors.newSingleThreadExecutor();
     private final SimulatedGroup group = new SimulatedGroup(1, 2);
-    private final Coordinator rival =
-            Coordinator.builder(group.cpg(1)).voters(1).open();
+    private final Coordinator rival = Coordinator.builder(group.cpg(1))
+            .voters(1)
+            .revocationTimeout(Duration.ZERO)
+            .open();
     private final Coordinator member = Coordinator.builder(group.cpg(2))
             .executor(executor)
             .revocationTimeout(Duration.ofHours(1))

@@ -76,7 +76,11 @@ class CoordinationTest {
             Thread.currentThread().interrupt();
             assertThrows(InterruptedException.class, cluster.node(1).lock("a")::acquire);
         }
-        assertTrue(cluster.node(2).lock("a").tryAcquire(Duration.ofSeconds(60)).isPresent());
+        cluster.node(2)
+                .lock("a")
+                .tryAcquire(Duration.ofSeconds(60))
+                .orElseThrow()
+                .close();
     }
 
     @Test
@@ -149,7 +153,11 @@ class CoordinationTest {
         removal.get(40, SECONDS);
         assertTrue(successorFoundJobsStopped.get(40, SECONDS));
         successor.close();
-        assertTrue(cluster.node(2).lock("a").tryAcquire(Duration.ofSeconds(40)).isPresent());
+        cluster.node(2)
+                .lock("a")
+                .tryAcquire(Duration.ofSeconds(40))
+                .orElseThrow()
+                .close();
         released.get(40, SECONDS);
 
         cluster.node(1).addMember(3, cluster.address(3));
