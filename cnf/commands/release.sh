@@ -178,7 +178,7 @@ write_apt_repository() (
 
 # The BOM says which artifacts are meant for users. Maven adds their parents and dependencies.
 write_maven_repository() {
-    modules=$(sed -n 's/.*<dependency>.*<artifactId>\([^<]*\)<.*/:\1,/p' "$root/launcher/bom/pom.xml" | tr -d '\n')
+    modules=$(sed -n 's/.*<groupId>carousel<.groupId><artifactId>\([^<]*\)<.*/:\1,/p' "$root/launcher/bom/pom.xml" | tr -d '\n')
     lock_build
     run_maven deploy -Prelease -pl "$modules:carousel.bom,:carousel.karaf" -am -Dmaven.install.skip=true \
         -Dmaven.test.skip=true -Dspotless.check.skip=true -Dcarousel.unchecked=true \

@@ -57,7 +57,7 @@ def check_files(release: Path) -> None:
         for kind in ("sources", "javadoc"):
             expect(any(artifacts.glob(f"{library}/*/*-{kind}.jar")), f"{library} has no {kind}")
     bom = next(artifacts.glob("carousel.bom/*/*.pom")).read_text()
-    for name in re.findall(r"<dependency>.*<artifactId>(.*)</artifactId>", bom):
+    for name in re.findall(r"<groupId>carousel</groupId><artifactId>(.*)</artifactId>", bom):
         expect(any(artifacts.glob(f"{name}/*/{name}-*.pom")), f"the BOM names the missing artifact {name}")
     features = next(artifacts.glob("carousel.karaf/*/*-features.xml")).read_text()
     for url in re.findall(r"mvn:carousel/([^<]*)<", features):
