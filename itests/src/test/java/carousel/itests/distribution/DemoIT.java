@@ -23,9 +23,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The demo as a user sees it, on a terminal and in a pipe. */
-@Timeout(120)
+@Timeout(400)
 class DemoIT {
     private static final Path DISTRIBUTION = Path.of(System.getProperty("standard.dir"));
+
+    /** Exceeds the demo's own timeouts for the start of its nodes and for their first balance. */
+    private static final Duration OUTPUT_TIMEOUT = Duration.ofSeconds(200);
 
     @TempDir
     Path temporary;
@@ -57,10 +60,11 @@ class DemoIT {
 
     /** Waits for a string, and returns its position. */
     private static int awaitText(Path output, int from, String text) throws Exception {
-        Await.until("the demo prints " + text, Duration.ofSeconds(60), () -> {
+        Await.until("the demo prints " + text, OUTPUT_TIMEOUT, () -> {
             String all = read(output);
             if (all.indexOf(text, from) < 0) {
-                throw new IllegalStateException(all);
+                // Maven's summary shows only the first line of a message.
+                throw new IllegalStateException(all.replaceAll("\\R+", " | "));
             }
             return true;
         });
@@ -177,10 +181,7 @@ class DemoIT {
         Path output = temporary.resolve("killed");
         Process demo = start(output, 60);
         try {
-            Await.until(
-                    "three nodes run",
-                    Duration.ofSeconds(60),
-                    () -> read(output).contains("savings: equal"));
+            Await.until("three nodes run", OUTPUT_TIMEOUT, () -> read(output).contains("savings: equal"));
             List<ProcessHandle> nodes = demo.descendants().toList();
             assertTrue(nodes.size() >= 3, () -> nodes + ": " + read(output));
             demo.destroyForcibly();

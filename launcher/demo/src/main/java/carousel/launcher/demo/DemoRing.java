@@ -21,7 +21,13 @@ final class DemoRing {
     static final int LINKS = 2;
     private static final int FIRST_PORT = 5405;
     private static final int LAST_PORT = 5905;
-    private static final long READY_TIMEOUT_MILLIS = 30_000;
+
+    /**
+     * The service's start timeout. Without a class archive, the three nodes need 20 s of CPU time, of which a busy
+     * machine may give them a small share.
+     */
+    private static final long READY_TIMEOUT_MILLIS = 120_000;
+
     private static final long POLL_MILLIS = 50;
 
     private final Path directory;
