@@ -1,6 +1,8 @@
 package carousel.launcher.shell;
 
+import carousel.text.command.Caller;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,6 +37,7 @@ final class InteractiveShell {
                             + "; type \"help\" for the commands, or press Ctrl-D to exit");
             LineReader reader = reader(terminal);
             connection.offer(new Dialogue(prompt -> answer(terminal, prompt), System.getenv()));
+            connection.execute(Caller.INTERACTIVE_SHELL + "=yes", OutputStream.nullOutputStream(), System.err);
             TerminalRunner run = new TerminalRunner(connection, terminal);
             String line = next(reader);
             while (line != null && !line.strip().matches("exit|logout")) {

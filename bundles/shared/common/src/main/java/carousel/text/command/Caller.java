@@ -22,6 +22,9 @@ public record Caller(Function<String, @Nullable Object> variables) {
     /** The variable that is "terminal" if the client can ask and edit, and "editor" if it can only edit. */
     public static final String DIALOGUE = "tool_dialogue";
 
+    /** The variable that only the interactive shell sets. A script can have a terminal too. */
+    public static final String INTERACTIVE_SHELL = "tool_interactive";
+
     /**
      * The variable with a function that sends a frame to the client and returns the payload of its response, or nothing
      * if the client declines. It has only types of the JDK, because each bundle has its own copy of this class.
@@ -42,6 +45,11 @@ public record Caller(Function<String, @Nullable Object> variables) {
 
     public boolean hasTerminal() {
         return canEdit() && "terminal".equals(String.valueOf(variables.apply(DIALOGUE)));
+    }
+
+    /** Returns whether the user has typed the command at the prompt of the node's shell. */
+    public boolean isInteractiveShell() {
+        return hasTerminal() && variables.apply(INTERACTIVE_SHELL) != null;
     }
 
     public boolean canEdit() {

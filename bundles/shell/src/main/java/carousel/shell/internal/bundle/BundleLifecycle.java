@@ -52,7 +52,7 @@ public record BundleLifecycle(Bundles bundles, Services services) {
               bundle:stop [OPTIONS] BUNDLE...
 
             BUNDLE is a symbolic name, NAME/VERSION or an id.
-            Stopping carousel.ipc disconnects Pacemaker, which can get this node fenced.
+            The command first names the C clients that it disconnects, and the interactive shell asks.
 
             Options:
               -t, --transient  Do not change the bundle's autostart setting.
@@ -130,10 +130,9 @@ public record BundleLifecycle(Bundles bundles, Services services) {
               bundle:refresh com.example.orders""";
 
     private static final String GOGO = "org.apache.felix.gogo.runtime";
-    private static final String SCR = "org.apache.felix.scr";
 
     /** The shell does not work between an update of these bundles and their refresh, so a user cannot request it. */
-    private static final Set<String> SHELL_RUNTIMES = Set.of(GOGO, SCR);
+    private static final Set<String> SHELL_RUNTIMES = Set.of(GOGO, Bundles.SCR);
 
     private interface Change {
         void apply(Bundle bundle) throws BundleException, IOException;
@@ -142,23 +141,17 @@ public record BundleLifecycle(Bundles bundles, Services services) {
     public List<Builtin> builtins() {
         return List.of(
                 new Builtin("bundle:start start felix:start", START, this::start),
-                new Builtin(
-                        "bundle:stop stop felix:stop",
-                        STOP,
-                        call -> change(
-                                "stop",
-                                named(call),
-                                bundle -> bundle.stop(call.line().has("-t") ? Bundle.STOP_TRANSIENT : 0))),
+                new Builtin("bundle:stop stop felix:stop", STOP, this::stop),
                 new Builtin(
                         "bundle:restart restart",
                         RESTART,
-                        call -> change("restart", named(call), BundleLifecycle::restart)),
+                        call -> change("restart", announced(call, named(call)), BundleLifecycle::restart)),
                 new Builtin("bundle:install install felix:install", INSTALL, this::install),
                 new Builtin("bundle:update update felix:update", UPDATE, this::update),
                 new Builtin(
                         "bundle:uninstall uninstall felix:uninstall",
                         UNINSTALL,
-                        call -> change("uninstall", named(call), Bundle::uninstall)),
+                        call -> change("uninstall", announced(call, named(call)), Bundle::uninstall)),
                 new Builtin(
                         "bundle:resolve resolve felix:resolve",
                         RESOLVE,
@@ -168,6 +161,17 @@ public record BundleLifecycle(Bundles bundles, Services services) {
 
     private List<Bundle> named(Invocation call) throws CommandFailure {
         return bundles.select(call.operands());
+    }
+
+    /** Returns the bundles that are about to stop, after warning of the clients that this disconnects. */
+    private List<Bundle> announced(Invocation call, List<Bundle> stopped) throws CommandFailure, InterruptedException {
+        new ClientWarning(bundles, services).announce(call, stopped);
+        return stopped;
+    }
+
+    private @Nullable Object stop(Invocation call) throws Exception {
+        int options = call.line().has("-t") ? Bundle.STOP_TRANSIENT : 0;
+        return change("stop", announced(call, named(call)), bundle -> bundle.stop(options));
     }
 
     private @Nullable Object start(Invocation call) throws Exception {
@@ -227,7 +231,7 @@ public record BundleLifecycle(Bundles bundles, Services services) {
     private @Nullable Object update(Invocation call) throws Exception {
         Bundle target = bundles.require(call.operand(0));
         String location = call.operands().size() == 1 ? "" : BundleLocations.of(call, call.operand(1));
-        return change("update", List.of(target), bundle -> {
+        return change("update", announced(call, List.of(target)), bundle -> {
             boolean wasActive = bundle.getState() == Bundle.ACTIVE;
             try (InputStream content =
                     location.isEmpty() ? null : URI.create(location).toURL().openStream()) {
@@ -246,7 +250,7 @@ public record BundleLifecycle(Bundles bundles, Services services) {
     private Collection<Bundle> withShellRuntime(Collection<Bundle> selected) {
         List<Bundle> all = new ArrayList<>(selected);
         if (bundles.wiring().getDependencyClosure(selected).stream()
-                .anyMatch(bundle -> SCR.equals(bundle.getSymbolicName()))) {
+                .anyMatch(bundle -> Bundles.SCR.equals(bundle.getSymbolicName()))) {
             Stream.of(bundles.context().getBundles())
                     .filter(bundle -> GOGO.equals(bundle.getSymbolicName()))
                     .forEach(all::add);
@@ -267,6 +271,7 @@ public record BundleLifecycle(Bundles bundles, Services services) {
         List<Bundle> active = wiring.getDependencyClosure(selected).stream()
                 .filter(bundle -> bundle.getState() == Bundle.ACTIVE)
                 .toList();
+        new ClientWarning(bundles, services).announce(call, active);
         CountDownLatch done = new CountDownLatch(1);
         wiring.refreshBundles(selected, event -> done.countDown());
         done.await();

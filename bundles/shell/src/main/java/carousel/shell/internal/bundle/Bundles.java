@@ -19,6 +19,9 @@ import org.osgi.framework.wiring.FrameworkWiring;
 
 /** Finds the bundles that the arguments of a command name. */
 public record Bundles(BundleContext context) {
+    /** The bundle that runs the components of all others. */
+    static final String SCR = "org.apache.felix.scr";
+
     private static final int MAX_SUGGESTIONS = 5;
 
     List<Bundle> all() {

@@ -2,6 +2,7 @@ package carousel.shell.internal.bundle;
 
 import carousel.shell.internal.command.Builtin;
 import carousel.shell.internal.command.Invocation;
+import carousel.shell.internal.command.Services;
 import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
 import carousel.text.command.CommandFailure;
@@ -24,7 +25,7 @@ import org.osgi.framework.wiring.BundleWire;
 import org.osgi.framework.wiring.BundleWiring;
 
 /** Adds help, checks and JSON to the commands of Felix for wiring, start levels and files. */
-public record FelixCommands(Bundles bundles) {
+public record FelixCommands(Bundles bundles, Services services) {
     private static final String INSPECT = """
             Shows the packages, services and other capabilities that bundles provide or use.
 
@@ -148,7 +149,7 @@ public record FelixCommands(Bundles bundles) {
                 .with("attributes", JsonValues.of(attributes));
     }
 
-    private @Nullable Object bundleLevel(Invocation call) throws CommandFailure {
+    private @Nullable Object bundleLevel(Invocation call) throws CommandFailure, InterruptedException {
         CommandLine line = call.line();
         if (!line.has("-s") && !line.has("-i")) {
             Stream<Bundle> selected = bundles.select(call.operands()).stream();
@@ -165,20 +166,28 @@ public record FelixCommands(Bundles bundles) {
         if (names.isEmpty()) {
             bundles.levels().setInitialBundleStartLevel(level);
         } else {
-            bundles.select(names)
-                    .forEach(bundle -> bundle.adapt(BundleStartLevel.class).setStartLevel(level));
+            List<Bundle> selected = bundles.select(names);
+            if (level > bundles.levels().getStartLevel()) {
+                new ClientWarning(bundles, services).announce(call, selected);
+            }
+            selected.forEach(bundle -> bundle.adapt(BundleStartLevel.class).setStartLevel(level));
         }
         return null;
     }
 
-    private @Nullable Object frameworkLevel(Invocation call) throws CommandFailure {
+    private @Nullable Object frameworkLevel(Invocation call) throws CommandFailure, InterruptedException {
         if (call.operands().isEmpty()) {
             int level = bundles.levels().getStartLevel();
             return call.line().isJson()
                     ? new JsonObject().with("start_level", level).text()
                     : "Level is " + level;
         }
-        bundles.levels().setStartLevel(level(call));
+        int level = level(call);
+        List<Bundle> stopped = bundles.all().stream()
+                .filter(bundle -> Bundles.level(bundle) > level)
+                .toList();
+        new ClientWarning(bundles, services).announce(call, stopped);
+        bundles.levels().setStartLevel(level);
         return null;
     }
 
