@@ -76,7 +76,8 @@
         <plugins>
           <plugin>
             <groupId>biz.aQute.bnd</groupId><artifactId>bnd-baseline-maven-plugin</artifactId>
-            <configuration><includeDistributionManagement>false</includeDistributionManagement><fullReport>false</fullReport></configuration>
+            <configuration><includeDistributionManagement>false</includeDistributionManagement><fullReport>false</fullReport>
+              <diffpackages><diffpackage>!carousel.api.internal*</diffpackage><diffpackage>*</diffpackage></diffpackages></configuration>
             <executions>
               <execution><id>baseline-0.1.0</id><goals><goal>baseline</goal></goals><configuration><skip>${baseline1.skip}</skip><base><version>0.1.0</version></base></configuration></execution>
               <execution><id>baseline-0.2.0</id><goals><goal>baseline</goal></goals><configuration><skip>${baseline2.skip}</skip><base><version>0.2.0</version></base></configuration></execution>

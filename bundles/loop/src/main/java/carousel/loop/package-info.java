@@ -1,4 +1,8 @@
-/** Gives Netty-based transports access to the node's event loop, so that packets need no handoff between threads. */
+/**
+ * Gives Netty-based transports access to the node's event loop, so that packets need no handoff between threads.
+ *
+ * <p>This package serves the node's own bundles. Applications and providers do not need it.
+ */
 @Export
 @NullMarked
 @Version("1.2.0")

@@ -2,8 +2,8 @@ package carousel.embedded;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import carousel.api.internal.LoopbackAddresses;
 import carousel.api.os.JvmResolver;
-import carousel.api.os.LoopbackAddresses;
 import carousel.api.process.ThreadPools;
 import carousel.embedded.Announcement.Contact;
 import java.io.EOFException;

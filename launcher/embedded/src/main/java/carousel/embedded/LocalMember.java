@@ -1,6 +1,6 @@
 package carousel.embedded;
 
-import carousel.api.os.LoopbackAddresses;
+import carousel.api.internal.LoopbackAddresses;
 import carousel.embedded.internal.NameAddresses;
 import carousel.framework.ConfigurationText.Member;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package carousel.framework;
 
-import carousel.api.os.LoopbackAddresses;
+import carousel.api.internal.LoopbackAddresses;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;

@@ -1,4 +1,8 @@
-/** Names the faulty nodes and links, and collects the problems of the whole cluster. */
+/**
+ * Names the faulty nodes and links, and collects the problems of the whole cluster.
+ *
+ * <p>This package serves the node's own bundles. Applications and providers do not need it.
+ */
 @Export
 @NullMarked
 @Version("1.2.0")

@@ -1,4 +1,9 @@
-/** The link manager, which sends datagrams to the other nodes over one or more redundant links. */
+/**
+ * The link manager, which sends datagrams to the other nodes over one or more redundant links.
+ *
+ * <p>This package serves the node's own bundles. Applications and providers need only the value types that their
+ * packages return.
+ */
 @Export
 @NullMarked
 @Version("1.4.0")

@@ -1,6 +1,8 @@
 /**
  * The interface between the load balancer's control plane and its data planes, which forward packets for virtual
  * addresses to backends.
+ *
+ * <p>This package serves the node's own bundles. Applications and providers do not need it.
  */
 @Export
 @NullMarked

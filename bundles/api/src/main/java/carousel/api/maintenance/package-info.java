@@ -1,4 +1,8 @@
-/** Maintenance modes: nodes in standby, and singletons that are moved, disabled or frozen. */
+/**
+ * Maintenance modes: nodes in standby, and singletons that are moved, disabled or frozen.
+ *
+ * <p>This package serves the node's own bundles. Applications and providers do not need it.
+ */
 @Export
 @NullMarked
 @Version("1.1.0")

@@ -1,4 +1,8 @@
-/** Starts threads and programs for the node's bundles. */
+/**
+ * Starts threads and programs for the node's bundles.
+ *
+ * <p>This package serves the node's own bundles. Applications and providers do not need it.
+ */
 @Export
 @NullMarked
 @Version("1.1.0")

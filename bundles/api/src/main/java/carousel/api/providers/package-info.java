@@ -1,4 +1,8 @@
-/** Reports which transport, crypto and compression providers a node uses. */
+/**
+ * Reports which transport, crypto and compression providers a node uses.
+ *
+ * <p>This package serves the node's own bundles. Applications and providers do not need it.
+ */
 @Export
 @NullMarked
 @Version("1.0.0")

@@ -1,6 +1,9 @@
 /**
  * The Totem ring protocol, which provides totally ordered messages and extended virtual synchrony over any datagram
  * network.
+ *
+ * <p>This package serves the node's own bundles. Applications and providers need only the value types that their
+ * packages return.
  */
 @Export
 @NullMarked

@@ -1,4 +1,4 @@
-package carousel.api.os;
+package carousel.api.internal;
 
 import java.io.IOException;
 import java.net.BindException;
