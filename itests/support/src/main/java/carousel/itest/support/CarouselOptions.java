@@ -7,6 +7,7 @@ import static org.ops4j.pax.exam.CoreOptions.systemPackages;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.ops4j.pax.exam.Constants;
 import org.ops4j.pax.exam.Option;
 import org.ops4j.pax.exam.options.UrlProvisionOption;
 import org.osgi.framework.BundleContext;
@@ -39,6 +40,7 @@ import org.osgi.framework.BundleContext;
 public final class CarouselOptions {
     private static final String CLUSTER = "carousel.itest.cluster";
     private static final String NODE = "carousel.itest.node";
+    private static final int ENGINE_LEVEL_IN_CONTAINER = Constants.START_LEVEL_TEST_BUNDLE - 1;
 
     private CarouselOptions() {}
 
@@ -59,7 +61,8 @@ public final class CarouselOptions {
                 systemPackages(cluster.sharedPackages(), TestCluster.class.getPackageName() + ";version=\"1.0.0\""));
         for (NodeBundles.NodeBundle file :
                 cluster.bundles().without("carousel.native").list()) {
-            UrlProvisionOption option = bundle("reference:" + file.file().toUri());
+            UrlProvisionOption option =
+                    bundle("reference:" + file.file().toUri()).startLevel(containerLevel(file));
             options.add(file.fragment() ? option.noStart() : option);
         }
         options.add(
@@ -69,6 +72,14 @@ public final class CarouselOptions {
         options.add(frameworkProperty(CLUSTER).value(cluster.key()));
         options.add(frameworkProperty(NODE).value(Integer.toString(nodeId)));
         return composite(options.toArray(Option[]::new));
+    }
+
+    /**
+     * Maps a bundle's start level to the few that Pax Exam reaches. The engine must start after the distribution's
+     * providers, and it waits for deployed ones only if they have a higher level.
+     */
+    private static int containerLevel(NodeBundles.NodeBundle file) {
+        return ENGINE_LEVEL_IN_CONTAINER + Integer.signum(file.startLevel() - NodeBundles.ENGINE_START_LEVEL);
     }
 
     /**

@@ -42,6 +42,7 @@ public final class ClusterPlan {
     private final Map<String, String> satelliteKeys = new TreeMap<>();
     private @Nullable NodeBundles bundles;
     private int links = 1;
+    private @Nullable String transport;
     private int satellites;
     private Duration timeout = Duration.ofSeconds(15);
 
@@ -77,6 +78,7 @@ public final class ClusterPlan {
         satelliteKeys.putAll(other.satelliteKeys);
         bundles = other.bundles;
         links = other.links;
+        transport = other.transport;
         satellites = other.satellites;
         timeout = other.timeout;
     }
@@ -136,6 +138,21 @@ public final class ClusterPlan {
                     "The nodes have " + count + " links, expected 1 to " + LoopbackNetwork.MAX_LINKS + ".");
         }
         links = count;
+        return this;
+    }
+
+    /**
+     * Sets the transport of all links. The default is {@code udp}.
+     *
+     * @param name the value of {@code knet_transport}, which a bundle of the distribution or a {@linkplain #deploy
+     *     deployed} one provides
+     * @throws IllegalArgumentException if the name is empty or contains whitespace
+     */
+    public ClusterPlan transport(String name) {
+        if (!name.matches("\\S+")) {
+            throw new IllegalArgumentException("The transport is \"" + name + "\", expected one word.");
+        }
+        transport = name;
         return this;
     }
 
@@ -309,7 +326,11 @@ public final class ClusterPlan {
             }
             members.add(new ConfigurationText.Member(node, TestCluster.name(node), addresses));
         }
-        String nodesOnly = text.text(members, LoopbackNetwork.LINK_KEYS);
+        Map<String, String> linkKeys = new TreeMap<>(LoopbackNetwork.LINK_KEYS);
+        if (transport != null) {
+            linkKeys.put("knet_transport", transport);
+        }
+        String nodesOnly = text.text(members, linkKeys);
         StringBuilder keys = new StringBuilder();
         satelliteKeys.forEach((key, value) -> keys.append("    " + key + ": " + value + "\n"));
         return satellites == 0

@@ -41,6 +41,8 @@ final class NodeBundles {
             "carousel.logging",
             "org.apache.felix.fileinstall");
 
+    static final int ENGINE_START_LEVEL = 25;
+
     private static final String DEFAULT_START_LEVEL = "20";
 
     /**
@@ -104,7 +106,7 @@ final class NodeBundles {
     private static Properties startLevels() {
         Properties levels = new Properties();
         levels.setProperty("org.apache.felix.scr", "3");
-        levels.setProperty("carousel.engine", "25");
+        levels.setProperty("carousel.engine", Integer.toString(ENGINE_START_LEVEL));
         return levels;
     }
 
@@ -123,7 +125,7 @@ final class NodeBundles {
     NodeBundles with(Collection<Path> files) {
         List<NodeBundle> all = new ArrayList<>(bundles);
         Properties levels = new Properties();
-        levels.setProperty("default", "26"); // The engine has level 25.
+        levels.setProperty("default", Integer.toString(ENGINE_START_LEVEL + 1));
         files.forEach(file -> all.add(read(file, levels)));
         return new NodeBundles(List.copyOf(all));
     }

@@ -17,7 +17,7 @@
  */
 @Export
 @NullMarked
-@Version("1.2.0")
+@Version("1.3.0")
 package carousel.itest.support;
 
 import org.jspecify.annotations.NullMarked;

@@ -39,6 +39,20 @@ class ClusterPlanTest {
     }
 
     @Test
+    void givesEachLinkTheTransport() throws Exception {
+        try (LoopbackNetwork network = LoopbackNetwork.reserve(1, 2)) {
+            String text = new ClusterPlan(TestCluster.of(1).links(2).transport("quick")).configuration(network);
+            assertEquals(
+                    2,
+                    text.lines()
+                            .filter(line -> line.endsWith("knet_transport: quick"))
+                            .count(),
+                    text);
+            assertThrows(IllegalArgumentException.class, () -> TestCluster.of(1).transport("a\nb"));
+        }
+    }
+
+    @Test
     void generatesNewKeyForEachPlan() throws Exception {
         try (LoopbackNetwork network = LoopbackNetwork.reserve(1, 1)) {
             String one = TestCluster.of(1).crypto("aes256", "sha256").configuration(network);
