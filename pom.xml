@@ -84,6 +84,7 @@
     <module>launcher/repository</module>
     <module>itests/reference</module>
     <module>launcher/distributor</module>
+    <module>launcher/maven-plugin</module>
     <module>launcher/distributions</module>
     <module>launcher/distributions/minimal</module>
     <module>launcher/distributions/standard</module>

@@ -3,7 +3,7 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>carousel</groupId><artifactId>carousel</artifactId><version>0.6.0</version><relativePath>../..</relativePath></parent>
-  <!-- The build tools of ./carousel dist: SBOM, Debian and RPM packages, and explanations of resolver failures. They are not distributed. -->
+  <!-- The build tools of ./carousel dist and of the Maven plugin: SBOM, Debian and RPM packages, and the resolver with explanations of its failures. -->
   <artifactId>carousel.distributor</artifactId>
   <name>Carousel Distributor</name>
   <dependencies>
@@ -11,6 +11,7 @@
     <dependency><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId></dependency>
     <dependency><groupId>org.eclipse.packager</groupId><artifactId>packager-rpm</artifactId><version>0.21.0</version></dependency>
     <dependency><groupId>biz.aQute.bnd</groupId><artifactId>biz.aQute.bndlib</artifactId><version>${bnd.version}</version></dependency>
+    <dependency><groupId>biz.aQute.bnd</groupId><artifactId>biz.aQute.resolve</artifactId><version>${bnd.version}</version></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>osgi.annotation</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The Maven coordinates of a jar. The classifier is empty for the main artifact. */
-record Artifact(String group, String name, String version, String classifier) {
+public record Artifact(String group, String name, String version, String classifier) {
     /** The number of fields without a classifier: group, name, type, version and scope. */
     private static final int FIELD_COUNT = 5;
 

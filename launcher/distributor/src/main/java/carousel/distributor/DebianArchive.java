@@ -1,13 +1,9 @@
 package carousel.distributor;
 
-import static carousel.distributor.FileTree.DIRECTORY_MODE;
 import static carousel.distributor.FileTree.FILE_MODE;
-import static carousel.distributor.FileTree.LINK_MODE;
 
 import carousel.distributor.FileTree.File;
 import carousel.distributor.FileTree.Item;
-import carousel.distributor.FileTree.Link;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -16,17 +12,12 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
-import java.util.Date;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.zip.GZIPOutputStream;
 import org.apache.commons.compress.archivers.ar.ArArchiveEntry;
 import org.apache.commons.compress.archivers.ar.ArArchiveOutputStream;
-import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
-import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
-import org.apache.commons.compress.archivers.tar.TarConstants;
 
 /**
  * Builds a Debian package (deb(5)). All files belong to root, and files under {@code etc} are conffiles. The output is
@@ -62,8 +53,8 @@ final class DebianArchive {
         try (OutputStream file = Files.newOutputStream(target);
                 ArArchiveOutputStream parts = new ArArchiveOutputStream(file)) {
             part(parts, "debian-binary", "2.0\n".getBytes(StandardCharsets.US_ASCII), time);
-            part(parts, "control.tar.gz", tar(control, time), time);
-            part(parts, "data.tar.gz", tar(data, time), time);
+            part(parts, "control.tar.gz", TarArchive.compressed("./", control, time), time);
+            part(parts, "data.tar.gz", TarArchive.compressed("./", data, time), time);
         }
     }
 
@@ -73,40 +64,6 @@ final class DebianArchive {
                 new ArArchiveEntry(name, content.length, 0, 0, FILE_TYPE | FILE_MODE, time.getEpochSecond()));
         parts.write(content);
         parts.closeArchiveEntry();
-    }
-
-    private static byte[] tar(Map<String, Item> items, Instant time) throws IOException {
-        ByteArrayOutputStream result = new ByteArrayOutputStream();
-        try (TarArchiveOutputStream tar =
-                new TarArchiveOutputStream(new GZIPOutputStream(result), StandardCharsets.UTF_8.name())) {
-            tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_GNU); // dpkg supports GNU long names.
-            put(tar, new TarArchiveEntry("./"), DIRECTORY_MODE, new byte[0], time);
-            for (Map.Entry<String, Item> item : items.entrySet()) {
-                String name = "./" + item.getKey();
-                if (item.getValue() instanceof File file) {
-                    put(tar, new TarArchiveEntry(name), file.mode, file.content, time);
-                } else if (item.getValue() instanceof Link link) {
-                    TarArchiveEntry entry = new TarArchiveEntry(name, TarConstants.LF_SYMLINK);
-                    entry.setLinkName(link.target());
-                    put(tar, entry, LINK_MODE, new byte[0], time);
-                } else {
-                    put(tar, new TarArchiveEntry(name + "/"), DIRECTORY_MODE, new byte[0], time);
-                }
-            }
-        }
-        return result.toByteArray();
-    }
-
-    private static void put(TarArchiveOutputStream tar, TarArchiveEntry entry, int mode, byte[] content, Instant time)
-            throws IOException {
-        entry.setIds(0, 0);
-        entry.setNames("root", "root");
-        entry.setMode(mode);
-        entry.setModTime(Date.from(time));
-        entry.setSize(content.length);
-        tar.putArchiveEntry(entry);
-        tar.write(content);
-        tar.closeArchiveEntry();
     }
 
     private String sums() {

@@ -42,10 +42,12 @@ final class EmbeddedLibraries {
     /**
      * Returns the libraries inside the jar of an artifact, sorted by their package URLs.
      *
-     * @throws IllegalArgumentException if the table describes another version of the jar
+     * @param isOfUser whether a user has chosen the jar, who cannot update the table
+     * @throws IllegalArgumentException if the table describes another version of one of Carousel's jars
      */
-    List<Artifact> in(Path jar, Artifact artifact) throws IOException {
-        List<Artifact> found = new ArrayList<>(listed(artifact));
+    List<Artifact> in(Path jar, Artifact artifact, boolean isOfUser) throws IOException {
+        List<Artifact> found = new ArrayList<>(
+                isOfUser ? listedByFileName.getOrDefault(artifact.fileName(), List.of()) : listed(artifact));
         addDescribed(Files.readAllBytes(jar), found);
         return found.stream()
                 .filter(library -> !(library.group().equals(artifact.group())

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.osgi.resource.Capability;
 import org.osgi.resource.Requirement;
+import org.osgi.resource.Resource;
 
 /** Explains why the bundles of a distribution cannot be resolved. */
 public final class ExplainCommand {
@@ -37,33 +38,41 @@ public final class ExplainCommand {
         }
     }
 
-    /** Returns an error message for each unsatisfied requirement. */
+    /** Returns an error message for each unsatisfied requirement of a distribution in Carousel's own build. */
     static List<String> explain(Path run, Path index) throws IOException {
         try (Processor processor = new Processor()) {
             processor.setProperties(run.toFile());
-            List<Capability> given = new ArrayList<>(CapReqBuilder.getCapabilitiesFrom(
-                    new Parameters(processor.mergeProperties("-runprovidedcapabilities"))));
-            for (Map.Entry<String, aQute.bnd.header.Attrs> exported :
-                    new Parameters(processor.mergeProperties("-runsystempackages")).entrySet()) {
-                given.add(CapReqBuilder.createPackageCapability(
-                                Processor.removeDuplicateMarker(exported.getKey()), exported.getValue(), null, null)
-                        .buildSyntheticCapability());
-            }
-            RequirementExplainer offers =
-                    new RequirementExplainer(XMLResourceParser.getResources(index.toFile()), given);
-            List<String> messages = new ArrayList<>();
-            for (Requirement requirement :
-                    CapReqBuilder.getRequirementsFrom(new Parameters(processor.mergeProperties("-runrequires")))) {
-                String missing = offers.missing(requirement);
-                if (missing != null) {
-                    messages.add(missing);
-                }
-            }
-            return messages;
+            return explain(processor, XMLResourceParser.getResources(index.toFile()), "launcher/repository/pom.xml");
         } catch (IOException e) {
             throw e;
         } catch (Exception e) { // bndlib declares Exception.
             throw new IOException(run + " cannot be analysed: " + e.getMessage(), e);
         }
+    }
+
+    /**
+     * Returns an error message for each unsatisfied requirement.
+     *
+     * @param origin the place that lists the bundles, for the messages
+     */
+    static List<String> explain(Processor run, List<Resource> bundles, String origin) {
+        List<Capability> given = new ArrayList<>(
+                CapReqBuilder.getCapabilitiesFrom(new Parameters(run.mergeProperties("-runprovidedcapabilities"))));
+        for (Map.Entry<String, aQute.bnd.header.Attrs> exported :
+                new Parameters(run.mergeProperties("-runsystempackages")).entrySet()) {
+            given.add(CapReqBuilder.createPackageCapability(
+                            Processor.removeDuplicateMarker(exported.getKey()), exported.getValue(), null, null)
+                    .buildSyntheticCapability());
+        }
+        RequirementExplainer offers = new RequirementExplainer(bundles, given, origin);
+        List<String> messages = new ArrayList<>();
+        for (Requirement requirement :
+                CapReqBuilder.getRequirementsFrom(new Parameters(run.mergeProperties("-runrequires")))) {
+            String missing = offers.missing(requirement);
+            if (missing != null) {
+                messages.add(missing);
+            }
+        }
+        return messages;
     }
 }

@@ -58,7 +58,24 @@ final class Licences {
      * @throws IllegalArgumentException if the licence is unknown
      */
     static LicenseChoice of(Artifact artifact, @Nullable String header) {
-        return choice(expression(artifact, header));
+        return choice(expression(artifact, header)
+                .orElseThrow(() -> new IllegalArgumentException("the licence of " + artifact.fileName()
+                        + " is not known: "
+                        + (header == null ? "it has no Bundle-License" : "its Bundle-License is \"" + header + "\"")
+                        + "; add it to " + Licences.class.getName())));
+    }
+
+    /** Returns the licence of a user's jar. An unknown one is named as in the header, and a missing one is omitted. */
+    static Optional<LicenseChoice> ofUser(Artifact artifact, @Nullable String header) {
+        Optional<LicenseChoice> known = expression(artifact, header).map(Licences::choice);
+        if (known.isPresent() || header == null) {
+            return known;
+        }
+        License licence = new License();
+        licence.setName(header.strip());
+        LicenseChoice choice = new LicenseChoice();
+        choice.addLicense(licence);
+        return Optional.of(choice);
     }
 
     private static LicenseChoice choice(String expression) {
@@ -73,19 +90,12 @@ final class Licences {
         return choice;
     }
 
-    private static String expression(Artifact artifact, @Nullable String header) {
-        String known = ARTIFACTS.get(artifact.group() + ":" + artifact.name());
-        if (known != null) {
-            return known;
-        }
+    private static Optional<String> expression(Artifact artifact, @Nullable String header) {
         String first = header == null ? "" : header.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
-        for (Map.Entry<String, String> entry : HEADERS.entrySet()) {
-            if (first.contains(entry.getKey())) {
-                return entry.getValue();
-            }
-        }
-        throw new IllegalArgumentException("the licence of " + artifact.fileName() + " is not known: "
-                + (header == null ? "it has no Bundle-License" : "its Bundle-License is \"" + header + "\"")
-                + "; add it to " + Licences.class.getName());
+        return Optional.ofNullable(ARTIFACTS.get(artifact.group() + ":" + artifact.name()))
+                .or(() -> HEADERS.entrySet().stream()
+                        .filter(entry -> first.contains(entry.getKey()))
+                        .map(Map.Entry::getValue)
+                        .findFirst());
     }
 }

@@ -53,7 +53,7 @@ final class PackageLayout {
             }
         }
         PackageLayout layout = new PackageLayout(distribution);
-        for (String directory : List.of("bundles", "lib", "defaults", "samples")) {
+        for (String directory : List.of("bundles", "lib", "defaults", "samples", "templates")) {
             layout.files.copy(distribution.resolve(directory), HOME + "/" + directory);
         }
         layout.files.copy(distribution.resolve("doc"), DOCUMENTS);

@@ -27,11 +27,18 @@ final class RequirementExplainer {
 
     private final List<Resource> bundles;
     private final List<Capability> given;
+    private final String origin;
     private final Set<String> jdkPackages = new HashSet<>();
     private final Map<Resource, String> unusableReasons = new HashMap<>();
 
-    /** Creates an explainer. {@code given} are the capabilities that are available without any bundle. */
-    RequirementExplainer(List<Resource> bundles, List<Capability> given) {
+    /**
+     * Creates an explainer.
+     *
+     * @param given the capabilities that are available without any bundle
+     * @param origin the place that lists the bundles, for the messages
+     */
+    RequirementExplainer(List<Resource> bundles, List<Capability> given, String origin) {
+        this.origin = origin;
         this.bundles = bundles;
         this.given = given;
         for (Module module : ModuleLayer.boot().modules()) {
@@ -102,7 +109,7 @@ final class RequirementExplainer {
         String namespace = requirement.getNamespace();
         if (namespace.equals(IDENTITY)) {
             String name = values(requirement).getOrDefault(IDENTITY, "");
-            return "there is no bundle " + name + " in launcher/repository/pom.xml" + similarBundlesHint(name);
+            return "there is no bundle " + name + " in " + origin + similarBundlesHint(name);
         }
         if (namespace.equals(PACKAGE)) {
             return describe(requirement) + " is exported by no bundle";

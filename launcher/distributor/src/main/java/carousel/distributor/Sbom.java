@@ -12,6 +12,7 @@ import java.util.Date;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.jar.Attributes;
@@ -36,11 +37,18 @@ final class Sbom {
     private static final List<String> DIRECTORIES = List.of("bundles", "lib");
 
     private final Path distribution;
+    private final Set<Artifact> ofUser;
     private final Map<String, Artifact> artifacts = new TreeMap<>();
 
     /** Creates the SBOM. Of the given Maven artifacts, it lists only those present in the distribution. */
     Sbom(Path distribution, List<Artifact> artifacts) {
+        this(distribution, artifacts, Set.of());
+    }
+
+    /** Creates the SBOM of a custom distribution. The user's artifacts need not be in this module's tables. */
+    Sbom(Path distribution, List<Artifact> artifacts, Set<Artifact> ofUser) {
         this.distribution = distribution;
+        this.ofUser = ofUser;
         for (Artifact artifact : artifacts) {
             this.artifacts.put(artifact.fileName(), artifact);
         }
@@ -103,7 +111,7 @@ final class Sbom {
                     directory + "/" + file + " does not match any Maven dependency of the distribution");
         }
         Component component = library(artifact);
-        for (Artifact inner : embedded.in(jar, artifact)) {
+        for (Artifact inner : embedded.in(jar, artifact, ofUser.contains(artifact))) {
             Component nested = library(inner);
             // A reference must be unique, and several jars can contain one library.
             nested.setBomRef(artifact.packageUrl() + "|" + inner.packageUrl());
@@ -122,7 +130,12 @@ final class Sbom {
                         "carousel:bundle",
                         symbolicName.split(";", 2)[0].strip() + " " + headers.getValue("Bundle-Version")));
             }
-            component.setLicenses(Licences.of(artifact, headers.getValue("Bundle-License")));
+            String licence = headers.getValue("Bundle-License");
+            if (ofUser.contains(artifact)) {
+                Licences.ofUser(artifact, licence).ifPresent(component::setLicenses);
+            } else {
+                component.setLicenses(Licences.of(artifact, licence));
+            }
         }
         component.setProperties(properties);
         return component;

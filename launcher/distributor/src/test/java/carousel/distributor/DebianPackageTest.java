@@ -41,6 +41,7 @@ class DebianPackageTest {
         }) {
             write(jar, jar);
         }
+        write("templates/workspace/bnd.bnd.in", "\n");
         write("bin/carousel-node", "#!/bin/sh\n");
         write("bin/find-java.sh", "\n");
         write("defaults/jvm.options", "-Xmx1m\n");

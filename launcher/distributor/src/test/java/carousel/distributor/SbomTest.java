@@ -101,7 +101,7 @@ class SbomTest {
         Artifact newer = new Artifact("org.apache.felix", "org.apache.felix.http.jetty12", "99.0.0", "");
         Exception rejection = assertThrows(
                 IllegalArgumentException.class,
-                () -> new EmbeddedLibraries().in(directory.resolve("lib/jna-5.19.1.jar"), newer));
+                () -> new EmbeddedLibraries().in(directory.resolve("lib/jna-5.19.1.jar"), newer, false));
         assertTrue(String.valueOf(rejection.getMessage()).contains(newer.fileName()), rejection.getMessage());
     }
 
