@@ -10,7 +10,8 @@ Builds this version, and writes a directory that any static web server can serve
 
   index.html   the commands for users, with your address
   apt/         a signed apt repository with the distribution full
-  maven/       a Maven repository with the libraries, their sources and Javadoc, and the BOM
+  maven/       a Maven repository with all bundles, the launcher, the libraries, the Maven plugin and the BOM
+  osgi/        all bundles and their dependencies as an OSGi repository, for bnd
   downloads/   the archives of full and satellite, their SBOMs, the executable jar, the RPM, and signed checksums
   manual/      the manual's site
 
@@ -39,6 +40,7 @@ release() {
     write_downloads
     write_apt_repository
     write_maven_repository
+    write_osgi_repository
     sed -e "s|@URL@|$base_url|g" -e "s|@VERSION@|$own_version|g" -e "s|@MAVEN_VERSION@|$maven_version|g" \
         -e "s|@FINGERPRINT@|$fingerprint|g" "$root/cnf/release/index.html" > "$staging/index.html"
     chmod -R a+rX "$staging"
@@ -176,12 +178,19 @@ write_apt_repository() (
     } > carousel.sources
 )
 
-# The BOM says which artifacts are meant for users. Maven adds their parents and dependencies.
+# The BOM says which libraries are meant for users. Maven adds their parents and dependencies. The distribution minimal
+# depends on the launcher and on every bundle.
 write_maven_repository() {
     modules=$(sed -n 's/.*<groupId>carousel<.groupId><artifactId>\([^<]*\)<.*/:\1,/p' "$root/launcher/bom/pom.xml" | tr -d '\n')
+    modules=$modules:carousel.bom,:carousel.karaf,:carousel-maven-plugin,:carousel.distribution.minimal
     lock_build
-    run_maven deploy -Prelease -pl "$modules:carousel.bom,:carousel.karaf" -am -Dmaven.install.skip=true \
+    run_maven deploy -Prelease -pl "$modules" -am -Dmaven.install.skip=true \
         -Dmaven.test.skip=true -Dspotless.check.skip=true -Dcarousel.unchecked=true \
         "-DaltDeploymentRepository=release::file://$(printf '%s' "$staging" | sed 's/%/%25/g')/maven"
     unlock_build
+}
+
+write_osgi_repository() {
+    mkdir -p "$staging/osgi/$maven_version"
+    cp "$root"/launcher/repository/target/osgi/* "$distributions/base.bndrun" "$staging/osgi/$maven_version"
 }

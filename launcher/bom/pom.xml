@@ -32,6 +32,7 @@
       <dependency><groupId>carousel</groupId><artifactId>carousel.engine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>carousel</groupId><artifactId>carousel.framework</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>carousel</groupId><artifactId>carousel.ipc</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>carousel</groupId><artifactId>carousel.itest.satellites</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>carousel</groupId><artifactId>carousel.itest.support</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>carousel</groupId><artifactId>carousel.knet</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>carousel</groupId><artifactId>carousel.logging</artifactId><version>${project.version}</version></dependency>

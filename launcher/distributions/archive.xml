@@ -2,31 +2,5 @@
   <id>archive</id>
   <formats><format>tar.gz</format></formats>
   <baseDirectory>carousel-${distribution.name}-${build.version}</baseDirectory>
-  <fileSets>
-    <fileSet><directory>../common/bin</directory><outputDirectory>bin</outputDirectory><fileMode>0755</fileMode></fileSet>
-    <fileSet><directory>../common/defaults</directory><outputDirectory>defaults</outputDirectory></fileSet>
-    <fileSet><directory>../common/etc</directory><outputDirectory>etc</outputDirectory></fileSet>
-    <fileSet><directory>../common/deploy</directory><outputDirectory>deploy</outputDirectory></fileSet>
-    <fileSet><directory>../common/systemd</directory><outputDirectory>systemd</outputDirectory><filtered>true</filtered></fileSet>
-    <fileSet><directory>target/export/node</directory><outputDirectory>bundles</outputDirectory></fileSet>
-    <fileSet><directory>target/lib</directory><outputDirectory>lib</outputDirectory></fileSet>
-    <fileSet><directory>../../../docs</directory><outputDirectory>doc</outputDirectory></fileSet>
-  </fileSets>
-  <files>
-    <file><source>../../../LICENSE</source><outputDirectory/></file>
-    <file><source>../common/README</source><outputDirectory/></file>
-    <file><source>../../../CHANGELOG.md</source><outputDirectory>doc</outputDirectory></file>
-  </files>
-  <dependencySets>
-    <dependencySet>
-      <outputDirectory>samples</outputDirectory><useProjectArtifact>false</useProjectArtifact>
-      <outputFileNameMapping>savings.jar</outputFileNameMapping>
-      <includes><include>carousel:carousel.sample.savings</include></includes>
-    </dependencySet>
-    <dependencySet>
-      <outputDirectory>samples</outputDirectory><useProjectArtifact>false</useProjectArtifact>
-      <outputFileNameMapping>demo.jar</outputFileNameMapping>
-      <includes><include>carousel:carousel.demo</include></includes>
-    </dependencySet>
-  </dependencySets>
+  <componentDescriptors><componentDescriptor>../files.xml</componentDescriptor></componentDescriptors>
 </assembly>

@@ -95,4 +95,48 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <!-- target/osgi: the OSGi repository of a release. Its index refers to the jars by relative addresses. -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId>
+            <executions><execution><id>earlier-jars</id><phase>initialize</phase><goals><goal>clean</goal></goals>
+              <configuration>
+                <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                <filesets><fileset><directory>${project.build.directory}/osgi</directory></fileset></filesets>
+              </configuration>
+            </execution></executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
+            <configuration><outputDirectory>${project.build.directory}/osgi</outputDirectory></configuration>
+            <executions>
+              <execution><id>bundles</id><phase>prepare-package</phase><goals><goal>copy-dependencies</goal></goals></execution>
+              <!-- A bnd workspace compiles against these annotations. -->
+              <execution><id>annotations</id><phase>prepare-package</phase><goals><goal>copy</goal></goals>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem><groupId>org.osgi</groupId><artifactId>osgi.annotation</artifactId></artifactItem>
+                    <artifactItem><groupId>org.osgi</groupId><artifactId>org.osgi.service.component.annotations</artifactId></artifactItem>
+                  </artifactItems>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>biz.aQute.bnd</groupId><artifactId>bnd-indexer-maven-plugin</artifactId>
+            <executions><execution><id>release-index</id><phase>package</phase><goals><goal>local-index</goal></goals>
+              <configuration>
+                <inputDir>${project.build.directory}/osgi</inputDir>
+                <outputFile>${project.build.directory}/osgi/index.xml</outputFile>
+              </configuration>
+            </execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

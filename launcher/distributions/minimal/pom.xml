@@ -13,4 +13,19 @@
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-assembly-plugin</artifactId></plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-assembly-plugin</artifactId>
+            <executions><execution><id>platform</id><phase>package</phase><goals><goal>single</goal></goals>
+              <configuration><appendAssemblyId>false</appendAssemblyId><descriptors><descriptor>../platform.xml</descriptor></descriptors></configuration>
+            </execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -1,0 +1,31 @@
+<!-- The files of every distribution. jar.xml lists them again, below a directory. -->
+<component xmlns="http://maven.apache.org/ASSEMBLY-COMPONENT/2.2.0">
+  <fileSets>
+    <fileSet><directory>../common/bin</directory><outputDirectory>bin</outputDirectory><fileMode>0755</fileMode></fileSet>
+    <fileSet><directory>../common/defaults</directory><outputDirectory>defaults</outputDirectory></fileSet>
+    <fileSet><directory>../common/templates</directory><outputDirectory>templates</outputDirectory></fileSet>
+    <fileSet><directory>../common/etc</directory><outputDirectory>etc</outputDirectory></fileSet>
+    <fileSet><directory>../common/deploy</directory><outputDirectory>deploy</outputDirectory></fileSet>
+    <fileSet><directory>../common/systemd</directory><outputDirectory>systemd</outputDirectory><filtered>true</filtered></fileSet>
+    <fileSet><directory>target/export/node</directory><outputDirectory>bundles</outputDirectory></fileSet>
+    <fileSet><directory>target/lib</directory><outputDirectory>lib</outputDirectory></fileSet>
+    <fileSet><directory>../../../docs</directory><outputDirectory>doc</outputDirectory></fileSet>
+  </fileSets>
+  <files>
+    <file><source>../../../LICENSE</source><outputDirectory/></file>
+    <file><source>../common/README</source><outputDirectory/></file>
+    <file><source>../../../CHANGELOG.md</source><outputDirectory>doc</outputDirectory></file>
+  </files>
+  <dependencySets>
+    <dependencySet>
+      <outputDirectory>samples</outputDirectory><useProjectArtifact>false</useProjectArtifact>
+      <outputFileNameMapping>savings.jar</outputFileNameMapping>
+      <includes><include>carousel:carousel.sample.savings</include></includes>
+    </dependencySet>
+    <dependencySet>
+      <outputDirectory>samples</outputDirectory><useProjectArtifact>false</useProjectArtifact>
+      <outputFileNameMapping>demo.jar</outputFileNameMapping>
+      <includes><include>carousel:carousel.demo</include></includes>
+    </dependencySet>
+  </dependencySets>
+</component>
