@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2154 # variables are those of ./carousel
-# The commands for distributions: dist and new-distribution. Part of ./carousel.
+# The command dist. Part of ./carousel.
 
 help_dist() {
     cat << 'END'
@@ -45,30 +45,4 @@ dist() {
     for format in $formats; do
         echo "$output.$format"
     done
-}
-
-help_new_distribution() {
-    cat << 'END'
-./carousel new-distribution NAME
-Creates a custom distribution and adds it to the build. Edit launcher/distributions/NAME/node.bndrun to select its
-features. Then build it with "./carousel dist NAME", or start a node with "./carousel start -d NAME".
-Exit status: 0 success, 1 the distribution already exists, 2 usage error.
-END
-}
-
-new_distribution() {
-    [ $# -eq 1 ] || misuse "new-distribution takes one name"
-    case $1 in
-        "" | template | target | common | *[!a-z0-9-]* | -*) misuse "\"$1\" is not a valid distribution name: use lower-case letters, digits and dashes" ;;
-    esac
-    folder=$distributions/$1
-    [ ! -e "$folder" ] || fail 1 "the distribution \"$1\" already exists: $folder"
-    mkdir "$folder"
-    sed "s/NAME/$1/g" "$distributions/template/pom.xml.in" > "$folder/pom.xml"
-    update_parent_version "$folder/pom.xml"
-    sed "s/NAME/$1/g" "$distributions/template/distribution.bndrun" > "$folder/node.bndrun"
-    sed "s#^\( *\)<module>launcher/distributions/full</module>#&\\
-\1<module>launcher/distributions/$1</module>#" "$root/pom.xml" > "$root/pom.xml.new"
-    mv -f "$root/pom.xml.new" "$root/pom.xml"
-    echo "edit $folder/node.bndrun to select its features, then run \"./carousel dist $1\""
 }

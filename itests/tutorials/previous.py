@@ -12,7 +12,7 @@ COMMIT = "8cd4b17b"
 ASSEMBLE = """
 dpkg-deb --extract "$(./carousel dist full --deb | tail -n 1)" "$TREE"
 cd "$TREE/usr/share/carousel"
-rm -r bin defaults package-scripts bundles/carousel.* lib/carousel.*
+rm -r bin defaults package-scripts templates bundles/carousel.* lib/carousel.*
 tar -xzf "$RESOURCES/full-$COMMIT.tar.gz" bin bundles defaults lib
 for jars in bundles lib; do
     (cd $jars && ls -- *.jar > LIST)

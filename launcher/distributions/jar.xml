@@ -5,6 +5,7 @@
   <fileSets>
     <fileSet><directory>../common/bin</directory><outputDirectory>distribution/bin</outputDirectory><fileMode>0755</fileMode></fileSet>
     <fileSet><directory>../common/defaults</directory><outputDirectory>distribution/defaults</outputDirectory></fileSet>
+    <fileSet><directory>../common/templates</directory><outputDirectory>distribution/templates</outputDirectory></fileSet>
     <fileSet><directory>../common/etc</directory><outputDirectory>distribution/etc</outputDirectory></fileSet>
     <fileSet><directory>../common/deploy</directory><outputDirectory>distribution/deploy</outputDirectory></fileSet>
     <fileSet><directory>../common/systemd</directory><outputDirectory>distribution/systemd</outputDirectory><filtered>true</filtered></fileSet>

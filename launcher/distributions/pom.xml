@@ -79,6 +79,7 @@
               <fileset><directory>${project.build.directory}/node/bundles</directory></fileset>
               <fileset><directory>${project.build.directory}/node/lib</directory></fileset>
               <fileset><directory>${project.build.directory}/node/doc</directory></fileset>
+              <fileset><directory>${project.build.directory}/node/templates</directory></fileset>
             </filesets>
           </configuration>
         </execution></executions>

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 class NewDistributionIT {
     private static final Path CAROUSEL = Path.of(System.getProperty("carousel.program"));
     private static final List<Path> DIRECTORIES = Stream.of(
-                    "cnf/commands", "launcher/distributions/template", "launcher/distributions/common/bin")
+                    "cnf/commands",
+                    "launcher/distributions/template",
+                    "launcher/distributions/common/bin",
+                    "launcher/distributions/common/templates/distribution")
             .map(Path::of)
             .toList();
 

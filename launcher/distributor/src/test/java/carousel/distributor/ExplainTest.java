@@ -18,7 +18,7 @@ class ExplainTest {
     /** The repository that distributions are made from: it is built before this module. */
     private static final Path INDEX = Path.of("../repository/target/index.xml");
 
-    private static final Path TEMPLATE = Path.of("../distributions/template/distribution.bndrun");
+    private static final Path TEMPLATE = Path.of("../distributions/common/templates/distribution/node.bndrun.in");
     private static final Path BASE = Path.of("../distributions/base.bndrun");
 
     @TempDir
