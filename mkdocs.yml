@@ -46,6 +46,7 @@ nav:
       - tutorials/keepalived.md
       - tutorials/manual-setup.md
       - tutorials/first-application.md
+      - tutorials/own-transport.md
   - Operating a cluster:
       - operating/README.md
       - operating/concepts.md
