@@ -2,6 +2,7 @@ package carousel.distributor;
 
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -191,9 +192,13 @@ class CustomDistributionTest {
                 .parse(directory.resolve("sbom.json").toFile())
                 .getComponents()
                 .forEach(component -> components.put(component.getName(), component));
-        assertNull(components.get("unlicensed").getLicenses());
+        assertNull(requireNonNull(components.get("unlicensed")).getLicenses());
         assertEquals(
                 "Example Inc.",
-                components.get("proprietary").getLicenses().getLicenses().get(0).getName());
+                requireNonNull(components.get("proprietary"))
+                        .getLicenses()
+                        .getLicenses()
+                        .get(0)
+                        .getName());
     }
 }
