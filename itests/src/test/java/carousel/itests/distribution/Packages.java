@@ -67,7 +67,8 @@ final class Packages {
 
     /** Copies a distribution to {@code target}, and renames Carousel's jars as if they had another version. */
     static Path withJarVersion(Path distribution, String version, Path target) throws IOException {
-        for (String part : List.of("bin", "bundles", "lib", "defaults", "samples", "etc", "deploy", "doc", "systemd")) {
+        for (String part : List.of(
+                "bin", "bundles", "lib", "defaults", "samples", "templates", "etc", "deploy", "doc", "systemd")) {
             copy(distribution.resolve(part), target.resolve(part), version);
         }
         Files.copy(distribution.resolve("LICENSE"), target.resolve("LICENSE"));
