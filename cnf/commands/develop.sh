@@ -12,7 +12,7 @@ MODULE is a directory such as bundles/totem, or its last part. The command then 
 dependencies, and runs only that module's tests. CLASS selects among them, and may contain the wildcard *.
 
   --all      also the other integration tests, such as mixed rings and packages on hosts with systemd
-  --slice N  as --all, and also slice N (1 to 15) of the long tests; CI runs this
+  --slice N  as --all, and also slice N (1 to 15) of the long tests
   --soak     as --all, and also all long tests: 1,000 satellites, 100 bundle swaps, and further variants of the
              tests of rings, reloads, links and load balancers; then the release criterion and "./carousel explore"
   --mutations

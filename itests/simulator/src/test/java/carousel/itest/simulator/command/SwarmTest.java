@@ -35,7 +35,7 @@ class SwarmTest {
         assertTrue(run.out().endsWith("every property held" + System.lineSeparator()), run.toString());
     }
 
-    /** With faults of nodes, satellites and the connections between them; .ci/idle-checks runs more. */
+    /** With faults of nodes, satellites and the connections between them; .ci/simulations runs more. */
     @Test
     void satellitesReceiveTheSameMessagesAsTheirParents() {
         ProgramRun run = ProgramRun.of("--satellites", "6", "--seeds", "15", "--minutes", "0.4", "--first", "200001");
