@@ -68,7 +68,7 @@ new_provider() {
         api)
             [ -z "$release_url" ] || misuse "the kind \"api\" takes no --release"
             [ -f "$workspace/pom.xml" ] || misuse "\"$workspace\" is not a workspace: it has no pom.xml"
-            ! grep -q '<artifactId>carousel\.api</artifactId><version>.{carousel\.version}' "$workspace/pom.xml" ||
+            ! grep -q '<repository><id>carousel</id>' "$workspace/pom.xml" ||
                 misuse "$workspace takes carousel.api from a release; change carousel.version in its pom.xml"
             install_api
             use_new_api
