@@ -107,6 +107,10 @@ final class BundleResolver {
                         + "\". Use -runrequires.NAME, and save the file as UTF-8");
             }
         }
+        if (settings.getProperties().keySet().stream()
+                .noneMatch(key -> key.toString().startsWith("-runrequires"))) {
+            throw new IllegalArgumentException(run + " has no -runrequires, so the distribution would have no engine");
+        }
     }
 
     private String requirementsFor(Collection<Path> jars) {

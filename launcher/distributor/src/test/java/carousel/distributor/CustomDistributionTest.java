@@ -154,6 +154,11 @@ class CustomDistributionTest {
     }
 
     @Test
+    void rejectsAnEmptyFile() {
+        assertRejected(new byte[0], "has no -runrequires");
+    }
+
+    @Test
     void explainsAnUnresolvedRequirement() throws IOException {
         assertRejected(
                 RING.replace("udp", "quic").getBytes(UTF_8),
