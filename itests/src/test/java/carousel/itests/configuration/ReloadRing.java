@@ -132,14 +132,18 @@ public final class ReloadRing {
     public void underLoad(int round, int observer, Change change) throws Exception {
         String before = ringId(observer);
         runChange(GroupTraffic.begin(peers, round, SIZES), change);
-        assertEquals(before, ringId(observer));
+        assertSameRing(before, observer);
     }
 
     /** Runs a change as {@link #underLoad} does, but all members send as fast as they can. */
     public void underFlood(int round, int observer, Change change) throws Exception {
         String before = ringId(observer);
         runChange(GroupTraffic.flood(peers, round, SIZES), change);
-        assertEquals(before, ringId(observer));
+        assertSameRing(before, observer);
+    }
+
+    private void assertSameRing(String before, int observer) throws IOException {
+        assertEquals(before, ringId(observer), ring.log(observer));
     }
 
     private static void runChange(GroupTraffic traffic, Change change) throws Exception {

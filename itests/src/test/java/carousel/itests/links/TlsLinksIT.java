@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.configuration.ReloadRing;
+import carousel.itests.fixture.Alone;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
@@ -162,8 +163,12 @@ class TlsLinksIT {
         assertNoException();
     }
 
-    /** Node 3 follows three changes of the key during a flood, and misses the fourth. */
+    /**
+     * Node 3 follows three changes of the key during a flood, and misses the fourth. The token waits behind the flood in
+     * each connection, so the nodes need the CPUs for themselves.
+     */
     @Test
+    @Alone
     void aKeyChangeKeepsTheRingAndExcludesNodesWithTheOldKey() throws Exception {
         start((unused, id) -> {}, "--set", OVER_TLS, "--set", "totem.ip_dscp=46");
         String sockets = ring.cluster()
