@@ -60,7 +60,8 @@ def check_files(release: Path) -> None:
     for name in re.findall(r"<groupId>carousel</groupId><artifactId>(.*)</artifactId>", bom):
         expect(any(artifacts.glob(f"{name}/*/{name}-*.pom")), f"the BOM names the missing artifact {name}")
     index = next(release.glob("osgi/*/index.xml"))
-    for url in re.findall(r'name="url" value="([^"]*)"', index.read_text()):
+    # A URN stands for a part of a multi-release jar.
+    for url in re.findall(r'name="url" value="(?!urn:)([^"]*)"', index.read_text()):
         expect((index.parent / url).is_file() and "/" not in url, f"the OSGi index names the missing file {url}")
     features = next(artifacts.glob("carousel.karaf/*/*-features.xml")).read_text()
     for url in re.findall(r"mvn:carousel/([^<]*)<", features):
