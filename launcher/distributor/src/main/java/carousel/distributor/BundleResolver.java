@@ -78,10 +78,9 @@ final class BundleResolver {
             } catch (ResolutionException e) {
                 List<String> reasons =
                         ExplainCommand.explain(settings, resources, "the platform or the dependencies of pom.xml");
-                throw new IllegalArgumentException(
-                        run + " cannot be resolved: "
-                                + (reasons.isEmpty() ? ResolveProcess.format(e, false) : String.join("; ", reasons)),
-                        e);
+                // Maven would append the message of a cause, which is the resolver's long report.
+                throw new IllegalArgumentException(run + " cannot be resolved: "
+                        + (reasons.isEmpty() ? ResolveProcess.format(e, false) : String.join("; ", reasons)));
             }
         }
     }
