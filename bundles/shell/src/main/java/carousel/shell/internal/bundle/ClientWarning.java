@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.IntPredicate;
@@ -58,7 +57,18 @@ record ClientWarning(Bundles bundles, Services services) {
         }
     }
 
-    private Optional<String> of(Collection<Bundle> stopped) throws InterruptedException {
+    /** Returns the warning. The check calls other bundles' services, whose failure must not prevent their stop. */
+    Optional<String> of(Collection<Bundle> stopped) throws InterruptedException {
+        try {
+            return findClients(stopped);
+        } catch (ExecutionException | TimeoutException | RuntimeException | LinkageError e) {
+            return Optional.of(
+                    "This may disconnect C clients. The node cannot list them: " + Printable.of(e.toString()));
+        }
+    }
+
+    private Optional<String> findClients(Collection<Bundle> stopped)
+            throws InterruptedException, ExecutionException, TimeoutException {
         Optional<ServiceComponentRuntime> runtime = services.find(ServiceComponentRuntime.class);
         Optional<ServiceReference<StatisticsSource>> server = registered(StatisticsSource.class).stream()
                 .filter(source -> service(source)
@@ -79,13 +89,9 @@ record ClientWarning(Bundles bundles, Services services) {
         if (closedServiceIds.isEmpty() || statistics.isEmpty()) {
             return Optional.empty();
         }
-        try {
-            return describe(
-                    statistics.get().read().toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS),
-                    closedServiceIds::contains);
-        } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
-            return Optional.of("This can disconnect C clients, but the node did not respond with their names.");
-        }
+        return describe(
+                statistics.get().read().toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS),
+                closedServiceIds::contains);
     }
 
     /** Returns the warning for the IPC server's statistics, or nothing if no client uses a service that closes. */

@@ -4,10 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cmap.CmapValue;
+import carousel.shell.internal.command.Services;
+import java.lang.reflect.Proxy;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.osgi.framework.BundleContext;
 
 class ClientWarningTest {
     private final Map<String, CmapValue> statistics = new HashMap<>();
@@ -33,6 +37,19 @@ class ClientWarningTest {
                 Optional.of("This disconnects these C clients: sbd (PID 70)."),
                 ClientWarning.describe(statistics, id -> id == 0));
         assertEquals(Optional.empty(), ClientWarning.describe(statistics, id -> id == 3));
+    }
+
+    @Test
+    void warnsInsteadOfFailingIfAServiceThrows() throws InterruptedException {
+        BundleContext context = (BundleContext) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {BundleContext.class}, (proxy, method, arguments) -> {
+                    throw new IllegalStateException("broken");
+                });
+
+        assertEquals(
+                Optional.of(
+                        "This may disconnect C clients. The node cannot list them: java.lang.IllegalStateException: broken"),
+                new ClientWarning(new Bundles(context), Services.of(context)).of(List.of()));
     }
 
     @Test
