@@ -112,11 +112,17 @@ init {
     d_step {
         c_code {
             running = SETTING("RUNNING"); now.callsLeft = SETTING("CALLS"); goal = getenv("GOAL") != NULL;
+            /* The leader accepts addresses that were derived from an older version. */
             noVersion = WITHOUT("addresses-have-version");
+            /* The leader accepts addresses that lack a voter. */
             noVoterCheck = WITHOUT("voter-keeps-address");
+            /* The leader seats a node that has no address. */
             noAddressCheck = WITHOUT("address-before-seat");
+            /* The leader checks these two rules against its committed entries only. */
             noLatest = WITHOUT("check-latest-addresses");
+            /* The leader seats a node that does not run. */
             noCatchUp = WITHOUT("catch-up-before-seat");
+            /* A change needs a majority of all nodes with an address. */
             noVotersOnly = WITHOUT("only-voters-count");
         };
         put(0, 7, 7, 0)

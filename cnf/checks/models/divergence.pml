@@ -137,8 +137,11 @@ init {
         c_code {
             maxTerm = SETTING("TERMS"); maxEntries = SETTING("ENTRIES"); maxValues = SETTING("VALUES");
             revertsMemory = SETTING("MEMORY");
+            /* A member ignores the first indexes of the leader's terms. */
             noTerms = WITHOUT("compare-terms");
+            /* A member does not notice that a term had two leaders. */
             noFingerprint = WITHOUT("compare-fingerprints");
+            /* A member does not notice that a leader has reused its own positions. */
             noChecksum = WITHOUT("compare-checksums");
         };
         assert(maxEntries <= ENTRY_LIMIT)

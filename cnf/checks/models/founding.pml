@@ -105,9 +105,13 @@ init {
     d_step {
         c_code {
             maxTerm = SETTING("TERMS"); now.diskLossesLeft = SETTING("DISK_LOSSES"); goal = getenv("GOAL") != NULL;
+            /* A majority of the voters founds a lineage. */
             noAllVoters = WITHOUT("found-with-all");
+            /* A member with state votes for a founder. */
             noStateCheck = WITHOUT("founders-have-no-state");
+            /* The vote of a member that has lost its disk since the request counts. */
             noIdentities = WITHOUT("founders-named-first");
+            /* A founder continues its campaign after it has voted for another. */
             noWithdrawal = WITHOUT("vote-ends-founding");
         }
     }

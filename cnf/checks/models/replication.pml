@@ -436,25 +436,45 @@ init {
             firstChanging = SETTING("CHANGING"); maxTerm = SETTING("TERMS"); maxEntries = SETTING("ENTRIES");
             changeable = SETTING("CHANGEABLE"); firstLeaving = SETTING("LEAVING");
             now.crashesLeft = SETTING("CRASHES"); now.diskLossesLeft = diskLosses = SETTING("DISK_LOSSES");
+            /* Z-1: A member keeps its identity after it has lost its disk. */
             noNewIdentity = WITHOUT("new-identity");
+            /* Z-3: A member votes again in its current term. */
             noSingleVote = WITHOUT("one-vote-per-term");
+            /* Z-3: A member votes in the term that it has read from its disk. */
             noRestartRule = WITHOUT("no-vote-after-restart");
+            /* Z-3: A member votes for a candidate with an older log. */
             noLogCheck = WITHOUT("vote-checks-log");
+            /* Z-3: A member votes before its term is synced. */
             noTermSync = WITHOUT("voter-syncs-term");
+            /* Z-3: A candidate requests votes before its term and log are synced. */
             noCandidateSync = WITHOUT("candidate-syncs");
+            /* Z-3: A member campaigns that has no seat and is not being removed. */
             noSeatedCandidate = WITHOUT("candidate-has-seat");
+            /* Z-3: A voter that is being removed wins with a majority, and undoes a takeover. */
             noAllForUnseated = WITHOUT("unseated-needs-all");
+            /* Z-4: A member accepts entries from the leader of an earlier term. */
             noTermCheck = WITHOUT("append-checks-term");
+            /* Z-5: A member acknowledges unsynced entries. */
             noSyncBeforeAck = WITHOUT("sync-before-ack");
+            /* Z-5: A member acknowledges entries before its term is synced. */
             noTermBeforeAck = WITHOUT("term-before-ack");
+            /* Z-6: A majority commits an entry of an earlier term. */
             noCommitTerm = WITHOUT("commit-current-term");
+            /* Z-7: A leader appends a configuration before the previous one is committed. */
             noChangeCommitted = WITHOUT("one-change-at-a-time");
+            /* Z-7: A leader appends a configuration before it has committed an entry of its term. */
             noOwnEntry = WITHOUT("commit-before-change");
+            /* Z-8: A leader replaces an identity in one step. */
             noVacate = WITHOUT("vacate-before-fill");
+            /* Z-10: A takeover replaces a majority of the seats. */
             noMinority = WITHOUT("takeover-of-minority");
+            /* Z-10: A takeover starts from a configuration that is changing. */
             noStable = WITHOUT("takeover-not-changing");
+            /* Z-10: A takeover starts from an uncommitted configuration. */
             noKnownCommitted = WITHOUT("takeover-of-committed");
+            /* Z-10: A takeover needs only a majority of the new configuration. */
             noAllSurvivors = WITHOUT("takeover-all-vote");
+            /* Z-10: A candidate chooses the seats to replace after it has requested the votes. */
             noEarlyChoice = WITHOUT("takeover-chosen-first");
         };
         assert(nodes <= NODE_LIMIT && maxTerm <= TERM_LIMIT && maxEntries <= ENTRY_LIMIT);

@@ -48,9 +48,13 @@ active proctype Group() {
     d_step {
         c_code {
             hasClock = SETTING("CLOCK"); now.grantsLeft = SETTING("GRANTS"); now.incidentsLeft = SETTING("INCIDENTS");
+            /* A forced recovery continues from the survivor's stamps. */
             noClockInRecovery = WITHOUT("recovery-uses-clock");
+            /* A new base is the highest known stamp. */
             noMargin = WITHOUT("stamp-margin");
+            /* A new group ignores the stamp in the backup. */
             noRaiseAtRestore = WITHOUT("restore-raises-stamps");
+            /* A leader that has just started continues from its stored stamps. */
             noRaiseAtStart = WITHOUT("start-raises-stamps");
         }
     }

@@ -195,17 +195,29 @@ init {
         c_code {
             maxTerm = SETTING("TERMS"); writes = SETTING("WRITES"); goal = getenv("GOAL") != NULL;
             now.hasDrifted = !SETTING("DRIFT");
+            /* A lease counts from the replies, not from the heartbeat. */
             noCountFromSend = WITHOUT("lease-from-heartbeat");
+            /* The leader's grant alone renews a lease. */
             noConfirmation = WITHOUT("majority-confirms");
+            /* The confirmations of an earlier heartbeat count. */
             noFreshConfirmation = WITHOUT("confirm-each-heartbeat");
+            /* A leader grants leases before it has committed an entry of its term. */
             noOwnCommit = WITHOUT("commit-before-grant");
+            /* A leader grants a lease although its log has the end of the session. */
             noEndCheck = WITHOUT("no-grant-after-end");
+            /* A leader ends a session while its own grant is valid. */
             noWaitAfterGrant = WITHOUT("wait-after-grant");
+            /* A new leader ends a session immediately. */
             noWaitAfterElection = WITHOUT("wait-after-election");
+            /* A leader waits only as long as the lease lasts. */
             noMargin = WITHOUT("wait-for-slow-clock");
+            /* A member leaves the group while isHeld() is true. */
             noRevoke = WITHOUT("revoke-before-leave");
+            /* A member repeats a write in its next session. */
             noBinding = WITHOUT("write-keeps-session");
+            /* A write is applied after the end of its session. */
             noSessionCheck = WITHOUT("apply-checks-session");
+            /* The leader checks a transaction's condition when it appends the entry. */
             noConditionAtApply = WITHOUT("condition-at-apply");
         };
         assert(maxTerm <= TERM_LIMIT);
