@@ -1,5 +1,6 @@
 package carousel.launcher;
 
+import carousel.text.value.Booleans;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.net.URL;
@@ -55,7 +56,7 @@ public final class HostCheck {
         } catch (NodeFailure e) {
             // The check of the settings files reports a file that cannot be read.
         }
-        return !value.strip().equals("false");
+        return !Booleans.isOff(value);
     }
 
     private static List<String> loadNativeCode(List<Path> bundles) throws IOException {

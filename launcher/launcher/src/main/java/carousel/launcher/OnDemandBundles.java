@@ -1,5 +1,6 @@
 package carousel.launcher;
 
+import carousel.text.value.Booleans;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,8 +64,7 @@ final class OnDemandBundles {
      * @param properties the framework's properties; with an empty map, no bundle waits
      */
     OnDemandBundles(Map<String, String> properties) {
-        boolean isDisabled =
-                "false".equalsIgnoreCase(properties.getOrDefault(ENABLED, "").strip());
+        boolean isDisabled = Booleans.isOff(properties.get(ENABLED));
         this.properties = isDisabled ? Map.of() : properties;
     }
 

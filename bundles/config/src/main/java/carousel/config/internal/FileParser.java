@@ -1,6 +1,7 @@
 package carousel.config.internal;
 
 import carousel.api.cmap.CmapValue;
+import carousel.api.config.ConfigurationException;
 import carousel.api.config.FailureDetection;
 import carousel.api.os.FileErrors;
 import carousel.config.internal.grammar.ConfigurationKeys;
@@ -21,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 
 /** Parses corosync.conf and the files in {@code uidgid.d} into keys. */
@@ -50,18 +52,30 @@ final class FileParser {
      * @param authkey the key file when the configuration names none
      */
     static ParsedFile parse(Path file, HostSystem host, Path authkey) {
-        Problems problems = new Problems(file.toString());
-        FileParser parser = new FileParser(problems);
-        boolean structureIntact = parser.parse(file, keys -> new MainFileSections(keys, host).top());
-        if (parser.isFromEarlierInit && parser.keys.text(FailureDetection.KEY) == null) {
-            parser.keys.replace(FailureDetection.KEY, CmapValue.of(FailureDetection.ADAPTIVE.value()));
+        FileParser parser = new FileParser(new Problems(file.toString()));
+        boolean structureIntact = parser.parseAll(file, host);
+        return new ParsedFile(file, parser.keys, parser.problems, structureIntact, authkey);
+    }
+
+    /** Returns the keys of a configuration without the cluster key. It checks only their syntax. */
+    static Map<String, String> keysOf(Path file, HostSystem host) throws ConfigurationException {
+        FileParser parser = new FileParser(new Problems(file.toString()));
+        parser.parseAll(file, host);
+        parser.problems.throwIfAny();
+        return parser.keys.published();
+    }
+
+    private boolean parseAll(Path file, HostSystem host) {
+        boolean structureIntact = parse(file, all -> new MainFileSections(all, host).top());
+        if (isFromEarlierInit && keys.text(FailureDetection.KEY) == null) {
+            keys.replace(FailureDetection.KEY, CmapValue.of(FailureDetection.ADAPTIVE.value()));
         }
-        for (Path extra : parser.uidGidFiles(file)) {
-            parser.parse(extra, keys -> new UidGidFileTop(keys, host));
+        for (Path extra : uidGidFiles(file)) {
+            parse(extra, all -> new UidGidFileTop(all, host));
         }
-        problems.acceptExtraSections(parser.keys);
-        problems.applyRelease(Release.of(parser.keys));
-        return new ParsedFile(file, parser.keys, problems, structureIntact, authkey);
+        problems.acceptExtraSections(keys);
+        problems.applyRelease(Release.of(keys));
+        return structureIntact;
     }
 
     /** Parses one file. Returns false if a syntax error may have put keys into the wrong section. */

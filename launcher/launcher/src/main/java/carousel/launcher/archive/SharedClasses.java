@@ -1,5 +1,6 @@
 package carousel.launcher.archive;
 
+import carousel.text.value.Booleans;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.AbstractMap;
@@ -76,7 +77,7 @@ public final class SharedClasses {
 
     /** Sharing would bypass the signatures of the distribution's bundles, and replace the user's boot delegation. */
     private static boolean isAllowed(Map<String, String> properties) {
-        return !"false".equalsIgnoreCase(properties.getOrDefault(ENABLED, "").strip())
+        return !Booleans.isOff(properties.get(ENABLED))
                 && !"all"
                         .equalsIgnoreCase(properties
                                 .getOrDefault("carousel.signers.of", "")

@@ -1,6 +1,7 @@
 package carousel.config.internal.check;
 
 import carousel.api.cmap.CmapValue;
+import carousel.api.config.ClusterConfiguration;
 import carousel.config.internal.grammar.ConfigurationKeys;
 import carousel.config.internal.grammar.Problems;
 import carousel.config.internal.keys.NodeKeys;
@@ -10,11 +11,20 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the key {@code witness} of the nodelist. */
-final class WitnessKeys {
+public final class WitnessKeys {
     /** A witness drops these sections here, so that no service, validator or health check needs a special case. */
     private static final List<String> SERVICE_SECTIONS = List.of("sam.", "maglev.", "nozzle.", "resources.");
 
     private WitnessKeys() {}
+
+    /** Returns whether a key of the file differs from the running configuration only because of {@link #apply}. */
+    public static boolean isIgnored(String key, @Nullable String text, ClusterConfiguration running) {
+        if (key.endsWith("." + NodeKeys.WITNESS.name()) && text != null) {
+            return Booleans.parse(text.strip())
+                    .equals(Booleans.parse(running.keys().getOrDefault(key, "")));
+        }
+        return SERVICE_SECTIONS.stream().anyMatch(key::startsWith) && running.isWitness();
+    }
 
     /** Rewrites each value as yes or no, and removes the services' sections if the local node is a witness. */
     static void apply(ConfigurationKeys keys, List<NodeEntry> nodes, @Nullable NodeEntry local, Problems problems) {

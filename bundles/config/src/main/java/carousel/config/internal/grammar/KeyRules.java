@@ -2,6 +2,7 @@ package carousel.config.internal.grammar;
 
 import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
+import carousel.text.value.Booleans;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +82,9 @@ public final class KeyRules {
     /** Matches the link or node number at the end of a section path. Rules do not depend on it. */
     private static final Pattern NUMBER = Pattern.compile("\\.[0-9]+$");
 
+    /** Carousel's own booleans in Corosync's sections. They are stored as {@code yes} or {@code no}. */
+    private static final Set<String> OWN_BOOLEANS = Set.of("totem.token_parking", "totem.track_host_names");
+
     private static final long MAX_QUARANTINE_MILLIS = 3_600_000;
 
     private KeyRules() {}
@@ -135,7 +139,10 @@ public final class KeyRules {
             }
             AllowedValues allowedValues =
                     ALLOWED_VALUES.getOrDefault(section, Map.of()).get(key);
-            if (allowedValues != null && !allowedValues.allowed.contains(value)) {
+            String text = OWN_BOOLEANS.contains(path)
+                    ? Booleans.parse(value).map(isOn -> isOn ? "yes" : "no").orElse(value)
+                    : value;
+            if (allowedValues != null && !allowedValues.allowed.contains(text)) {
                 throw new InvalidLineException(allowedValues.errorMessage);
             }
             if (path.equals(Dscp.KEY)) {
@@ -145,7 +152,7 @@ public final class KeyRules {
             if (path.equals(Release.KEY)) {
                 Release.check(value);
             }
-            keys.putText(path, value);
+            keys.putText(path, text);
         } catch (InvalidLineException e) {
             keys.markRejected(path);
             throw e;

@@ -7,6 +7,7 @@ import carousel.api.node.Node;
 import carousel.api.os.LocalSockets;
 import carousel.api.os.SharedMemory;
 import carousel.loop.NettyEventLoop;
+import carousel.text.value.Booleans;
 import io.netty.channel.epoll.Epoll;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -86,8 +87,7 @@ public final class IpcRequirements {
     }
 
     static boolean isServerEnabled(BundleContext bundle) {
-        return !"false"
-                .equals(String.valueOf(bundle.getProperty(SERVER_PROPERTY)).strip());
+        return !Booleans.isOff(bundle.getProperty(SERVER_PROPERTY));
     }
 
     /** Returns why the event loop cannot serve the sockets, or null if it can. */

@@ -2,6 +2,7 @@ package carousel.text.value;
 
 import java.util.Locale;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The spellings of a boolean in Carousel's own sections and settings files. Corosync's keys keep Corosync's rules. */
 public final class Booleans {
@@ -14,5 +15,10 @@ public final class Booleans {
             case "false", "no", "off", "0" -> Optional.of(false);
             default -> Optional.empty();
         };
+    }
+
+    /** Returns whether a property that is on by default has been turned off. Ignores surrounding white space. */
+    public static boolean isOff(@Nullable String text) {
+        return text != null && !parse(text.strip()).orElse(true);
     }
 }

@@ -3,6 +3,7 @@ package carousel.shell.internal.bundle;
 import carousel.api.log.RecentLog;
 import carousel.shell.internal.command.Services;
 import carousel.text.Printable;
+import carousel.text.value.Booleans;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -60,7 +61,7 @@ record BundleDiagnosis(Bundles bundles, Services services) {
             return "Its start failed, or it was stopped transiently. Run " + start + " to try again.";
         }
         String words = bundles.context().getProperty("carousel.on-demand." + bundle.getSymbolicName());
-        if (words == null || words.isBlank() || "false".equals(bundles.context().getProperty("carousel.on-demand"))) {
+        if (words == null || words.isBlank() || Booleans.isOff(bundles.context().getProperty("carousel.on-demand"))) {
             return "It was stopped or never started. Run " + start + ".";
         }
         return ON_DEMAND;

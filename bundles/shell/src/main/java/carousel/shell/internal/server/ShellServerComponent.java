@@ -10,6 +10,7 @@ import carousel.shell.internal.command.Services;
 import carousel.shell.internal.cpgtool.GroupNames;
 import carousel.shell.internal.view.LinkSelector;
 import carousel.shell.internal.view.OsgiFramework;
+import carousel.text.value.Booleans;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -60,7 +61,7 @@ public final class ShellServerComponent {
     public ShellServerComponent(BundleContext context, @Reference CommandProcessor processor) throws IOException {
         product = "carousel " + context.getBundle().getVersion();
         String state = context.getProperty(STATE_PROPERTY);
-        if (state == null || state.isBlank() || "false".equals(context.getProperty(SERVER_PROPERTY))) {
+        if (state == null || state.isBlank() || Booleans.isOff(context.getProperty(SERVER_PROPERTY))) {
             LOG.debug(
                     "The shell server is disabled: the framework property {} is not set, or {} is false",
                     STATE_PROPERTY,

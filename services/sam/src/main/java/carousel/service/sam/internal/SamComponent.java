@@ -25,6 +25,7 @@ import carousel.api.totem.Lease;
 import carousel.service.sam.internal.io.SupervisorLoop;
 import carousel.service.sam.internal.singleton.NodeLease;
 import carousel.service.sam.internal.singleton.RestoredState;
+import carousel.text.value.Booleans;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -140,8 +141,7 @@ public final class SamComponent implements Sam, ProblemSource {
                 bundle.getProperty("carousel.state"),
                 "The framework property carousel.state is not set. Set it to the node's state directory.");
         directory = Path.of(state, "sam");
-        boolean isLazy = !"false"
-                .equalsIgnoreCase(Objects.toString(bundle.getProperty(LAZY), "").strip());
+        boolean isLazy = !Booleans.isOff(bundle.getProperty(LAZY));
         loop = new SupervisorLoop();
         maintenance = new MaintenanceService(directory, loop, () -> cpg, this::supervision);
         loop.execute(maintenance::start);
