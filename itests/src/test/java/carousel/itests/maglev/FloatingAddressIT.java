@@ -260,6 +260,7 @@ class FloatingAddressIT {
         await("server1 has all addresses and a route to the second subnet", () -> {
             assertEquals(257, server1("ip -4 -o address show eth1").lines().count());
             assertTrue(server1("ip route get 198.19.0.50").contains("dev eth1 src 198.19.0.10"));
+            assertTrue(server1("ip -o address show eth1").contains(" 198.19.0.10/24 "));
             assertTrue(lab.node(1).log().contains("has gained the floating address many"));
         });
 
@@ -279,6 +280,44 @@ class FloatingAddressIT {
                     .contains("dev eth1 proto kernel src 2001:db8:1::1 metric 256"));
             assertTrue(lab.node(1).log().contains("has lost the floating address many"));
         });
+    }
+
+    @Test
+    @Order(3)
+    void ownerRecognisesItsSparePort() throws Exception {
+        MaglevLab.run(
+                "switch",
+                "ip",
+                "link",
+                "add",
+                "spare",
+                "up",
+                "master",
+                "br0",
+                "type",
+                "veth",
+                "peer",
+                "name",
+                "eth3",
+                "netns",
+                MaglevLab.NAME + "-server1");
+        server1("ip link set eth3 up");
+        set("floating.spare.priority.1", "200");
+        set("floating.spare.preempt", "yes");
+        set("floating.spare.addr", "192.0.2.40");
+        awaitServedBy("192.0.2.40", 1);
+        // Node 2 enters the election only now, and both of server1's ports answer its probes.
+        set("floating.spare.priority.2", "0");
+        awaitStatus(2, "spare .*excluded");
+        set("floating.spare.priority.2", "100");
+        awaitStatus(2, "spare .*idle");
+        set("floating.spare.priority.2", "250");
+        await(
+                "server1 has released the address",
+                () -> assertFalse(server1("ip address").contains("192.0.2.40")));
+        awaitServedBy("192.0.2.40", 2);
+        lab.node(1).shell("carousel:cmapctl -D maglev.floating.spare.");
+        server1("ip link delete eth3");
     }
 
     private static String server1(String script) throws IOException, InterruptedException {

@@ -4,6 +4,7 @@ import carousel.api.config.AddressText;
 import carousel.api.config.ChangeEffect;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.SectionValidator;
+import carousel.api.node.NodeNames;
 import carousel.service.maglev.internal.health.Check;
 import carousel.text.Printable;
 import carousel.text.value.Booleans;
@@ -45,10 +46,24 @@ public final class MaglevValidator implements SectionValidator {
         return mistakes;
     }
 
-    /** Returns the checks that wait for an address that waits for them, and the singletons without quorum. */
+    /**
+     * Returns the checks that wait for an address that waits for them, the singletons without quorum, and the floating
+     * addresses that belong to a node.
+     */
     @Override
     public List<String> errors(ClusterConfiguration configuration) {
-        return errors(configuration.keys());
+        List<String> errors = errors(configuration.keys());
+        for (FloatingSettings floating : floating(configuration.keys())) {
+            for (FloatingSettings.Address address : floating.addresses()) {
+                configuration.nodes().stream()
+                        .filter(node -> node.addresses().containsValue(address.address()))
+                        .forEach(node -> errors.add("maglev: the address " + AddressText.of(address.address())
+                                + " of maglev.floating." + floating.name() + " is a ring address of "
+                                + NodeNames.of(configuration).describe(node.nodeId())
+                                + ", so it cannot move. Choose an unused address"));
+            }
+        }
+        return errors;
     }
 
     static List<String> errors(Map<String, String> keys) {

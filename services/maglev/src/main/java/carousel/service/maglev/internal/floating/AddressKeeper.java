@@ -1,7 +1,6 @@
 package carousel.service.maglev.internal.floating;
 
 import carousel.api.cmap.Icmap;
-import carousel.api.config.ClusterConfiguration;
 import carousel.api.node.NodeNames;
 import carousel.api.process.DaemonThreads;
 import carousel.api.totem.Lease;
@@ -110,10 +109,13 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
         requirements.onChange(wakeups::release);
     }
 
-    /** Takes the node names and the notify commands from this node's corosync.conf. */
-    public void configure(ClusterConfiguration configuration) {
-        names = NodeNames.of(configuration);
-        commands.configure(configuration.keys());
+    public void setNames(NodeNames next) {
+        names = next;
+    }
+
+    /** Takes the notify commands from the keys of this node's corosync.conf. */
+    public void setCommands(Map<String, String> fileKeys) {
+        commands.configure(fileKeys);
     }
 
     /** Sets an action that runs on the keeper's thread before the node serves a set that it has won. */

@@ -23,7 +23,6 @@ import carousel.service.maglev.internal.floating.ProbeBudget.Purpose;
 import carousel.service.maglev.internal.plane.FloatingNetwork;
 import carousel.service.maglev.internal.plane.FloatingNetwork.Lease;
 import carousel.service.maglev.internal.plane.FloatingNetwork.Place;
-import carousel.service.maglev.internal.plane.SubnetRoutes;
 import carousel.service.maglev.internal.reconcile.AddressReadiness;
 import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
 import carousel.service.maglev.internal.reconcile.AddressReadiness.Status;
@@ -34,7 +33,6 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -79,7 +77,6 @@ final class FloatingPass {
         /** By name, the stand-ins for the sections without an address. */
         private final Map<String, AddressWatch> standIns = new HashMap<>();
 
-        private final SubnetRoutes routes = new SubnetRoutes();
         private final ProbeBudget budget = new ProbeBudget();
         private final NeighbourPorts ports = new NeighbourPorts(watches);
         final AddressLeases leases = new AddressLeases();
@@ -112,7 +109,6 @@ final class FloatingPass {
     private final Set<InetAddress> seen = new HashSet<>();
     private final Set<InetAddress> served = new HashSet<>();
     private final Set<Lease> leases = new HashSet<>();
-    private final Map<Lease, Integer> subnets = new LinkedHashMap<>();
     private final Map<InetAddress, String> obstacles = new HashMap<>();
     private final Map<String, Standing> standings = new HashMap<>();
     private final Map<String, List<InetAddress>> servedByName = new HashMap<>();
@@ -249,7 +245,7 @@ final class FloatingPass {
             site.place().ownAddress().ifPresent(own -> ownHops.put(ip, own));
         }
         boolean isMissing =
-                isLeased(address) && !network.leases().contains(Lease.of(ip, address.prefixLength(), site.place()));
+                isLeased(address) && !network.hasAddress(network.leaseFor(ip, address.prefixLength(), site.place()));
         return new Candidate(watch, condition, isMissing);
     }
 
@@ -376,11 +372,7 @@ final class FloatingPass {
             memory.ports.answerFor(place, ip);
         }
         if (isLeased(address)) {
-            Lease lease = Lease.of(ip, address.prefixLength(), place);
-            lease(lease, place, slot, lifetime);
-            if (network.needsRoute(lease, address.prefixLength())) {
-                subnets.put(lease, address.prefixLength());
-            }
+            lease(network.leaseFor(ip, address.prefixLength(), place), place, slot, lifetime);
         }
         if (isNew) {
             LOG.info("Serving the floating address {} on {}.", AddressText.of(ip), place.name());
@@ -437,7 +429,6 @@ final class FloatingPass {
         survey.evaluate(served);
         problems.addAll(survey.problems());
         obstacles.putAll(survey.obstacles());
-        attempt(() -> network.setSubnetRoutes(memory.routes, subnets));
         attempt(() -> network.setStandbyRoutes(readiness.state().settings().device(), standbyHops));
     }
 

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
  * @param seconds the kernel accepts only whole seconds
  */
 record Lifetime(int seconds, long renewalMillis) {
-    /** For an address that no other node can take. It is finite, so that a node that never returns leaves nothing. */
-    static final Lifetime UNCONTESTED = new Lifetime((int) TimeUnit.DAYS.toSeconds(1), TimeUnit.MINUTES.toMillis(1));
+    /** For an address that no other node can take. A node that returns waits that long for the host of a dead owner. */
+    static final Lifetime UNCONTESTED = new Lifetime(60, 5000);
 
     private static final long MIN_RENEWAL_MILLIS = 1000;
 
@@ -31,7 +31,10 @@ record Lifetime(int seconds, long renewalMillis) {
         if (isSingleton && lease.isRequired()) {
             return untilEndOf(lease, nowNanos);
         }
-        return isContested || needsRunningNode(floating) ? untilEviction(lease.times()) : UNCONTESTED;
+        Lifetime contested = untilEviction(lease.times());
+        return isContested || needsRunningNode(floating) || contested.seconds() > UNCONTESTED.seconds()
+                ? contested
+                : UNCONTESTED;
     }
 
     /**

@@ -67,6 +67,17 @@ public final class NetlinkMessage {
         return this;
     }
 
+    /** Returns an attribute as the value of an enclosing one. The length of {@code value} must be a multiple of 4. */
+    public static byte[] nested(int type, byte[] value) {
+        int length = ATTRIBUTE_HEADER_BYTES + value.length;
+        return ByteBuffer.allocate(length)
+                .order(ByteOrder.nativeOrder())
+                .putShort((short) length)
+                .putShort((short) type)
+                .put(value)
+                .array();
+    }
+
     /** Appends an attribute of 32-bit numbers. */
     public NetlinkMessage with(int type, int... values) {
         byte[] bytes = new byte[values.length * Integer.BYTES];

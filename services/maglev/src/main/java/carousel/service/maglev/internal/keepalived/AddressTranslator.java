@@ -38,6 +38,14 @@ final class AddressTranslator {
                 continue;
             }
             noteOptions(entry);
+            if (address.get().contains(":")
+                    && address.get().contains("/")
+                    && !address.get().endsWith("/128")) {
+                result.note(
+                        entry,
+                        "An IPv6 address is added as deprecated, so the host does not choose it as the source of its own"
+                                + " connections, even in this subnet. A program that needs it must bind to it.");
+            }
             List<String> names = interfaces.stream()
                     .map(ofServer -> ofServer.apply(entry.word(0)))
                     .filter(name -> !name.isEmpty())

@@ -44,6 +44,12 @@ final class NotifyTranslator {
             if (commands.isWritable(first.source(), command, NOT_RUN)) {
                 keys.set(keyword, CommandArguments.join(command));
                 result.remark("Notify commands run one after the other, and are killed after 60 s.");
+                if (keyword.equals("notify_master")) {
+                    result.remark(
+                            first.source(),
+                            "If the command fails, it is retried five times within about a minute. keepalived runs it"
+                                    + " once, so make it exit with status 0 after a success.");
+                }
                 if (isGeneral && !first.subject().equals(List.of("INSTANCE", name))) {
                     result.setText(keys, "notify_as", first.source(), CommandArguments.join(first.subject()));
                 }

@@ -44,12 +44,16 @@ final class TrackerTranslator {
     /** The defining blocks, by the keyword that tracks them and their name. */
     private final Map<List<String>, Statement> definitions = new LinkedHashMap<>();
 
+    /** The instances, sync groups and definitions, in the order of the file. */
+    private final List<Statement> order;
+
     private final Map<List<String>, Tracker> trackers = new HashMap<>();
     private final Map<List<String>, String> checkNames = new HashMap<>();
 
     TrackerTranslator(Translation result, CheckTranslator checks, Statement file) {
         this.result = result;
         this.checks = checks;
+        order = file.takeAll("vrrp_instance", "vrrp_sync_group", "vrrp_script", "vrrp_track_process");
         file.takeAll("vrrp_script").forEach(block -> define("track_script", block));
         file.takeAll("vrrp_track_process").forEach(block -> define("track_process", block));
     }
@@ -92,6 +96,13 @@ final class TrackerTranslator {
         for (Statement block : blocks) {
             for (Statement list : block.takeAll("track_script", "track_process", "track_interface")) {
                 for (Statement entry : list.takeEntries()) {
+                    Statement definition = definitions.get(List.of(list.keyword(), entry.word(0)));
+                    if (definition != null && order.indexOf(definition) > order.indexOf(block)) {
+                        result.note(
+                                entry,
+                                "It is defined after the block that tracks it, so keepalived ignores it. Carousel runs it,"
+                                        + " and its failure can move the address. Delete the check to keep the old behaviour.");
+                    }
                     boolean isGroup = block.keyword().equals("vrrp_sync_group");
                     track(list.keyword(), entry, ownInterfaces, usesWeights || isGroup, tracked);
                 }

@@ -11,6 +11,8 @@ import carousel.service.maglev.internal.plane.HostNetwork.Link;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,11 @@ public final class FloatingNetwork implements AutoCloseable {
 
     /** The attribute IFA_ADDRESS. Without it, the kernel ignores the prefix when it selects an address to delete. */
     private static final int ADDRESS_NETWORK = 1;
+
+    // IFLA_AF_SPEC, IFLA_INET_CONF and IPV4_DEVCONF_PROMOTE_SECONDARIES
+    private static final int LINK_FAMILIES = 26;
+    private static final int INET_SETTINGS = 1;
+    private static final int PROMOTE_SECONDARIES = 20;
 
     // struct ndmsg and its attributes
     private static final int NEIGHBOUR_INDEX = 4;
@@ -51,17 +58,7 @@ public final class FloatingNetwork implements AutoCloseable {
     public record Place(int index, String name, long mac, Optional<InetAddress> ownAddress) {}
 
     /** An address that this node has put on the interface with the index {@code link}. */
-    public record Lease(InetAddress address, int prefixLength, int link) {
-        /**
-         * Returns the lease for a configured address. An IPv4 address gets no subnet, because it could otherwise become
-         * the primary address of the host's own, which the kernel would then delete together with it. A {@link
-         * SubnetRoutes} route replaces the subnet.
-         */
-        public static Lease of(InetAddress address, int prefixLength, Place place) {
-            return new Lease(
-                    address, address instanceof Inet4Address ? Routes.bits(address) : prefixLength, place.index());
-        }
-    }
+    public record Lease(InetAddress address, int prefixLength, int link) {}
 
     private final Netlink netlink;
     private final HostNetwork host;
@@ -196,13 +193,21 @@ public final class FloatingNetwork implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns the MAC addresses of the interfaces that have a permanent address which is not link-local. */
+    /**
+     * Returns the MAC addresses of the host's Ethernet interfaces, because Linux answers ARP on any of them, even on one
+     * without an address. On a host with very many, those with an address come first, and the ports of bridges last.
+     */
     public Set<Long> macAddresses() {
-        return hostAddresses.stream()
+        Set<Integer> addressed = hostAddresses.stream()
                 .filter(own -> !own.address().isLinkLocalAddress())
-                .map(own -> host.link(own.link()))
-                .filter(Objects::nonNull)
+                .map(Address::link)
+                .collect(Collectors.toSet());
+        return host.links().stream()
                 .filter(Link::isEthernet)
+                .sorted(Comparator.comparing((Link link) -> !addressed.contains(link.index()))
+                        .thenComparing(Link::isPort)
+                        .thenComparing(link -> !link.hasCarrier())
+                        .thenComparingInt(Link::index))
                 .map(Link::mac)
                 .distinct()
                 .limit(MAX_MAC_ADDRESSES)
@@ -228,20 +233,46 @@ public final class FloatingNetwork implements AutoCloseable {
                         .anyMatch(own -> own.address().equals(lease.address()));
     }
 
-    /** Returns whether a lease needs a route to the subnet with this prefix length, because the host has none. */
-    public boolean needsRoute(Lease lease, int prefixLength) {
-        return prefixLength < lease.prefixLength()
-                && addressesOn(lease.link(), lease.address())
-                        .noneMatch(own -> own.prefixLength() <= prefixLength && own.isOnLink(lease.address()));
+    /**
+     * Returns the lease for a configured address. An IPv4 address keeps its prefix only while the interface has no
+     * address of the host in that subnet, so that it does not become the source of the host's own connections.
+     */
+    public Lease leaseFor(InetAddress address, int prefixLength, Place place) {
+        boolean hasSubnet = address instanceof Inet4Address
+                && addressesOn(place.index(), address)
+                        .anyMatch(own -> own.prefixLength() <= prefixLength && own.isOnLink(address));
+        return new Lease(address, hasSubnet ? Routes.bits(address) : prefixLength, place.index());
     }
 
-    /** Makes {@code routes} lead to exactly the subnets of these leases, whose prefix lengths are the values. */
-    public void setSubnetRoutes(SubnetRoutes routes, Map<Lease, Integer> prefixLengths) throws IOException {
-        routes.set(netlink, prefixLengths);
+    /** Returns whether the interface of a lease has its address, with any prefix. */
+    public boolean hasAddress(Lease lease) {
+        return leases.stream()
+                .anyMatch(
+                        other -> other.link() == lease.link() && other.address().equals(lease.address()));
+    }
+
+    /**
+     * Sets {@code promote_secondaries} for a lease with an IPv4 subnet. An address that is later added to that subnet
+     * becomes a secondary of the lease, and the kernel would otherwise delete it together with the lease.
+     */
+    private void protectSecondaries(Lease lease) throws IOException {
+        if (lease.address() instanceof Inet4Address && lease.prefixLength() < Routes.bits(lease.address())) {
+            byte[] enabled = ByteBuffer.allocate(Integer.BYTES)
+                    .order(ByteOrder.nativeOrder())
+                    .putInt(1)
+                    .array();
+            byte[] settings = NetlinkMessage.nested(INET_SETTINGS, NetlinkMessage.nested(PROMOTE_SECONDARIES, enabled));
+            netlink.change(new NetlinkMessage(Kind.LINK, 0)
+                    .setInt(HostNetwork.LINK_INDEX, lease.link())
+                    .with(LINK_FAMILIES, NetlinkMessage.nested(Netlink.AF_INET, settings)));
+        }
     }
 
     /** Adds an address, or restarts its lifetime. The kernel removes it after that time, also if the node is killed. */
     public void renew(Lease lease, int lifetimeSeconds) throws IOException {
+        if (!leases.contains(lease)) {
+            protectSecondaries(lease);
+        }
         // A preferred lifetime of 0 keeps the host's own IPv6 connections from using the address.
         boolean isV4 = lease.address() instanceof Inet4Address;
         netlink.replace(message(lease)
@@ -253,6 +284,9 @@ public final class FloatingNetwork implements AutoCloseable {
     /** Removes an address. */
     public void end(Lease lease) throws IOException {
         try {
+            if (leases.contains(lease)) {
+                protectSecondaries(lease); // Another program may have reset it.
+            }
             netlink.delete(message(lease));
         } catch (Netlink.RejectedException e) {
             if (e.errno != LibC.EADDRNOTAVAIL) { // it has just expired

@@ -140,4 +140,20 @@ class KeyDefinitionsTest {
         rows().forEach(row -> undefined.remove(key(row.getKey()).replace("web", "other")));
         assertEquals(Set.of(), undefined);
     }
+
+    @Test
+    void everyBooleanAcceptsTheSpellingsOfOtherSections() {
+        for (KeyTable table : TABLES) {
+            table.keys().stream()
+                    .filter(key -> key.type().kind() == Key.Kind.FLAG)
+                    .forEach(key -> {
+                        String name = (table.section() + "." + table.nameOf(key)).replaceAll("[A-Z]+", "web");
+                        assertEquals(
+                                List.of("no"),
+                                List.copyOf(MapKeys.replicated(Map.of(name, "False"))
+                                        .values()),
+                                name);
+                    });
+        }
+    }
 }

@@ -6,6 +6,7 @@ import carousel.api.config.ChangeEffect;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.NodeConfiguration;
 import carousel.itest.doubles.KeyOnlyConfiguration;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -130,5 +131,16 @@ class MaglevValidatorTest {
     @Test
     void rejectedSectionHasNoEffect() {
         assertEquals(List.of(), validator.effects(file(VALID), with("floating.web.addr", "none")));
+    }
+
+    @Test
+    void rejectsAFloatingAddressThatIsARingAddress() throws Exception {
+        NodeConfiguration node =
+                new NodeConfiguration(2, "b", new TreeMap<>(Map.of(1, InetAddress.getByName("192.0.2.20"))));
+        assertEquals(
+                List.of(
+                        "maglev: the address 192.0.2.20 of maglev.floating.web is a ring address of b (id 2), so it cannot"
+                                + " move. Choose an unused address"),
+                validator.errors(KeyOnlyConfiguration.of(Path.of("corosync.conf"), VALID, List.of(node))));
     }
 }

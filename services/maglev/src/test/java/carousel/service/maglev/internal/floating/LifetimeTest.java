@@ -53,8 +53,10 @@ class LifetimeTest {
     }
 
     @Test
-    void uncontestedAddressStaysUnlessItsServiceEndsWithTheNode() {
-        assertEquals(Lifetime.UNCONTESTED, Lifetime.of(PLAIN, false, false, withoutLease(3864), 0));
+    void uncontestedAddressStaysForAMinuteUnlessItsServiceEndsWithTheNode() {
+        assertEquals(60, Lifetime.of(PLAIN, false, false, withoutLease(3864), 0).seconds());
+        assertEquals(
+                93, Lifetime.of(PLAIN, false, false, withoutLease(90_000), 0).seconds());
         assertEquals(SHORT, Lifetime.of(SUPERVISED, false, false, withoutLease(3864), 0));
     }
 
@@ -87,7 +89,7 @@ class LifetimeTest {
         assertEquals(250, leases.millisUntilRenewal(millis(750), 1500));
         assertTrue(leases.isDue(ADDRESS, SHORT, millis(1000)));
         leases.renewed(ADDRESS, Lifetime.UNCONTESTED, millis(1000));
-        assertFalse(leases.isDue(ADDRESS, Lifetime.UNCONTESTED, millis(30_000)));
+        assertFalse(leases.isDue(ADDRESS, Lifetime.UNCONTESTED, millis(4000)));
         assertTrue(leases.isDue(ADDRESS, SHORT, millis(1001)));
     }
 

@@ -142,7 +142,7 @@ class ImportProgramTest {
         assertEquals(
                 "quorum=no, whole=yes, preempt=no, addr.1=10.0.0.1, addr.2=2001:db8::1/64, interface.1=eth0, interface.2=eth1, priority.1=100",
                 keys(result, "floating.both."));
-        assertTrue(result.notes().get(0).contains("differ in priority or preemption"), result::text);
+        assertTrue(result.notes().toString().contains("differ in priority or preemption"), result::text);
     }
 
     @ParameterizedTest

@@ -241,4 +241,19 @@ class VrrpTranslatorTest {
 
         assertEquals("255", result.maglev().keys("").get("floating.a.priority.1"));
     }
+
+    @Test
+    void namesALateScriptADeprecatedAddressAndARetriedCommand() throws IOException {
+        String script = "vrrp_script alive { script /bin/true }~";
+        String tracking = instance("a", "track_script { alive }");
+        assertEquals(List.of(), notes(translate(script + tracking)));
+        assertTrue(notes(translate(tracking + script)).get(0).contains("so keepalived ignores it"));
+        assertTrue(notes(translate("vrrp_instance a { interface eth0 ~ virtual_ipaddress { 2001:db8::1/64 } }"))
+                .get(0)
+                .contains("added as deprecated"));
+        assertTrue(translate(instance("a", "notify_master /bin/true"))
+                .remarks()
+                .toString()
+                .contains("retried five times"));
+    }
 }
