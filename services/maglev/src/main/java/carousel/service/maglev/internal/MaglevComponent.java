@@ -2,6 +2,7 @@ package carousel.service.maglev.internal;
 
 import carousel.api.cmap.Icmap;
 import carousel.api.cpg.Cpg;
+import carousel.api.diagnosis.ProblemSource;
 import carousel.api.maglev.DataPlane;
 import carousel.api.maintenance.Maintenance;
 import carousel.api.process.ThreadPools;
@@ -58,6 +59,7 @@ public final class MaglevComponent {
     private final NatPlane nat = new NatPlane(installer::usesSnat, System::nanoTime);
     private final ServiceRegistration<ClusterService> registration;
     private final ServiceRegistration<Runnable> startHook;
+    private final ServiceRegistration<ProblemSource> problems;
     private final ServiceRegistration<DataPlane> plane;
     private final ServiceRegistration<DataPlane> natPlane;
 
@@ -72,6 +74,7 @@ public final class MaglevComponent {
                 Runnable.class,
                 service::prepareApplicationStart,
                 FrameworkUtil.asDictionary(Map.of("carousel.sam.before-start", true)));
+        problems = bundle.registerService(ProblemSource.class, service::fileProblems, null);
         registration = bundle.registerService(ClusterService.class, service, null);
     }
 
@@ -84,6 +87,7 @@ public final class MaglevComponent {
     void deactivate() throws InterruptedException {
         registration.unregister();
         startHook.unregister();
+        problems.unregister();
         installer.stop();
         thread.shutdown();
         if (!thread.awaitTermination(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {

@@ -10,6 +10,7 @@ import carousel.itest.fuzz.Violation;
 import carousel.service.maglev.internal.agreement.BalancerMessages;
 import carousel.service.maglev.internal.agreement.HealthResults;
 import carousel.service.maglev.internal.config.MapKeys;
+import carousel.service.maglev.internal.file.LocalSection;
 import carousel.service.maglev.internal.health.CheckResult;
 import carousel.service.maglev.internal.reconcile.Installer;
 import carousel.service.maglev.internal.reconcile.RouteAnnouncer;
@@ -56,6 +57,7 @@ public final class BalancerTarget {
                 LoopbackGroup.SELF.nodeId(),
                 loop,
                 map,
+                LocalSection.of(Map.of()),
                 group,
                 () -> true,
                 () -> "1".repeat(32),

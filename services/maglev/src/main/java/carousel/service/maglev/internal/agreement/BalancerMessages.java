@@ -28,6 +28,10 @@ import java.util.TreeSet;
  *            kind 7 (links)    see CandidacyFormat; releases up to 0.3.0 ignore it
  *            kind 8 (flows)    see FlowReport; releases up to 0.4.0 ignore it
  *            kind 9 (claimed)  name string; releases up to 0.4.0 ignore it
+ *            kind 10 (file)    overlay, current u8, the file's changes of the overlay's base, reread u8
+ *            kind 11 (adoption)  view i32, version i64, changes, file (string, string);
+ *                              releases up to 0.5.0 ignore both
+ *            overlay           version i64, base (string, string), changes as in kind 2
  *            results           dead (string), complete u8
  * </pre>
  */
@@ -42,11 +46,14 @@ public final class BalancerMessages {
     private static final int LINKS = 7;
     private static final int FLOWS = 8;
     private static final int CLAIMED = 9;
+    private static final int FILE = 10;
+    private static final int ADOPTION = 11;
     private static final int MAX_TEXT_BYTES = 65_536;
 
     private BalancerMessages() {}
 
-    public sealed interface Message permits State, Change, Health, Steps, Settle, ElectionMessage, FlowReport {}
+    public sealed interface Message
+            permits State, Change, Health, Steps, Settle, ElectionMessage, FlowReport, FileReport, Adoption {}
 
     /** A message about the owners of the floating addresses. */
     public sealed interface ElectionMessage extends Message permits OwnerCandidacy, LinkReport, Claimed {}
@@ -74,6 +81,18 @@ public final class BalancerMessages {
     /** A proposal to set keys, or to delete those with an empty value. {@code view} is as in {@link State}. */
     public record Change(int view, SortedMap<String, Optional<String>> keys) implements Message {}
 
+    /**
+     * The sender's section of corosync.conf, which it sends before its {@link State} and whenever a component changes.
+     *
+     * @param isCurrent whether the overlay describes keys that have changed since the balancers started
+     * @param hasReread whether the sender has read its file since one of the file's keys last got another value
+     */
+    public record FileReport(Overlay overlay, boolean isCurrent, SortedMap<String, String> file, boolean hasReread)
+            implements Message {}
+
+    /** A {@link Change} that makes the keys of {@code version} those of {@code file}, which all members have. */
+    public record Adoption(Change change, long version, SortedMap<String, String> file) implements Message {}
+
     /** The sender's health check results, which it sends whenever they change. */
     public record Health(HealthResults results) implements Message {}
 
@@ -99,24 +118,25 @@ public final class BalancerMessages {
             output.putLong(state.epoch());
             output.putLong(state.version());
             output.putLong(state.ageMillis());
-            output.putInt(state.keys().size());
-            for (Map.Entry<String, String> entry : state.keys().entrySet()) {
-                output.putString(entry.getKey());
-                output.putString(entry.getValue());
-            }
+            writeKeys(output, state.keys());
             write(output, state.steps());
             write(output, state.results());
         } else if (message instanceof Change change) {
             output.putByte(CHANGE);
             output.putInt(change.view());
-            output.putInt(change.keys().size());
-            for (Map.Entry<String, Optional<String>> entry : change.keys().entrySet()) {
-                output.putString(entry.getKey());
-                output.putBoolean(entry.getValue().isPresent());
-                if (entry.getValue().isPresent()) {
-                    output.putString(entry.getValue().get());
-                }
-            }
+            writeChanges(output, change.keys());
+        } else if (message instanceof FileReport report) {
+            output.putByte(FILE);
+            report.overlay().write(output);
+            output.putBoolean(report.isCurrent());
+            writeChanges(output, MapKeys.difference(report.overlay().base(), report.file()));
+            output.putBoolean(report.hasReread());
+        } else if (message instanceof Adoption adoption) {
+            output.putByte(ADOPTION);
+            output.putInt(adoption.change().view());
+            output.putLong(adoption.version());
+            writeChanges(output, adoption.change().keys());
+            writeKeys(output, adoption.file());
         } else if (message instanceof Health health) {
             output.putByte(HEALTH);
             write(output, health.results());
@@ -139,6 +159,19 @@ public final class BalancerMessages {
             output.putByte(STEPS);
             write(output, ((Steps) message).steps());
         }
+    }
+
+    static void writeKeys(Encoder output, SortedMap<String, String> keys) {
+        output.putInt(keys.size());
+        keys.forEach((key, value) -> output.putString(key).putString(value));
+    }
+
+    static void writeChanges(Encoder output, SortedMap<String, Optional<String>> changes) {
+        output.putInt(changes.size());
+        changes.forEach((key, value) -> {
+            output.putString(key).putBoolean(value.isPresent());
+            value.ifPresent(output::putString);
+        });
     }
 
     private static void write(Encoder output, SortedMap<String, Integer> steps) {
@@ -193,12 +226,26 @@ public final class BalancerMessages {
                 case LINKS -> CandidacyFormat.readReport(input);
                 case FLOWS -> FlowReport.read(input);
                 case CLAIMED -> new Claimed(text(input));
+                case FILE -> fileReport(input);
+                case ADOPTION -> adoption(input);
                 default -> throw new IllegalArgumentException("unknown message kind");
             };
             return input.hasRemaining() ? Optional.empty() : Optional.of(decoded);
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             return Optional.empty();
         }
+    }
+
+    private static FileReport fileReport(Decoder input) {
+        Overlay overlay = Overlay.read(input);
+        return new FileReport(
+                overlay, input.getBoolean(), MapKeys.changed(overlay.base(), changes(input)), input.getBoolean());
+    }
+
+    private static Adoption adoption(Decoder input) {
+        int view = input.getInt();
+        long version = input.getLong();
+        return new Adoption(new Change(view, changes(input)), version, strings(input));
     }
 
     static String text(Decoder input) {
@@ -209,7 +256,7 @@ public final class BalancerMessages {
         return new String(input.getRaw(length), StandardCharsets.UTF_8);
     }
 
-    private static SortedMap<String, String> strings(Decoder input) {
+    static SortedMap<String, String> strings(Decoder input) {
         SortedMap<String, String> strings = new TreeMap<>();
         for (int left = input.getInt(); left > 0; left--) {
             String key = text(input);
@@ -235,7 +282,7 @@ public final class BalancerMessages {
         return steps;
     }
 
-    private static SortedMap<String, Optional<String>> changes(Decoder input) {
+    static SortedMap<String, Optional<String>> changes(Decoder input) {
         SortedMap<String, Optional<String>> changes = new TreeMap<>();
         for (int left = input.getInt(); left > 0; left--) {
             String key = text(input);

@@ -1,7 +1,9 @@
 package carousel.service.maglev.internal.agreement;
 
 import carousel.api.cpg.GroupMember;
+import carousel.service.maglev.internal.agreement.BalancerMessages.Adoption;
 import carousel.service.maglev.internal.agreement.BalancerMessages.Change;
+import carousel.service.maglev.internal.agreement.BalancerMessages.FileReport;
 import carousel.service.maglev.internal.agreement.BalancerMessages.Health;
 import carousel.service.maglev.internal.agreement.BalancerMessages.Message;
 import carousel.service.maglev.internal.agreement.BalancerMessages.Settle;
@@ -77,6 +79,15 @@ public final class StateAgreement {
          * @param isLost false if the other side may have replaced the change on purpose
          */
         default void changeUndone(String message, boolean isLost) {}
+
+        /** Called for each report of a balancer, also during a state exchange. */
+        default void fileReported(GroupMember sender, FileReport report) {}
+
+        /** Called before {@link #agreed} when a proposal has changed these keys. */
+        default void keysChanged(Set<String> names, SortedMap<String, String> keys) {}
+
+        /** Called before {@link #agreed} when the keys have become those of a file, with its run-time changes. */
+        default void fileAdopted(SortedMap<String, String> file, SortedMap<String, String> keys) {}
     }
 
     private final int ownNodeId;
@@ -177,6 +188,11 @@ public final class StateAgreement {
      */
     public void propose(SortedMap<String, Optional<String>> changes) {
         group.accept(BalancerMessages.encode(new Change(view(), changes)));
+    }
+
+    /** Proposes the changes that make the agreed keys those of a file. Any other change before it cancels them. */
+    public void proposeAdoption(SortedMap<String, Optional<String>> changes, SortedMap<String, String> file) {
+        group.accept(BalancerMessages.encode(new Adoption(new Change(view(), changes), agreed.version(), file)));
     }
 
     /** Sends this node's health check results to the group. */
@@ -301,7 +317,9 @@ public final class StateAgreement {
             return;
         }
         Map<GroupMember, State> awaited = states;
-        if (awaited == null) {
+        if (message.get() instanceof FileReport report) {
+            listener.fileReported(sender, report);
+        } else if (awaited == null) {
             apply(sender, message.get());
         } else if (message.get() instanceof State state && state.view() == view()) {
             awaited.put(sender, state);
@@ -368,7 +386,13 @@ public final class StateAgreement {
 
     private void apply(GroupMember sender, Message message) {
         if (message instanceof Change change) {
-            apply(change);
+            apply(change, null);
+        } else if (message instanceof Adoption adoption) {
+            if (adoption.version() == agreed.version()) {
+                apply(adoption.change(), adoption.file());
+            } else {
+                listener.proposalDiscarded();
+            }
         } else if (message instanceof Health health && votes.has(sender)) {
             votes.put(sender, health.results());
             recountVotes();
@@ -393,29 +417,33 @@ public final class StateAgreement {
     /**
      * Applies a proposed configuration change. Discards it if the membership has changed since the proposal, because
      * quorum may have been lost in between.
+     *
+     * @param file the file that the change adopts, if any
      */
-    private void apply(Change change) {
+    private void apply(Change change, @Nullable SortedMap<String, String> file) {
         if (change.view() != view()) {
             listener.proposalDiscarded();
             return;
         }
-        SortedMap<String, String> keys = new TreeMap<>(agreed.keys());
-        change.keys().forEach((key, value) -> {
-            if (value.isPresent()) {
-                keys.put(key, value.get());
-            } else {
-                keys.remove(key);
-            }
-        });
+        SortedMap<String, String> keys = MapKeys.changed(agreed.keys(), change.keys());
         boolean isSame = keys.equals(agreed.keys());
         if (isSame && agreed.version() > 0) {
+            if (file != null) {
+                listener.fileAdopted(file, keys);
+            }
             return;
         }
         try {
             MaglevSettings after = ConfigurationParser.parse(keys);
             Set<String> dead = agreed.dead();
             SortedMap<String, Integer> steps = SlowStart.next(agreed.steps(), configuration, dead, after, dead);
-            history.changed(MapKeys.difference(agreed.keys(), keys).keySet(), members);
+            Set<String> names = MapKeys.difference(agreed.keys(), keys).keySet();
+            history.changed(names, members);
+            if (file == null) {
+                listener.keysChanged(names, keys);
+            } else {
+                listener.fileAdopted(file, keys);
+            }
             configuration = after;
             isConfigurationValid = true;
             publish((isSame ? agreed.adopted() : agreed.withKeys(keys)).withStepsInSameEpoch(steps));

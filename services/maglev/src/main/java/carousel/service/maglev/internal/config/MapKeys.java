@@ -21,6 +21,9 @@ public final class MapKeys {
     /** The prefix of the keys with the programs of health checks. Like {@link #HOOK}, they are never exchanged. */
     public static final String COMMAND_PREFIX = "command.";
 
+    /** The key of the flow hash. The balancers generate a value if their files have none. */
+    public static final String HASH_KEY = "hash_key";
+
     static final KeyTable GENERAL_KEYS = new KeyTable("maglev-general", "maglev");
 
     /** The program that announces addresses to routers. Each node reads it only from its own {@code corosync.conf}. */
@@ -53,7 +56,7 @@ public final class MapKeys {
 
     /** The keys that {@link KeyReader#flag} reads. They are replicated as {@code yes} or {@code no}. */
     private static final Pattern BOOLEAN_KEY = Pattern.compile(
-            "persistent|check\\.[^.]+\\.verify|vip\\.[^.]+\\.(conn|frag)|floating\\.[^.]+\\.(preempt|verify_link)"
+            "persistent|check\\.[^.]+\\.verify|vip\\.[^.]+\\.(conn|frag)|floating\\.[^.]+\\.(preempt|verify_link|quorum|whole)"
                     + "|pool\\.[^.]+\\.snat");
 
     private final Icmap map;
@@ -82,7 +85,7 @@ public final class MapKeys {
     }
 
     /** Selects the {@code maglev.*} keys that nodes replicate, and converts them to the form used on the wire. */
-    static SortedMap<String, String> replicated(Map<String, String> all) {
+    public static SortedMap<String, String> replicated(Map<String, String> all) {
         SortedMap<String, String> keys = new TreeMap<>();
         all.forEach((key, value) -> {
             if (!key.startsWith(PREFIX)) {
@@ -115,6 +118,13 @@ public final class MapKeys {
             }
         });
         return changes;
+    }
+
+    /** Returns a copy of the keys with some changes. An empty value is a deletion. */
+    public static SortedMap<String, String> changed(Map<String, String> keys, Map<String, Optional<String>> changes) {
+        SortedMap<String, String> result = new TreeMap<>(keys);
+        changes.forEach((key, value) -> value.ifPresentOrElse(text -> result.put(key, text), () -> result.remove(key)));
+        return result;
     }
 
     /** Writes only the keys that the group has changed, so that pending local changes of other keys are kept. */

@@ -21,6 +21,7 @@ import carousel.common.log.Futures;
 import carousel.service.maglev.internal.agreement.AgreedState;
 import carousel.service.maglev.internal.agreement.BalancerMessages;
 import carousel.service.maglev.internal.agreement.BalancerMessages.ElectionMessage;
+import carousel.service.maglev.internal.agreement.BalancerMessages.FileReport;
 import carousel.service.maglev.internal.agreement.FlowReport;
 import carousel.service.maglev.internal.agreement.HealthResults;
 import carousel.service.maglev.internal.agreement.PendingChanges;
@@ -33,6 +34,8 @@ import carousel.service.maglev.internal.config.InvalidConfigurationException;
 import carousel.service.maglev.internal.config.MaglevSettings;
 import carousel.service.maglev.internal.config.MaglevSettings.PoolSettings;
 import carousel.service.maglev.internal.config.MapKeys;
+import carousel.service.maglev.internal.file.FileAdoption;
+import carousel.service.maglev.internal.file.LocalSection;
 import carousel.service.maglev.internal.floating.Elector;
 import carousel.service.maglev.internal.floating.FloatingHost;
 import carousel.service.maglev.internal.health.BackendProber;
@@ -80,8 +83,6 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     /** How long a state exchange waits for a member that cannot send its state. */
     private static final long STATE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private static final String HASH_KEY = "hash_key";
-
     /** The prefix of the keys in which the supervisor publishes the owner of each singleton. */
     private static final String SINGLETON_OWNERS = "runtime.sam.owner.";
 
@@ -96,6 +97,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     private final BackendHosts hosts = new BackendHosts();
     private final DrainDelay drainDelay;
     private final Elector elector;
+    private final FileAdoption fileAdoption;
     private final SlowStartTimers slowStartTimers;
     private final StartupGate startupGate;
     private final PendingChanges pendingChanges;
@@ -122,6 +124,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
             int nodeId,
             EventLoop loop,
             Icmap map,
+            LocalSection section,
             Cpg cpg,
             BooleanSupplier isQuorate,
             Supplier<String> ownHashKey,
@@ -141,6 +144,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
             hosts.setStandby(draining);
             updatePlacement();
         });
+        fileAdoption = new FileAdoption(section, loop, isQuorate, this::send);
         pendingChanges = new PendingChanges(loop);
         slowStartTimers = new SlowStartTimers(loop, this::step);
         startupGate = new StartupGate(nodeId, loop, installer);
@@ -165,14 +169,15 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     /** Joins the group for the first time. A rejoin keeps the agreed state and the health check results. */
     private void join() {
         agreement = createAgreement();
+        fileAdoption.attach(agreement);
         session.join(listener -> cpg.join(JoinRequest.of(GROUP).onLoop(loop), listener));
         pollTimer.start(POLL_INTERVAL_NANOS);
     }
 
     private StateAgreement createAgreement() {
         written = keys.read();
-        SortedMap<String, String> own = new TreeMap<>(written);
-        own.computeIfAbsent(HASH_KEY, key -> ownHashKey.get());
+        SortedMap<String, String> own = fileAdoption.initialKeys(written);
+        own.computeIfAbsent(MapKeys.HASH_KEY, key -> ownHashKey.get());
         try {
             return new StateAgreement(nodeId, own, loop::nanoTime, this::send, this);
         } catch (InvalidConfigurationException e) {
@@ -227,14 +232,14 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
         }
         List<GroupMember> balancers = change.participants().members();
         if (balancers.stream().noneMatch(member -> member.nodeId() == nodeId)) {
-            current.left();
-            elector.membershipChanged(List.of());
+            left(current);
         } else if (change.changesParticipants()) {
             installer
                     .drainingFlows()
                     .membershipChanged(
                             balancers.stream().map(GroupMember::nodeId).collect(Collectors.toSet()));
             elector.membershipChanged(balancers);
+            fileAdoption.membershipChanged(balancers);
             if (change.all().left().stream().anyMatch(left -> left.reason() == Reason.NODEDOWN)) {
                 current.nodeFailed();
             }
@@ -267,9 +272,14 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
         StateAgreement current = agreement;
         if (current != null) {
             LOG.warn("This node lost its membership in the balancer group and will rejoin: {}", reason);
-            current.left();
-            elector.membershipChanged(List.of());
+            left(current);
         }
+    }
+
+    private void left(StateAgreement current) {
+        current.left();
+        elector.membershipChanged(List.of());
+        fileAdoption.membershipChanged(List.of());
     }
 
     private void settle() {
@@ -292,8 +302,8 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
             return; // agreed() schedules another attempt
         }
         AgreedState agreed = current.agreed();
-        String hashKey = agreed.keys().get(HASH_KEY);
-        desired.computeIfAbsent(HASH_KEY, key -> hashKey == null ? ownHashKey.get() : hashKey);
+        String hashKey = agreed.keys().get(MapKeys.HASH_KEY);
+        desired.computeIfAbsent(MapKeys.HASH_KEY, key -> hashKey == null ? ownHashKey.get() : hashKey);
         SortedMap<String, Optional<String>> changes = MapKeys.difference(agreed.keys(), desired);
         if (changes.isEmpty() && current.isConfigurationValid()) {
             problem = "";
@@ -385,6 +395,32 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     }
 
     @Override
+    public void fileReported(GroupMember sender, FileReport report) {
+        fileAdoption.reported(sender, report);
+    }
+
+    @Override
+    public void keysChanged(Set<String> names, SortedMap<String, String> changed) {
+        fileAdoption.keysChanged(names, changed);
+    }
+
+    @Override
+    public void fileAdopted(SortedMap<String, String> file, SortedMap<String, String> adopted) {
+        fileAdoption.adopted(file, adopted);
+    }
+
+    /** Handles a reload. The cmap service copies the changed keys of the file into the map. */
+    void fileRead() {
+        if (fileAdoption.fileRead()) {
+            keys.applyChanges(keys.read(), new TreeMap<>()); // The run-time changes end with the section.
+        }
+    }
+
+    FileAdoption fileAdoption() {
+        return fileAdoption;
+    }
+
+    @Override
     public void agreed(AgreedState now) {
         StateAgreement current = agreement;
         if (current == null) {
@@ -398,6 +434,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
         written = now.keys();
         writtenVersion = now.version();
         proposalDiscarded();
+        fileAdoption.evaluate();
         health.apply(current.configuration());
         elector.configure(current.configuration().floating());
         drainDelay.configure(current.configuration().floating());
@@ -489,6 +526,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
         slowStartTimers.stop();
         startupGate.stop();
         pendingChanges.stop();
+        fileAdoption.stop();
         session.close();
     }
 }

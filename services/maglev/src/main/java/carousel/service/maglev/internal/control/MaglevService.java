@@ -5,6 +5,8 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.NodeConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.cpg.Cpg;
+import carousel.api.diagnosis.Problem;
+import carousel.api.node.NodeNames;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.QuorumTrack;
 import carousel.api.sam.Sam;
@@ -16,6 +18,8 @@ import carousel.api.totem.LeaseListener;
 import carousel.service.maglev.internal.agreement.AgreedState;
 import carousel.service.maglev.internal.config.MaglevSettings;
 import carousel.service.maglev.internal.config.MapKeys;
+import carousel.service.maglev.internal.file.LocalSection;
+import carousel.service.maglev.internal.file.SectionFile;
 import carousel.service.maglev.internal.floating.AddressKeeper;
 import carousel.service.maglev.internal.floating.BindPermission;
 import carousel.service.maglev.internal.floating.Elector;
@@ -78,6 +82,9 @@ public final class MaglevService extends AbstractClusterService implements Local
 
     /** Supplies the flow hash key that this node proposes. Null until {@link HashKeyFile} has been read. */
     private @Nullable Supplier<String> ownHashKey;
+
+    /** Null until its stored form has been read. */
+    private @Nullable LocalSection section;
 
     /** {@code disk} runs file I/O, which must not block the event loop. */
     public MaglevService(Installer installer, Executor disk) {
@@ -203,7 +210,8 @@ public final class MaglevService extends AbstractClusterService implements Local
         Icmap keys = map;
         Cpg groups = cpg;
         Supplier<String> hashKey = ownHashKey;
-        if (node == null || keys == null || groups == null || hashKey == null) {
+        LocalSection own = section;
+        if (node == null || keys == null || groups == null || hashKey == null || own == null) {
             return;
         }
         if (node.control().configuration().isWitness()) {
@@ -219,7 +227,7 @@ public final class MaglevService extends AbstractClusterService implements Local
         }
         keeper.setNodeId(node.nodeId());
         balancer = new Balancer(
-                node.nodeId(), node.loop(), keys, groups, this::isQuorate, hashKey, installer, prober, keeper);
+                node.nodeId(), node.loop(), keys, own, groups, this::isQuorate, hashKey, installer, prober, keeper);
         balancer.elector().abilityChanged(keeper.ability());
         drainStandbyNodes();
     }
@@ -229,22 +237,27 @@ public final class MaglevService extends AbstractClusterService implements Local
         return votes == null || !votes.state().provided() || votes.state().quorate();
     }
 
-    private void readHashKey(ServiceContext node, Path stateDirectory) {
+    private void readStateFiles(ServiceContext node, Path stateDirectory) {
         HashKeyFile file = new HashKeyFile(stateDirectory, disk);
+        SectionFile sectionFile = new SectionFile(stateDirectory, disk);
+        byte[] stored = sectionFile.read();
         String fresh = newHashKey();
         node.loop().tryExecute(() -> {
             if (node.equals(context)) {
                 ownHashKey = () -> file.key(() -> fresh);
+                ClusterConfiguration configuration = node.control().configuration();
+                section = new LocalSection(configuration.clusterName(), stored, sectionFile::write, this::usePrograms);
+                section.setFile(configuration.keys());
                 restart();
             }
         });
     }
 
     /** Sets the programs to run. They run as root, so they come from corosync.conf, never from cmap or other nodes. */
-    private void usePrograms(ClusterConfiguration configuration) {
-        fileKeys = Map.copyOf(configuration.keys());
+    private void usePrograms(Map<String, String> keys) {
+        fileKeys = Map.copyOf(keys);
         installer.announcer().setHook(fileKey(MapKeys.HOOK));
-        keeper.configure(configuration);
+        keeper.setCommands(fileKeys);
         requirements.configure(fileKeys);
         bindPermission.configure(fileKeys);
     }
@@ -280,6 +293,18 @@ public final class MaglevService extends AbstractClusterService implements Local
             result.complete(Report.EMPTY);
         }
         return result.completeOnTimeout(Report.EMPTY, REPORT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Returns how the running keys differ from this node's corosync.conf. It may be called on any thread. */
+    public CompletableFuture<List<Problem>> fileProblems() {
+        CompletableFuture<List<Problem>> result = new CompletableFuture<>();
+        Runnable query = () -> result.complete(
+                balancer == null ? List.of() : balancer.fileAdoption().problems());
+        ServiceContext node = context;
+        if (node == null || !node.loop().tryExecute(query)) {
+            result.complete(List.of());
+        }
+        return result;
     }
 
     /**
@@ -347,18 +372,30 @@ public final class MaglevService extends AbstractClusterService implements Local
     public void attach(ServiceContext node) {
         context = node;
         keeper.setLease(node.control().lease());
-        usePrograms(node.control().configuration());
+        usePrograms(node.control().configuration().keys());
+        keeper.setNames(NodeNames.of(node.control().configuration()));
         nodelist = node.control().configuration().nodes();
         Path stateDirectory = node.control().stateDirectory();
         bindPermission.attach(node.nodeId(), stateDirectory);
-        disk.execute(() -> readHashKey(node, stateDirectory));
+        disk.execute(() -> readStateFiles(node, stateDirectory));
     }
 
     @Override
     public void configurationChanged(ReloadPlan change) {
-        usePrograms(change.next());
+        keeper.setNames(NodeNames.of(change.next()));
         nodelist = change.next().nodes();
         drainStandbyNodes();
+    }
+
+    @Override
+    public void configurationReread(ReloadPlan change) {
+        configurationChanged(change);
+        if (section != null) {
+            section.setFile(change.next().keys());
+        }
+        if (balancer != null) {
+            balancer.fileRead();
+        }
     }
 
     @Override
@@ -370,6 +407,7 @@ public final class MaglevService extends AbstractClusterService implements Local
     public void detach() {
         context = null;
         ownHashKey = null;
+        section = null;
         stopBalancer();
     }
 }

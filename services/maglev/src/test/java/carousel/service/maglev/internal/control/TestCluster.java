@@ -9,6 +9,8 @@ import carousel.api.maglev.Pool;
 import carousel.itest.doubles.FakeIcmap;
 import carousel.itest.doubles.ManualLoop;
 import carousel.itest.doubles.SimulatedGroup;
+import carousel.service.maglev.internal.config.MapKeys;
+import carousel.service.maglev.internal.file.LocalSection;
 import carousel.service.maglev.internal.floating.FloatingHost;
 import carousel.service.maglev.internal.health.BackendProber;
 import carousel.service.maglev.internal.health.CheckResult;
@@ -37,6 +39,10 @@ public final class TestCluster {
     final ManualLoop loop = new ManualLoop();
     final SimulatedGroup network;
     final Map<Integer, Node> nodes = new TreeMap<>();
+
+    /** What each node has written to its state directory. */
+    final Map<Integer, byte[]> disks = new TreeMap<>();
+
     private final Executor reconciler;
     boolean isQuorate = true;
 
@@ -69,15 +75,26 @@ public final class TestCluster {
         final Installer installer =
                 new Installer(reconciler, new RouteAnnouncer(Runnable::run, loop::nanoTime, Duration.ofSeconds(10)));
         final Balancer balancer;
+        final LocalSection section;
+
+        /** The keys of the file and the programs that the node would run, with their prefix. */
+        Map<String, String> programs = Map.of();
+
+        private Map<String, String> file;
         FloatingHost.Assignment assignment = FloatingHost.Assignment.NONE;
 
         private Node(int id, Map<String, String> keys) {
             keys.forEach(this::set);
+            file = keys;
+            section = new LocalSection(
+                    "test", disks.getOrDefault(id, new byte[0]), bytes -> disks.put(id, bytes), all -> programs = all);
+            section.setFile(withPrefix(keys));
             installer.add(plane, 0, 1);
             balancer = new Balancer(
                     id,
                     loop,
                     map,
+                    section,
                     network.cpg(id),
                     () -> isQuorate && network.ring(id).size() >= quorum,
                     () -> "%032x".formatted(id),
@@ -102,6 +119,24 @@ public final class TestCluster {
             loop.execute(() -> callback.accept(addresses.stream()
                     .filter(address -> ownAddresses.contains(address.getHostAddress()))
                     .collect(Collectors.toSet())));
+        }
+
+        /** Changes the map as the cmap service does at a reload, and notifies the balancer. */
+        void reload(Map<String, String> keys) {
+            MapKeys.difference(new TreeMap<>(file), new TreeMap<>(keys))
+                    .forEach((key, value) ->
+                            value.ifPresentOrElse(text -> set(key, text), () -> map.delete("maglev." + key)));
+            file = keys;
+            section.setFile(withPrefix(keys));
+            balancer.fileRead();
+        }
+
+        /** Returns the agreed keys without the generated hash key. */
+        Map<String, String> running() {
+            Map<String, String> keys =
+                    new TreeMap<>(Objects.requireNonNull(balancer.agreed()).keys());
+            keys.remove(MapKeys.HASH_KEY);
+            return keys;
         }
 
         void set(String key, String value) {
@@ -147,6 +182,10 @@ public final class TestCluster {
                 "vip.web.port", "80",
                 "pool.web.backends", "10.77.0.11 10.77.0.12 10.77.0.13",
                 "check.web.port", "80"));
+    }
+
+    private static Map<String, String> withPrefix(Map<String, String> keys) {
+        return keys.entrySet().stream().collect(Collectors.toMap(key -> "maglev." + key.getKey(), Map.Entry::getValue));
     }
 
     Node add(int id, Map<String, String> keys) {
