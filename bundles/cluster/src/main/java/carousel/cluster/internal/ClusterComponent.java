@@ -9,6 +9,7 @@ import carousel.api.quorum.QuorumState;
 import carousel.cluster.internal.net.AdmissionRequest;
 import carousel.cluster.internal.net.JoinClient;
 import carousel.cluster.internal.net.JoinToken;
+import carousel.cluster.internal.protocol.ChangeParticipant;
 import carousel.cluster.internal.protocol.Edits;
 import carousel.cluster.internal.protocol.WitnessRules;
 import carousel.cluster.internal.store.Bytes;
@@ -126,6 +127,15 @@ public final class ClusterComponent implements QuorumListener {
                     startProblem.isEmpty() ? NOT_MANAGED + "\n" + OtherManagers.MANUAL_STEPS : startProblem);
         }
         return current;
+    }
+
+    /** Rejects a command on a machine that would act with the TLS key and the votes of another member. */
+    public void requireOwnState() throws ClusterException {
+        ChangeParticipant participant = node().participant();
+        if (services.running().local().nodeId() != participant.nodeId()) {
+            throw new ClusterException("This node runs with another id than the one with which it was set up. "
+                    + store.adviceForClone(participant.committed().name(participant.nodeId())));
+        }
     }
 
     /**

@@ -5,7 +5,9 @@ import carousel.cluster.internal.net.AdmissionRequest;
 import carousel.cluster.internal.net.TlsConnection;
 import carousel.cluster.internal.net.TlsListener;
 import carousel.cluster.internal.protocol.Change;
+import carousel.cluster.internal.protocol.ChangeCoordinator;
 import carousel.cluster.internal.protocol.ChangeOptions;
+import carousel.cluster.internal.protocol.ChangeParticipant;
 import carousel.cluster.internal.protocol.Edits;
 import carousel.cluster.internal.protocol.NodeRuntime;
 import carousel.cluster.internal.store.Bytes;
@@ -14,13 +16,23 @@ import carousel.cluster.internal.store.NodeStore;
 import carousel.cluster.internal.store.Revision;
 import carousel.text.Printable;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Serves the join listener: checks the token and adds the peer to the cluster. */
 record JoinHandler(ManagedNode node, NodeStore store, NodeRuntime host) implements TlsListener.Handler {
     private static final Logger LOG = LoggerFactory.getLogger("CFG");
+
+    /** Leaves the last attempt a minute before the client's timeout. */
+    private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(2);
+
+    private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     @Override
     public void serve(TlsConnection connection, Runnable authenticated) throws IOException {
@@ -59,11 +71,8 @@ record JoinHandler(ManagedNode node, NodeStore store, NodeRuntime host) implemen
             if (!request.isForced()) {
                 change = change.with(Change.Condition.SAFE_PROMOTION);
             }
-            Revision revision = node.change(
-                            request.kind().isReplacement() ? change.with(Change.Condition.ALL_MANAGED) : change,
-                            line -> {},
-                            line -> {})
-                    .next();
+            Revision revision = changeWhenPossible(
+                    request.kind().isReplacement() ? change.with(Change.Condition.ALL_MANAGED) : change);
             LOG.info("Admitted node {} to the cluster with a join token", Printable.of(request.name()));
             return revision;
         } catch (ClusterException e) {
@@ -75,6 +84,37 @@ record JoinHandler(ManagedNode node, NodeStore store, NodeRuntime host) implemen
         } finally {
             node.updateListeners();
         }
+    }
+
+    /** Repeats a change that another one has prevented, so that several machines can join concurrently. */
+    private Revision changeWhenPossible(Change change) throws ClusterException {
+        long deadlineNanos = System.nanoTime() + RETRY_TIMEOUT.toNanos();
+        while (true) {
+            boolean wasAnotherJoining = isAnotherJoining();
+            try {
+                return node.change(change, line -> {}, line -> {}).next();
+            } catch (ClusterException e) {
+                boolean isTransient = e.reason().contains(ChangeParticipant.CONCURRENT_CHANGE)
+                        || e.reason().equals(ChangeCoordinator.OVERTAKEN)
+                        || wasAnotherJoining
+                        || isAnotherJoining();
+                if (!isTransient
+                        || e.isUndecided()
+                        || System.nanoTime() - deadlineNanos > 0
+                        || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+            }
+            // The random part keeps two members from interrupting each other's ballots repeatedly.
+            LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(RETRY_DELAY_NANOS, 2 * RETRY_DELAY_NANOS));
+        }
+    }
+
+    /** Returns whether a new node is in the ring without its vote. It may not respond yet, and is about to change votes. */
+    private boolean isAnotherJoining() {
+        Set<Integer> ring = host.ring().members();
+        return node.participant().committed().members().stream()
+                .anyMatch(member -> !member.isVoter() && ring.contains(member.id()));
     }
 
     private Revision edit(Revision base, AdmissionRequest request, String fingerprint) throws ClusterException {
@@ -91,7 +131,8 @@ record JoinHandler(ManagedNode node, NodeStore store, NodeRuntime host) implemen
                                 request.name(),
                                 addresses,
                                 fingerprint,
-                                host.ring().members()),
+                                host.ring().members(),
+                                request.nodeId()),
                         request.name(),
                         request.kind().isWitness());
             case PREVIEW_REPLACE, REPLACE ->

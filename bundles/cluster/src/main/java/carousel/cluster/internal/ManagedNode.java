@@ -55,6 +55,7 @@ public final class ManagedNode implements AutoCloseable {
     private static final long LOCK_TIMEOUT_SECONDS = 60;
     private static final long STATUS_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    private final NodeStore store;
     private final NodeRuntime host;
     private final NodeIdentity identity;
     private final ChangeParticipant participant;
@@ -76,6 +77,7 @@ public final class ManagedNode implements AutoCloseable {
     private volatile List<String> listenerProblems = List.of();
 
     ManagedNode(NodeStore store, MemberState state, NodeRuntime host) throws ClusterException {
+        this.store = store;
         this.host = host;
         try {
             identity = NodeIdentity.decode(state.local().identity().array());
@@ -259,7 +261,7 @@ public final class ManagedNode implements AutoCloseable {
                 try {
                     addresses.addAll(LocalAddresses.resolve(address));
                 } catch (ClusterException e) {
-                    problems.add(e.reason());
+                    problems.add(e.reason() + " " + store.adviceForClone(current.name(participant.nodeId())));
                 }
             }
         }

@@ -89,8 +89,7 @@ record OsgiNodeRuntime(NodeServices services, NodeStore store) implements NodeRu
 
     @Override
     public Validation validate(ConfigText text, Path keyFile, boolean isForced) throws ClusterException {
-        OtherManagers.check(store, keyFile);
-        OtherManagers.checkHeader(text, "the new file");
+        OtherManagers.checkFiles(store, keyFile);
         return new CandidateCheck(services, store).run(text, keyFile, ring().members(), isForced);
     }
 

@@ -1,13 +1,11 @@
 package carousel.cluster.internal;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import carousel.api.config.ChangeEffect;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.SectionValidator;
+import carousel.api.internal.SectionValidators;
 import carousel.cluster.internal.protocol.Findings;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URL;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,21 +60,12 @@ final class SectionReview {
     /** Runs the validators of a bundle, if it has any. */
     void run(Bundle bundle) {
         BundleWiring wiring = bundle.adapt(BundleWiring.class);
-        URL list = wiring == null ? null : bundle.getEntry("META-INF/services/" + SectionValidator.class.getName());
-        if (list == null) {
+        URL list = wiring == null ? null : bundle.getEntry(SectionValidators.ENTRY);
+        if (wiring == null || list == null) {
             return;
         }
-        try (InputStream in = list.openStream()) {
-            for (String name : new String(in.readAllBytes(), UTF_8)
-                    .lines()
-                    .map(line -> line.replaceFirst("#.*", "").strip())
-                    .filter(line -> !line.isEmpty())
-                    .toList()) {
-                run(bundle.loadClass(name)
-                        .asSubclass(SectionValidator.class)
-                        .getConstructor()
-                        .newInstance());
-            }
+        try {
+            SectionValidators.load(list, wiring.getClassLoader()).forEach(this::run);
         } catch (IOException | ReflectiveOperationException | RuntimeException e) {
             mistakes.add("The bundle " + bundle.getSymbolicName() + " cannot check its sections: " + e);
         }

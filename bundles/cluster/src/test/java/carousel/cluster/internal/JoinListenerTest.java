@@ -150,7 +150,7 @@ public class JoinListenerTest {
     }
 
     @Test
-    void secondOfTwoConcurrentJoinsFailsAndKeepsItsToken() throws Exception {
+    void secondOfTwoConcurrentJoinsWaitsForTheFirst() throws Exception {
         JoinToken first = node.issueToken(LONG);
         JoinToken second = node.issueToken(LONG);
         CountDownLatch isValidating = new CountDownLatch(1);
@@ -162,11 +162,32 @@ public class JoinListenerTest {
         FutureTask<Revision> running = new FutureTask<>(() -> join(first, "b", "127.0.0.2"));
         DaemonThreads.start("join", running);
         isValidating.await();
-        Failures.expect("Another change is in progress", () -> join(second, "c", "127.0.0.3"));
         Failures.expect("already been used", () -> join(first, "c", "127.0.0.3"));
+        FutureTask<Revision> waiting = new FutureTask<>(() -> join(second, "c", "127.0.0.3"));
+        DaemonThreads.start("second join", waiting);
+        assertTrue(NodeServices.poll(
+                LONG,
+                Duration.ofMillis(10),
+                () -> node.tokens().remainingMillis().isEmpty()));
         mayContinue.complete(true);
         assertEquals(List.of(1, 2), running.get().nodeIds());
-        assertEquals(List.of(1, 2, 3), join(second, "c", "127.0.0.3").nodeIds());
+        assertEquals(List.of(1, 2, 3), waiting.get().nodeIds());
+    }
+
+    @Test
+    void nodesGetTheIdsThatTheyRequestInAnyOrder() throws Exception {
+        assertEquals(List.of(1, 7), joinWithId("b", "127.0.0.2", 7).nodeIds());
+        Failures.expect("already belongs to b", () -> joinWithId("c", "127.0.0.3", 7));
+        Failures.expect("expected 1 to 65535", () -> joinWithId("c", "127.0.0.3", -1));
+        assertEquals(List.of(1, 7, 4), joinWithId("c", "127.0.0.3", 4).nodeIds());
+        assertEquals(List.of(1, 7, 4, 8), joinWithId("d", "127.0.0.4", 0).nodeIds());
+    }
+
+    private Revision joinWithId(String name, String address, int id) throws ClusterException {
+        try (JoinClient client = new JoinClient(ADDRESS, port, node.issueToken(LONG), NodeIdentity.generate())) {
+            return client.request(AdmissionRequest.Kind.JOIN, name, List.of(address), "", "tester", false, id)
+                    .granted();
+        }
     }
 
     @Test

@@ -35,7 +35,7 @@ public final class ClusterTarget {
 
     private static final Revision BASE = oneNodeCluster();
     private static final AdmissionRequest JOIN = new AdmissionRequest(
-            AdmissionRequest.Kind.JOIN, Bytes.of("secret"), "node2", "192.0.2.2", "", "root", false);
+            AdmissionRequest.Kind.JOIN, Bytes.of("secret"), "node2", "192.0.2.2", "", "root", false, 0);
 
     private ClusterTarget() {}
 

@@ -13,6 +13,7 @@ import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.ConfigText;
 import carousel.cluster.internal.store.ListedNode;
 import carousel.cluster.internal.store.NodeStore;
+import carousel.cluster.internal.store.OtherManagers;
 import carousel.cluster.internal.store.Revision;
 import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
@@ -47,6 +48,7 @@ final class ChangeCommands {
         line = context.line();
         caller = context.caller();
         node = context.component().node();
+        context.component().requireOwnState();
         node.requireServer();
         edits = context.historyEdits();
         options = new ChangeOptions(line.has("--dry-run"), line.has("--force"), line.has("--overwrite"));
@@ -75,7 +77,7 @@ final class ChangeCommands {
             case "edit" -> edit();
             case "rollback" -> rollBack();
             case "apply" -> {
-                ConfigText text = context.component().store().readText(context.file(operands.get(0)));
+                ConfigText text = context.readText(operands.get(0));
                 yield make(change(base -> edits.apply(base, text, options.isForced(), this::print)));
             }
             default -> throw new IllegalStateException("No code handles the subcommand " + line.subcommand());
@@ -135,6 +137,7 @@ final class ChangeCommands {
                     + " edit a copy of corosync.conf and use \"carousel cluster apply\".");
         }
         Revision opened = node.newest(false, NOTHING_CHANGED);
+        OtherManagers.checkHeader(opened.text(), "corosync.conf");
         byte[] content =
                 NodeStore.localText(opened.text(), edits.keyFile()).bytes().array();
         while (true) {

@@ -1,5 +1,6 @@
 package carousel.cluster.internal.command;
 
+import carousel.cluster.internal.store.ListedNode;
 import carousel.cluster.internal.store.Revision;
 import carousel.text.Printable;
 import carousel.text.command.CommandFailure;
@@ -15,9 +16,9 @@ final class ClusterSyntax {
             Creates a cluster and changes its configuration on all nodes.
 
             Usage:
-              cluster init [--cluster-name NAME] [--tokens COUNT]
+              cluster init [--cluster-name NAME] [--tokens COUNT] [--nodeid ID] [--if-needed] [--json]
                   Create an encrypted one-node cluster on this machine, and print join commands.
-              cluster join ADDRESS TOKEN [--witness] [--replace] [--json]
+              cluster join ADDRESS TOKEN [--witness] [--replace] [--nodeid ID] [--if-needed] [--json]
                   Add this machine to a cluster. With the TOKEN "-", read it from standard input.
               cluster token [--revoke] [--replace] [--json]
                   Print a new join command.
@@ -32,7 +33,8 @@ final class ClusterSyntax {
               cluster rotate-key [--dry-run] [--overwrite] [--yes] [--json]
                   Replace the cluster key.
               cluster apply FILE [--dry-run] [--overwrite] [--yes] [--json]
-                  Make FILE the corosync.conf of all nodes, unless it is a copy of an older version.
+                  Make FILE the corosync.conf of all nodes, unless it is a copy of an older version. A FILE
+                  without a nodelist keeps the cluster's. With "-", read standard input.
               cluster edit [--dry-run] [--overwrite] [--yes] [--json]
                   Edit corosync.conf with $EDITOR, and apply it unless another change came first.
               cluster history [--json]
@@ -66,6 +68,9 @@ final class ClusterSyntax {
             Options:
               --cluster-name NAME       Name the cluster (default: carousel).
               --tokens COUNT            Print this many join commands (default: 2).
+              --nodeid ID               Give this node this id (default: the next one).
+              --if-needed               Succeed if this machine is already such a member, and start its
+                                        service if that is stopped.
               --name NAME               Setup: name this node (default: the host name).
               --address ADDRESSES       Setup: use these addresses, one per link, separated by commas.
               -c, --configuration FILE  Setup: write this corosync.conf, and do not start the service.
@@ -132,6 +137,11 @@ final class ClusterSyntax {
 
     static int port(CommandLine line) throws CommandFailure {
         return (int) line.number("--port", 1, 65_534, Revision.DEFAULT_PORT);
+    }
+
+    /** Returns the requested node id, or 0 if there is none. */
+    static int nodeId(CommandLine line) throws CommandFailure {
+        return line.has("--nodeid") ? (int) line.number("--nodeid", 1, ListedNode.MAX_ID, 1) : 0;
     }
 
     static Duration tokenLifetime(CommandLine line) throws CommandFailure {

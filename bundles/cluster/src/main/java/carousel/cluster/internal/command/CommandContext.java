@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import carousel.cluster.internal.ClusterComponent;
 import carousel.cluster.internal.protocol.ChangeParticipant;
 import carousel.cluster.internal.protocol.HistoryEdits;
+import carousel.cluster.internal.store.Bytes;
 import carousel.cluster.internal.store.ClusterException;
+import carousel.cluster.internal.store.ConfigText;
 import carousel.cluster.internal.store.LocalDisk;
 import carousel.text.command.Caller;
 import carousel.text.command.CallerDirectory;
@@ -15,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -44,6 +47,19 @@ record CommandContext(
         ChangeParticipant participant = component.node().participant();
         return new HistoryEdits(
                 participant.history(), participant.state().local().keyFile());
+    }
+
+    /** Reads a corosync.conf from a file, or from the caller's standard input if the name is "-". */
+    ConfigText readText(String name) throws ClusterException {
+        Object input = variables.apply("tool_input");
+        if (!name.equals("-") || input == null) {
+            return component.store().readText(file(name));
+        }
+        try {
+            return ConfigText.parse(new Bytes(HexFormat.of().parseHex(input.toString())));
+        } catch (IOException | IllegalArgumentException e) {
+            throw new ClusterException("Cannot use standard input: " + e.getMessage() + ".");
+        }
     }
 
     /** Resolves the name of a file, and rejects one that means another file to the node than to its caller. */

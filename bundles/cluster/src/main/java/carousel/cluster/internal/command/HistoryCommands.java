@@ -3,6 +3,7 @@ package carousel.cluster.internal.command;
 import carousel.cluster.internal.ManagedNode;
 import carousel.cluster.internal.preview.RevisionDiff;
 import carousel.cluster.internal.preview.SettingsDiff;
+import carousel.cluster.internal.protocol.Edits;
 import carousel.cluster.internal.store.Backup;
 import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.NodeStore;
@@ -99,7 +100,7 @@ final class HistoryCommands {
     private Side side(String operand) throws ClusterException {
         return operand.matches("[0-9]{1,18}")
                 ? Side.of(context.historyEdits().version(newest, Long.parseLong(operand)))
-                : new Side(operand, newest.with(store.readText(context.file(operand))), true);
+                : new Side(operand, newest.with(Edits.completed(newest, context.readText(operand))), true);
     }
 
     void backup(Backup.@Nullable Modes modes) throws ClusterException {

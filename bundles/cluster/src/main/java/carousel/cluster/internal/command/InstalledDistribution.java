@@ -33,18 +33,24 @@ record InstalledDistribution(Path home, Duration timeout) {
                 && query("systemctl", "show", "--property=ExecStart", UNIT).contains("carousel-node");
     }
 
+    boolean isServiceEnabledAndActive() throws ClusterException {
+        return query("systemctl", "is-enabled", UNIT).equals("enabled")
+                && query("systemctl", "is-active", UNIT).equals("active");
+    }
+
     void stopService() throws ClusterException {
         require("Cannot stop " + UNIT + ".", STOP_TIMEOUT, "systemctl", "stop", UNIT);
     }
 
-    void startService() throws ClusterException {
+    /** Enables the service, and runs {@code verb}, which is start or restart. */
+    void startService(String verb) throws ClusterException {
         String failure = "The configuration is written, but the node did not start. See \"journalctl -u "
                 + "corosync\", then run \"systemctl enable --now corosync\".";
         // Enabling reloads systemd, which takes long.
         if (!query("systemctl", "is-enabled", UNIT).equals("enabled")) {
             require(failure, timeout, "systemctl", "enable", UNIT);
         }
-        require(failure, STOP_TIMEOUT, "systemctl", "restart", UNIT);
+        require(failure, STOP_TIMEOUT, "systemctl", verb, UNIT);
     }
 
     void check(Path file, String nodeName) throws ClusterException {

@@ -110,9 +110,10 @@ public final class SetupProgram {
         }
     }
 
-    private void printJson(Revision revision, int nodeId, List<String> commands) {
+    private void printJson(String result, Revision revision, int nodeId, List<String> commands) {
         if (line.isJson()) {
             System.out.println(new JsonObject()
+                    .with("result", result)
                     .with("cluster", revision.text().clusterName())
                     .with("config_version", revision.text().version())
                     .with("node", revision.name(nodeId))
@@ -126,6 +127,11 @@ public final class SetupProgram {
     }
 
     private void run() throws ClusterException, CommandFailure {
+        MemberState state = line.has("--if-needed") && !store.isSetupUnfinished() ? store.load() : null;
+        if (state != null) {
+            keep(new ExistingMember(store, state));
+            return;
+        }
         checkUnconfigured();
         try {
             Files.createDirectories(store.directory());
@@ -149,15 +155,48 @@ public final class SetupProgram {
         }
     }
 
+    /** Handles a repeated command. It may have been interrupted before it started the service. */
+    private void keep(ExistingMember member) throws ClusterException, CommandFailure {
+        member.check(line, line.subcommand().equals("join") ? readToken() : null, givenAddresses());
+        boolean starts = startsService && !installation.isServiceEnabledAndActive();
+        if (starts) {
+            installation.startService("start");
+        }
+        print("This machine is already " + member.describe() + ". "
+                + (starts ? "Enabled and started corosync.service." : "It is unchanged."));
+        printJson(
+                starts ? "started" : "unchanged",
+                member.state().committed(),
+                member.node().id(),
+                List.of());
+    }
+
+    private JoinToken readToken() throws ClusterException {
+        String text = line.operands().get(1);
+        try {
+            return JoinToken.parse(
+                    text.equals("-")
+                            ? Objects.requireNonNullElse(
+                                    new BufferedReader(new InputStreamReader(System.in, UTF_8)).readLine(), "")
+                            : text);
+        } catch (IOException e) {
+            throw new ClusterException("Cannot read the token from standard input: " + e.getMessage() + ".");
+        }
+    }
+
     private void checkUnconfigured() throws ClusterException {
-        OtherManagers.check(store, NodeStore.keyFile(keyFile));
+        if (Files.exists(store.stateFile())) {
+            OtherManagers.checkFiles(store, NodeStore.keyFile(keyFile));
+        } else {
+            OtherManagers.check(store, NodeStore.keyFile(keyFile));
+        }
         if (line.has("--force") || store.isSetupUnfinished()) {
             return;
         }
         if (Files.exists(store.stateFile())) {
             throw new ClusterException("This machine already belongs to a cluster. Start its node, and see \"carousel "
                     + "cluster status\". To replace its configuration, remove it from that cluster or "
-                    + "use --force.");
+                    + "use --force. With --if-needed, a repeated command succeeds.");
         }
         boolean isReal = Files.exists(store.configuration())
                 && store.currentText().filter(InitialConfiguration::isExample).isEmpty();
@@ -172,22 +211,24 @@ public final class SetupProgram {
         long tokenCount = line.number("--tokens", 0, Tokens.MAX_VALID, 2);
         Duration lifetime = ClusterSyntax.tokenLifetime(line);
         List<String> addresses = line.has("--address") ? givenAddresses() : List.of(LocalAddresses.choose());
+        int nodeId = Math.max(1, ClusterSyntax.nodeId(line));
         ConfigText text = InitialConfiguration.create(
-                line.value("--cluster-name").orElse("carousel"), UUID.randomUUID(), name, addresses);
+                        line.value("--cluster-name").orElse("carousel"), UUID.randomUUID(), name, addresses)
+                .with(ListedNode.PATH, "nodeid", Integer.toString(nodeId));
         Revision revision = Revision.first(
                         NodeStore.localText(text, keyFile),
                         Bytes.random(new SecureRandom(), Revision.KEY_BYTES),
-                        new ClusterMember(1, identity.fingerprint(), ClusterMember.Role.VOTER),
+                        new ClusterMember(nodeId, identity.fingerprint(), ClusterMember.Role.VOTER),
                         ClusterSyntax.port(line))
                 .with(Origin.now(name, user, "init"));
         checkUsable(revision, name, addresses);
-        List<String> notices = write(revision, 1, false);
+        List<String> notices = write(revision, nodeId, false);
         Tokens tokens = new Tokens(store, System::currentTimeMillis);
         List<String> commands = new ArrayList<>();
         while (commands.size() < tokenCount) {
-            commands.add("    " + tokens.issue(identity.fingerprint(), lifetime).command("join", revision, 1));
+            commands.add(tokens.issue(identity.fingerprint(), lifetime).command("join", revision, nodeId));
         }
-        print("Created cluster \"" + text.clusterName() + "\" with node " + name + " (id 1) at "
+        print("Created cluster \"" + text.clusterName() + "\" with node " + name + " (id " + nodeId + ") at "
                 + String.join(", ", addresses) + ".");
         notices.forEach(this::print);
         start(name);
@@ -196,9 +237,10 @@ public final class SetupProgram {
         if (!commands.isEmpty()) {
             print("Run one of these commands on each new machine. Each works once, for "
                     + ClusterSyntax.describe(lifetime) + ":");
-            commands.forEach(this::print);
+            commands.forEach(command -> print("    " + command));
         }
         print("\"carousel cluster token\" prints another join command.");
+        printJson("created", revision, nodeId, commands);
     }
 
     private void restore() throws ClusterException, CommandFailure {
@@ -225,7 +267,7 @@ public final class SetupProgram {
             throw new ClusterException(clockProblem.get() + " If the backup's time is wrong, use --force.");
         }
         clockProblem.ifPresent(problem -> print("Warning: " + problem));
-        if (!hasAddresses(node)) {
+        if (!LocalAddresses.areLocal(node.addresses().values())) {
             throw new ClusterException("This machine does not have the address of " + node.name() + " ("
                     + String.join(", ", node.addresses().values()) + "). Choose another node with --name, or give the"
                     + " new address of every node that has one, as in " + node.name() + "=ADDRESS.");
@@ -269,51 +311,42 @@ public final class SetupProgram {
             commands.forEach(command -> print("    " + command));
             print("\"carousel cluster token --replace\" prints another such command.");
         }
-        printJson(revision, node.id(), commands);
+        printJson("restored", revision, node.id(), commands);
     }
 
-    private static boolean hasAddresses(ListedNode node) {
-        try {
-            for (String address : node.addresses().values()) {
-                LocalAddresses.resolve(address);
-            }
-            return true;
-        } catch (ClusterException e) {
-            return false;
-        }
-    }
-
-    private void join() throws ClusterException, CommandFailure, IOException {
-        String tokenText = line.operands().get(1);
-        if (tokenText.equals("-")) {
-            tokenText = Objects.requireNonNullElse(
-                    new BufferedReader(new InputStreamReader(System.in, UTF_8)).readLine(), "");
-        }
+    private void join() throws ClusterException, CommandFailure {
+        int nodeId = ClusterSyntax.nodeId(line);
         boolean replaces = line.has("--replace");
         boolean isWitness = line.has("--witness");
         Kind previewKind = replaces ? Kind.PREVIEW_REPLACE : isWitness ? Kind.PREVIEW_WITNESS : Kind.PREVIEW;
         Kind kind = replaces ? Kind.REPLACE : isWitness ? Kind.JOIN_WITNESS : Kind.JOIN;
         List<String> addresses = givenAddresses();
         AdmissionReply reply;
-        try (JoinClient client = new JoinClient(
-                line.operands().get(0), ClusterSyntax.port(line), JoinToken.parse(tokenText), identity)) {
+        try (JoinClient client =
+                new JoinClient(line.operands().get(0), ClusterSyntax.port(line), readToken(), identity)) {
             if (addresses.isEmpty() && !replaces) {
                 addresses = List.of(client.localAddress());
             }
-            Revision preview =
-                    client.request(previewKind, name, addresses, "", user).granted();
+            Revision preview = client.request(previewKind, name, addresses, "", user, false, nodeId)
+                    .granted();
             ListedNode listed = ListedNode.named(preview.text(), name);
+            if (nodeId != 0 && nodeId != listed.id()) {
+                throw new ClusterException(listed.name() + " would have the id " + listed.id() + ", not " + nodeId
+                        + (replaces
+                                ? ", because a replacement keeps the id."
+                                : ". Upgrade the member to 0.6.0 first."));
+            }
             if (isWitness && !listed.isWitness()) {
                 throw new ClusterException(listed.name()
                         + " is not a witness, and a replacement keeps the role. Run \"carousel cluster remove "
                         + listed.name() + "\" on a server, and join without --replace.");
             }
-            if (replaces && !hasAddresses(listed)) {
+            if (replaces && !LocalAddresses.areLocal(listed.addresses().values())) {
                 throw new ClusterException(Edits.otherAddress(listed));
             }
             addresses = List.copyOf(listed.addresses().values());
             checkUsable(preview, listed.name(), addresses);
-            reply = client.request(kind, name, addresses, "", user, line.has("--force"));
+            reply = client.request(kind, name, addresses, "", user, line.has("--force"), nodeId);
         }
         Revision revision = reply.granted();
         ListedNode node = ListedNode.named(revision.text(), name);
@@ -335,7 +368,7 @@ public final class SetupProgram {
             print("The node gets its vote when it is in the ring. \"carousel cluster status --wait\" waits for that.");
             ConfiguredVotes.advice(Edits.promote(revision, node.id()).text()).ifPresent(this::print);
         }
-        printJson(revision, node.id(), List.of());
+        printJson("joined", revision, node.id(), List.of());
     }
 
     private List<String> givenAddresses() throws ClusterException {
@@ -425,7 +458,7 @@ public final class SetupProgram {
 
     private void start(String nodeName) throws ClusterException {
         if (startsService) {
-            installation.startService();
+            installation.startService("restart");
             print("Enabled and started corosync.service.");
         } else {
             print("Start the node:\n    " + quoted(installation.program("carousel")) + " node -c "

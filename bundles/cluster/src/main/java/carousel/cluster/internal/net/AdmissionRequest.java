@@ -13,9 +13,17 @@ import java.io.IOException;
  * @param filesDigest for an adoption, the result of {@link Edits#filesDigest} on the node
  * @param user the user who runs the command, for the history
  * @param isForced whether the command has {@code --force}. Release 0.4.0 neither sends nor reads this
+ * @param nodeId the id that a new node requests, or 0 for the next one. Release 0.5.0 neither sends nor reads this
  */
 public record AdmissionRequest(
-        Kind kind, Bytes secret, String name, String addresses, String filesDigest, String user, boolean isForced)
+        Kind kind,
+        Bytes secret,
+        String name,
+        String addresses,
+        String filesDigest,
+        String user,
+        boolean isForced,
+        int nodeId)
         implements ClusterCodec.Writer {
     public static final int MAX_BYTES = 4096;
 
@@ -53,6 +61,7 @@ public record AdmissionRequest(
         out.writeUTF(filesDigest);
         out.writeUTF(user);
         out.writeBoolean(isForced);
+        out.writeInt(nodeId);
     }
 
     public static AdmissionRequest read(DataInputStream in) throws IOException {
@@ -63,6 +72,7 @@ public record AdmissionRequest(
                 in.readUTF(),
                 in.readUTF(),
                 in.readUTF(),
-                in.readBoolean());
+                in.readBoolean(),
+                ClusterCodec.hasExtension(in) ? in.readInt() : 0);
     }
 }

@@ -45,7 +45,7 @@ public final class JoinClient implements AutoCloseable {
     public AdmissionReply request(
             AdmissionRequest.Kind kind, String name, List<String> addresses, String filesDigest, String user)
             throws ClusterException {
-        return request(kind, name, addresses, filesDigest, user, false);
+        return request(kind, name, addresses, filesDigest, user, false, 0);
     }
 
     public AdmissionReply request(
@@ -54,12 +54,20 @@ public final class JoinClient implements AutoCloseable {
             List<String> addresses,
             String filesDigest,
             String user,
-            boolean isForced)
+            boolean isForced,
+            int nodeId)
             throws ClusterException {
         try {
             return connection.exchange(
                     new AdmissionRequest(
-                            kind, token.secret(), name, String.join(",", addresses), filesDigest, user, isForced),
+                            kind,
+                            token.secret(),
+                            name,
+                            String.join(",", addresses),
+                            filesDigest,
+                            user,
+                            isForced,
+                            nodeId),
                     AdmissionReply::read,
                     TIMEOUT);
         } catch (IOException e) {

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 
@@ -31,6 +32,18 @@ public final class LocalAddresses {
             return local;
         } catch (UnknownHostException e) {
             throw new ClusterException("Cannot resolve \"" + address + "\".");
+        }
+    }
+
+    /** Returns whether each literal or host name stands for an address of this machine. */
+    public static boolean areLocal(Collection<String> addresses) {
+        try {
+            for (String address : addresses) {
+                resolve(address);
+            }
+            return true;
+        } catch (ClusterException e) {
+            return false;
         }
     }
 

@@ -23,6 +23,9 @@ public final class ChangeCoordinator {
         Revision apply(Revision base) throws ClusterException;
     }
 
+    public static final String OVERTAKEN =
+            "Another change was in progress and was applied first. This one was not applied; try again.";
+
     private static final String AUTOMATIC = "(automatic)";
     private static final String UNDO = "undo the failed change";
     private static final String FORCE_ADVICE =
@@ -323,8 +326,7 @@ public final class ChangeCoordinator {
                 status, next, !Preflight.hasMajority(status), guard(status.revision(), next, change.options()));
         if (!decided.equals(next)) {
             finish(status, decided);
-            throw new ClusterException(
-                    "Another change was in progress and was applied first. This one was not applied; try again.");
+            throw new ClusterException(OVERTAKEN);
         }
         rollOut(change, decided, output);
     }

@@ -1,12 +1,15 @@
 package carousel.cluster.internal.protocol;
 
 import carousel.cluster.internal.store.ClusterException;
+import carousel.cluster.internal.store.ConfigText;
 import carousel.cluster.internal.store.MemberState;
 import carousel.cluster.internal.store.NodeStore;
+import carousel.cluster.internal.store.OtherManagers;
 import carousel.cluster.internal.store.Revision;
 import carousel.cluster.internal.store.RevisionHistory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -170,9 +173,13 @@ public final class ChangeParticipant {
         if (!state.isInstalled()) {
             commit(committed());
         }
-        List<String> edits = request.options().overwrites() ? List.of() : edits(state, next);
-        if (!edits.isEmpty()) {
+        List<String> edits = edits(state, next);
+        if (!edits.isEmpty() && !request.options().overwrites()) {
             throw new ClusterException(String.join("\n", edits));
+        }
+        Optional<ConfigText> replaced = edits.isEmpty() ? Optional.empty() : store.currentText();
+        if (replaced.isPresent() && !replaced.get().hasHeaderOf(committed().text())) {
+            OtherManagers.checkHeader(replaced.get(), store.configuration().toString());
         }
         String keyFile = state.local().keyFile();
         return host.validate(

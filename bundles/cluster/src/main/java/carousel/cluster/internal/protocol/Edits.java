@@ -29,6 +29,13 @@ public final class Edits {
     public static Revision join(
             Revision base, String name, List<String> addresses, String fingerprint, Set<Integer> ring)
             throws ClusterException {
+        return join(base, name, addresses, fingerprint, ring, 0);
+    }
+
+    /** Adds a node with this id, or with the next one if that is 0. */
+    public static Revision join(
+            Revision base, String name, List<String> addresses, String fingerprint, Set<Integer> ring, int nodeId)
+            throws ClusterException {
         ListedNode.checkName(name);
         List<ListedNode> nodes = ListedNode.all(base.text());
         for (ListedNode node : nodes) {
@@ -38,6 +45,7 @@ public final class Edits {
                             .isPresent();
             if (isUnfinished
                     && node.name().equals(name)
+                    && (nodeId == 0 || nodeId == node.id())
                     && List.copyOf(node.addresses().values()).equals(addresses)) {
                 return base.with(new ClusterMember(node.id(), fingerprint, ClusterMember.Role.JOINING));
             }
@@ -53,7 +61,7 @@ public final class Edits {
                     + addresses.size() + ". For comparison, " + last.name() + " has --address "
                     + String.join(",", last.addresses().values()) + ".");
         }
-        int id = freeNodeId(base);
+        int id = nodeId == 0 ? freeNodeId(base) : unusedNodeId(base, nodeId);
         List<String> content = new ArrayList<>(List.of("name: " + name, "nodeid: " + id));
         Iterator<String> address = addresses.iterator();
         for (int link : last.addresses().keySet()) {
@@ -126,13 +134,29 @@ public final class Edits {
 
     private static int freeNodeId(Revision base) throws ClusterException {
         List<ConfigText.Section> satellites = satellites(base.text());
-        return IntStream.rangeClosed(base.highestNodeId() + 1, 0xffff)
-                .filter(id -> satellites.stream().noneMatch(range -> {
-                    long offset = id - ConfigText.number(range.value("nodeid"), 0);
-                    return offset >= 0 && offset < ConfigText.number(range.value("count"), 1);
-                }))
+        return IntStream.rangeClosed(base.highestNodeId() + 1, ListedNode.MAX_ID)
+                .filter(id -> !isSatellite(id, satellites))
                 .findFirst()
                 .orElseThrow(() -> new ClusterException("No node id above " + base.highestNodeId() + " is free."));
+    }
+
+    private static int unusedNodeId(Revision base, int id) throws ClusterException {
+        if (id < 1 || id > ListedNode.MAX_ID) {
+            throw new ClusterException("The node id is " + id + ", expected 1 to " + ListedNode.MAX_ID + ".");
+        }
+        boolean isListed = base.nodeIds().contains(id);
+        if (isListed || isSatellite(id, satellites(base.text()))) {
+            throw new ClusterException("The node id " + id + " already belongs to "
+                    + (isListed ? base.name(id) : "a satellite") + ". Choose another one with --nodeid.");
+        }
+        return id;
+    }
+
+    private static boolean isSatellite(int id, List<ConfigText.Section> satellites) {
+        return satellites.stream().anyMatch(range -> {
+            long offset = id - ConfigText.number(range.value("nodeid"), 0);
+            return offset >= 0 && offset < ConfigText.number(range.value("count"), 1);
+        });
     }
 
     private static List<ConfigText.Section> satellites(ConfigText text) {
@@ -325,6 +349,16 @@ public final class Edits {
         return isSame ? base : next;
     }
 
+    /** Adds the nodelist and the cluster_uuid if a file omits them, because a template cannot know them. */
+    public static ConfigText completed(Revision base, ConfigText file) {
+        ConfigText text = file.sections("nodelist").isEmpty() ? file.withAppended(base.text(), "nodelist") : file;
+        return base.text()
+                .value("totem", "cluster_uuid")
+                .filter(uuid -> file.value("totem", "cluster_uuid").isEmpty())
+                .map(uuid -> text.with("totem", "cluster_uuid", uuid))
+                .orElse(text);
+    }
+
     /**
      * Creates the first revision of a rebuilt cluster. The other nodes stay in the nodelist, so the first one has no
      * quorum before a majority of them has been {@link #replace replaced}.
@@ -415,7 +449,7 @@ public final class Edits {
         if (nodes.isEmpty()
                 || nodes.stream()
                         .anyMatch(node -> node.id() <= 0
-                                || node.id() > 0xffff
+                                || node.id() > ListedNode.MAX_ID
                                 || node.addresses().isEmpty())) {
             throw new ClusterException(
                     "The file needs a nodelist in which each node has a nodeid from 1 to 65535 and an address.");

@@ -24,8 +24,9 @@ import java.util.function.Predicate;
  */
 public record HistoryEdits(RevisionHistory history, String keyFile) {
     /** Replaces the configuration with a file, unless that is a copy of an older version and the change not forced. */
-    public Revision apply(Revision base, ConfigText file, boolean isForced, Consumer<String> warnings)
+    public Revision apply(Revision base, ConfigText given, boolean isForced, Consumer<String> warnings)
             throws ClusterException {
+        ConfigText file = Edits.completed(base, given);
         Edits.checkVersion(file);
         boolean isOutdated = file.value("totem", "config_version").isPresent()
                 && file.version() < base.text().version()

@@ -219,6 +219,11 @@ public final class ConfigText {
                 .toList();
     }
 
+    /** Returns whether both files begin with the same comments. */
+    public boolean hasHeaderOf(ConfigText other) {
+        return header().equals(other.header());
+    }
+
     /** Returns whether any line contains an ASCII string. */
     public boolean contains(String text) {
         return lines.stream().anyMatch(line -> line.contains(text));
@@ -309,6 +314,17 @@ public final class ConfigText {
                         .flatMap(section -> other.lines.subList(section.first(), section.last() + 1).stream())
                         .map(line -> line.endsWith("\n") ? line : line + "\n")
                         .toList());
+        return new ConfigText(edited);
+    }
+
+    /** Appends the sections with a path from another file. */
+    public ConfigText withAppended(ConfigText other, String path) {
+        List<String> edited = new ArrayList<>(lines);
+        for (Section section : other.sections(path)) {
+            edited.add(other.line(section, "", ""));
+            edited.addAll(other.lines.subList(section.first(), section.last() + 1));
+        }
+        edited.replaceAll(line -> line.endsWith("\n") ? line : line + "\n");
         return new ConfigText(edited);
     }
 

@@ -19,6 +19,7 @@ public record ListedNode(
         int id, String name, SortedMap<Integer, String> addresses, long votes, ConfigText.Section section) {
     public static final String PATH = "nodelist.node";
     public static final int MAX_LINKS = 8;
+    public static final int MAX_ID = 0xffff;
 
     public static List<ListedNode> all(ConfigText text) {
         return text.nodes();

@@ -19,7 +19,17 @@ public final class OtherManagers {
 
     private OtherManagers() {}
 
+    /** Checks the files of a node that is not managed yet. */
     public static void check(NodeStore store, Path keyFile) throws ClusterException {
+        checkFiles(store, keyFile);
+        Optional<ConfigText> text = store.currentText();
+        if (text.isPresent()) {
+            checkHeader(text.get(), store.configuration().toString());
+        }
+    }
+
+    /** Omits the check of the comments, because a tool may have passed its file to {@code cluster apply}. */
+    public static void checkFiles(NodeStore store, Path keyFile) throws ClusterException {
         Path file = store.configuration();
         Path proxmox = file.resolveSibling("../pve").normalize();
         if (Files.exists(proxmox.resolve("corosync.conf")) || Files.exists(proxmox.resolve(".members"))) {
@@ -33,17 +43,13 @@ public final class OtherManagers {
                                 + MANUAL_STEPS);
             }
         }
-        Optional<ConfigText> text = store.currentText();
-        if (text.isPresent()) {
-            checkHeader(text.get(), file.toString());
-        }
     }
 
     public static void checkHeader(ConfigText text, String name) throws ClusterException {
         for (String comment : text.header()) {
             if (MARKER.matcher(comment).find()) {
                 throw new ClusterException("Another tool manages " + name + ", according to its comment \"" + comment
-                        + "\". Make the change with that tool and run \"corosync-cfgtool -R\", or delete the comment.");
+                        + "\". Make the change with that tool, or delete the comment.");
             }
         }
     }
