@@ -147,8 +147,10 @@ final class LocalHealth {
                 await(balancerCalls, deadlineNanos, problems).stream().findFirst();
         balancer.ifPresent(problems::addBalancer);
         await(sourceCalls, deadlineNanos, problems).forEach(list -> list.forEach(problems::addOwn));
-        return new Snapshot(
-                applications.orElse(List.of()), balancer.orElse(BalancerStatus.NONE), maintenance, problems.health());
+        NodeHealth health = isSatellite
+                ? problems.health()
+                : problems.health().withDigests(SectionDigests.of(keys, witnessIds.contains(localId)));
+        return new Snapshot(applications.orElse(List.of()), balancer.orElse(BalancerStatus.NONE), maintenance, health);
     }
 
     /** Hides the standby mode that a node had before it became a witness, because it no longer has an effect. */

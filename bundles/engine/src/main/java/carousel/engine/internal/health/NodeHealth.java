@@ -6,7 +6,9 @@ import carousel.common.wire.Decoder;
 import carousel.common.wire.Encoder;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The part of the list of problems that one node contributes.
@@ -15,20 +17,37 @@ import java.util.List;
  * @param shared the problems of the whole cluster, as this node sees them
  * @param served the virtual addresses that this node can serve
  * @param unserved the virtual addresses that this node should serve but cannot
+ * @param digests the {@link SectionDigests} of the node's configuration. Release 0.5.0 sends none
  */
-record NodeHealth(List<Problem> own, List<Problem> shared, List<String> served, List<String> unserved) {
+record NodeHealth(
+        List<Problem> own,
+        List<Problem> shared,
+        List<String> served,
+        List<String> unserved,
+        Map<String, String> digests) {
     static final int MAX_PROBLEMS = 100;
     static final int MAX_TEXT_LENGTH = 1000;
 
     /** The severities by their number in a message. */
     private static final List<Severity> SEVERITIES = List.of(Severity.CRITICAL, Severity.WARNING, Severity.NOTE);
 
+    NodeHealth(List<Problem> own, List<Problem> shared, List<String> served, List<String> unserved) {
+        this(own, shared, served, unserved, Map.of());
+    }
+
+    NodeHealth withDigests(Map<String, String> others) {
+        return new NodeHealth(own, shared, served, unserved, others);
+    }
+
     /** Writes the most urgent problems, so that the message has a bounded size. */
     void writeTo(Encoder out) {
         out.putList(mostUrgent(own), NodeHealth::write)
                 .putList(mostUrgent(shared), NodeHealth::write)
                 .putList(served, NodeHealth::write)
-                .putList(unserved, NodeHealth::write);
+                .putList(unserved, NodeHealth::write)
+                .putList(
+                        digests.entrySet(),
+                        (digest, part) -> part.putString(digest.getKey()).putString(digest.getValue()));
     }
 
     private static List<Problem> mostUrgent(List<Problem> problems) {
@@ -63,7 +82,15 @@ record NodeHealth(List<Problem> own, List<Problem> shared, List<String> served, 
                 in.getList(NodeHealth::readProblem),
                 in.getList(NodeHealth::readProblem),
                 in.getList(Decoder::getString),
-                in.getList(Decoder::getString));
+                in.getList(Decoder::getString),
+                in.hasRemaining() ? readDigests(in) : Map.of());
+    }
+
+    private static Map<String, String> readDigests(Decoder in) {
+        Map<String, String> digests = new HashMap<>();
+        in.getList(part -> Map.entry(part.getString(), part.getString()))
+                .forEach(digest -> digests.put(digest.getKey(), digest.getValue()));
+        return digests;
     }
 
     private static Problem readProblem(Decoder in) {

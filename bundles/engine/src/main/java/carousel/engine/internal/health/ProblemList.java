@@ -5,6 +5,7 @@ import carousel.api.diagnosis.Problem.Severity;
 import carousel.api.node.NodeNames;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,6 +40,7 @@ final class ProblemList {
         list.addShared();
         list.addUnservedAddresses(missing.isEmpty());
         list.addOwn();
+        list.addDifferentFiles();
         list.addMissing(missing, others.silent());
         return list.problems;
     }
@@ -76,6 +78,12 @@ final class ProblemList {
                 List.copyOf(ids),
                 describe(ids) + ": " + problem.message(),
                 problem.advice())));
+    }
+
+    private void addDifferentFiles() {
+        Map<Integer, Map<String, String>> digests = new HashMap<>();
+        reports.forEach((id, report) -> digests.put(id, report.digests()));
+        problems.addAll(SectionDigests.differences(digests, names));
     }
 
     private void addMissing(List<Integer> missing, Set<Integer> silent) {

@@ -21,6 +21,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -162,5 +164,33 @@ class HealthGroupTest {
             }
             assertEquals(List.of("CRITICAL application_down db"), summary(ask(asker)), "seed " + seed);
         }
+    }
+
+    @Test
+    void namesTheSectionsInWhichFilesDifferButNotTheirOrderOrAWitness() {
+        SortedMap<String, String> first = new TreeMap<>(Map.of(
+                "nodelist.node.0.name", "a",
+                "nodelist.node.1.name", "b",
+                "totem.keyfile", "/a",
+                "sam.application.0.singleton", "yes",
+                "sam.application.0.command", "old"));
+        SortedMap<String, String> second = new TreeMap<>(first);
+        second.putAll(Map.of("nodelist.node.0.name", "b", "nodelist.node.1.name", "a", "totem.keyfile", "/b"));
+        set(1, HEALTHY.withDigests(SectionDigests.of(first, false)));
+        set(2, HEALTHY.withDigests(SectionDigests.of(second, false)));
+        set(3, HEALTHY.withDigests(SectionDigests.of(first.headMap("sam"), true)));
+        HealthGroup asker = start(3);
+        assertEquals(List.of(), ask(asker));
+
+        second.putAll(Map.of("sam.application.0.command", "new", "logging.debug", "on"));
+        set(2, HEALTHY.withDigests(SectionDigests.of(second, false)));
+        assertEquals(
+                List.of(
+                        "NOTE The nodes' corosync.conf differs in the section logging. One version is on a, c. Another is on b.",
+                        "WARNING The nodes' corosync.conf differs in the singletons of the section sam. One version is on a."
+                                + " Another is on b."),
+                ask(asker).stream()
+                        .map(problem -> problem.severity() + " " + problem.message())
+                        .toList());
     }
 }

@@ -4,6 +4,7 @@ import carousel.api.cfg.Cfg;
 import carousel.api.cfg.ReloadResult;
 import carousel.api.cfg.ShutdownMode;
 import carousel.api.config.ConfigurationProblem;
+import carousel.api.config.ConfigurationReader;
 import carousel.api.node.Node;
 import carousel.api.node.NodeNames;
 import carousel.shell.internal.command.Responses;
@@ -13,8 +14,11 @@ import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.apache.felix.service.command.Descriptor;
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
@@ -41,6 +45,16 @@ public final class ControlCommands {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Node node;
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+    volatile @Nullable ConfigurationReader reader;
+
+    private final BundleContext context;
+
+    @Activate
+    public ControlCommands(BundleContext context) {
+        this.context = context;
+    }
+
     private Cfg cfg() throws CommandFailure {
         Cfg service = cfg;
         if (service == null) {
@@ -54,6 +68,9 @@ public final class ControlCommands {
         CommandLine line = CommandLine.parse(Usage.RELOAD, arguments);
         if (line.isHelp()) {
             return Usage.RELOAD;
+        }
+        if (line.has("--strict")) {
+            checkSections();
         }
         ReloadResult result = Responses.await(
                 cfg().reload(),
@@ -74,6 +91,20 @@ public final class ControlCommands {
             lines.add("No changes: the file matches the running configuration.");
         }
         return String.join("\n", lines);
+    }
+
+    private void checkSections() throws CommandFailure, InterruptedException {
+        Node running = node;
+        ConfigurationReader files = reader;
+        if (running == null || files == null) {
+            throw new CommandFailure("The node is starting or stopping. Try again.");
+        }
+        List<String> mistakes = SectionCheck.mistakes(
+                context, files, Responses.await(running.configuration(), Responses.TIMEOUT_SECONDS, TIMEOUT_MESSAGE));
+        if (!mistakes.isEmpty()) {
+            throw new CommandFailure("Nothing was changed: "
+                    + mistakes.stream().map(Printable::of).collect(Collectors.joining("\n")));
+        }
     }
 
     @Descriptor(Usage.KILL)

@@ -263,7 +263,11 @@ public final class Usage {
             Reloads corosync.conf on all nodes, and prints the changes on this node.
 
             Usage:
-              reload
+              reload [--strict]
+
+            Options:
+              --strict  Change nothing if this node's file has a mistake in a section such as sam or maglev.
+                        "systemctl reload corosync" uses this option.
 
             Examples:
               reload""";

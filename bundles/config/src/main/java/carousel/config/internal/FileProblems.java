@@ -1,0 +1,85 @@
+package carousel.config.internal;
+
+import carousel.api.cmap.Icmap;
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.config.ConfigurationException;
+import carousel.api.diagnosis.Problem;
+import carousel.api.diagnosis.Problem.Severity;
+import carousel.api.diagnosis.ProblemSource;
+import carousel.api.node.Node;
+import carousel.api.process.ThreadPools;
+import carousel.config.internal.host.LocalHostSystem;
+import carousel.config.internal.reload.FileDifferences;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+
+/** Reports a corosync.conf that the next start would read differently from what runs. It reads the file on request. */
+@Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = ProblemSource.class, immediate = true)
+public final class FileProblems implements ProblemSource {
+    private static final long DISK_TIMEOUT_MILLIS = 1000;
+
+    private final Node node;
+    private final boolean isEmbedded;
+    private final CompletableFuture<ClusterConfiguration> started;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    private volatile @Nullable Icmap map;
+
+    /** The latest comparison. No other begins while it waits for the disk. Guarded by this. */
+    private CompletableFuture<List<Problem>> comparison = CompletableFuture.completedFuture(List.of());
+
+    private volatile List<Problem> latest = List.of();
+
+    /** @param launcher null in an embedded node, whose file is generated */
+    @Activate
+    public FileProblems(
+            @Reference Node node,
+            @Reference(target = "(carousel.replaced=true)", cardinality = ReferenceCardinality.OPTIONAL) @Nullable
+                    Supplier<?> launcher) {
+        isEmbedded = launcher == null;
+        this.node = node;
+        started = node.configuration();
+    }
+
+    @Override
+    public synchronized CompletionStage<List<Problem>> problems() {
+        if (comparison.isDone() && !isEmbedded) {
+            comparison = started.thenCombineAsync(node.configuration(), this::compare, ThreadPools.shared());
+        }
+        return comparison.copy().completeOnTimeout(latest, DISK_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private List<Problem> compare(ClusterConfiguration first, ClusterConfiguration running) {
+        List<Problem> problems = new ArrayList<>();
+        try {
+            problems.addAll(FileDifferences.of(
+                    first.keys(), running, FileParser.keysOf(running.file(), new LocalHostSystem())));
+        } catch (ConfigurationException e) {
+            // The message of the parser can quote a secret.
+            problems.add(new Problem(
+                    Severity.WARNING,
+                    "file_not_loaded",
+                    "",
+                    "corosync.conf is unreadable or has an error, so the next start will fail.",
+                    "Run \"carousel check\" there."));
+        }
+        Icmap keys = map;
+        if (keys != null && keys.get("runtime.config.cluster_managed") != null) {
+            // A managed node reports an edit of its file itself, with another remedy.
+            problems.removeIf(problem -> problem.kind().equals("file_not_loaded"));
+        }
+        latest = List.copyOf(problems);
+        return latest;
+    }
+}
