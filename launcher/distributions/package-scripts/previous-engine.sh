@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Keeps the engine that a host had before an installation, until the new one has proved that it can run. Neither dpkg nor
-# rpm can undo an installation after the new files are in place. The build copies this file into the packages' scripts.
+# Keeps the engine that a host had before an installation, until the new one has proved that it can run. dpkg cannot undo
+# an installation after the new files are in place. The build copies this file into the Debian package's scripts.
 home=/usr/share/carousel
 previous=/usr/share/carousel-previous
 drop_ins=/usr/lib/systemd/system/corosync.service.d

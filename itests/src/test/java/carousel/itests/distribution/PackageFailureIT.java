@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Makes installations, upgrades and removals fail, and checks that the host keeps a working engine. */
+/** Makes installations, upgrades and removals of the Debian package fail, and checks that the host keeps a working engine. */
 @Soak.Slice12
 @Timeout(600)
 class PackageFailureIT {
@@ -55,44 +55,27 @@ class PackageFailureIT {
 
     /** The unit "client" stands for Pacemaker. While /srv/break exists, only the installed release fails to start. */
     private static final String PREPARATION = """
-            mkdir -p /etc/sysconfig /etc/systemd/system/corosync.service.d
+            mkdir -p /etc/systemd/system/corosync.service.d
             cd /etc/systemd/system
             printf '[Unit]\\nRequires=corosync.service\\nAfter=corosync.service\\n[Service]\\nExecStart=sleep 900\\n' > client.service
             printf '[Service]\\nExecStartPre=sh /srv/before-start\\n' > corosync.service.d/own.conf
             echo '! { [ -e /srv/break ] && systemctl show -p ExecStart corosync | grep -q share/carousel/bin; }' > /srv/before-start
             rm -f /var/lib/man-db/auto-update
             systemctl daemon-reload
+            systemctl disable corosync
             systemctl start client
             """;
 
-    /** The commands of a package manager. They leave out the start-up caches, which take most of the time. */
-    private enum Format {
-        DEB("dpkg --path-exclude=/usr/share/carousel/bin/carousel-archive --install", "dpkg --remove", "/etc/default"),
-        RPM(
-                "rpm --upgrade --nodeps --replacepkgs --excludepath /usr/share/carousel/bin/carousel-archive",
-                "rpm --erase",
-                "/etc/sysconfig");
+    /** It leaves out the start-up caches, which take most of the time. */
+    private static final String INSTALL = "dpkg --path-exclude=/usr/share/carousel/bin/carousel-archive --install ";
 
-        final String install;
-        final String remove;
-        final String environmentFile;
-
-        Format(String install, String remove, String directory) {
-            this.install = install;
-            this.remove = remove + " carousel";
-            environmentFile = directory + "/corosync";
-        }
-
-        String file(String version) {
-            return "/root/carousel-" + version + (this == DEB ? ".deb" : ".rpm");
-        }
-    }
+    private static final String REMOVE = "dpkg --remove carousel";
+    private static final String ENVIRONMENT_FILE = "/etc/default/corosync";
 
     @TempDir
     Path directory;
 
     private BootedHosts hosts;
-    private Format format = Format.DEB;
 
     @AfterEach
     void end() throws Exception {
@@ -108,11 +91,15 @@ class PackageFailureIT {
     }
 
     @Test
-    void rpmKeepsAnEngine() throws Exception {
-        Packages.assumeInstalled("/usr/bin/rpm");
-        format = Format.RPM;
-        boot(new BootedHosts(directory, "BOOTED_HOSTS=alpha=10.77.0.1"), "1.0", "1.1");
-        failAtEveryStep();
+    void needrestartDoesNotRestartTheNode() throws Exception {
+        Packages.assumeInstalled("/usr/sbin/needrestart");
+        boot(new BootedHosts(directory, "BOOTED_HOSTS=alpha=10.77.0.1"), "1.0");
+        shell(install("1.0"));
+        String node = process();
+        shell("cd $(dirname $(readlink /proc/" + node + "/exe))/../lib; cp libjava.so new; mv new libjava.so");
+        String report = shell("needrestart -r a -l 2>&1");
+        assertTrue(report.matches("(?s).*deferred:.*corosync.service.*"), report);
+        assertEquals(node, process());
     }
 
     @Test
@@ -138,7 +125,7 @@ class PackageFailureIT {
         configure(CONFIGURATION + FEATURES.replace("command:", "comand:"));
         assertFails(install("1.0"), "comand");
         shell("systemctl start client");
-        shell(format.remove);
+        shell(REMOVE);
         assertEngine(DAEMON);
         assertNothingIsLeft();
 
@@ -156,17 +143,17 @@ class PackageFailureIT {
         assertTrue(rejected.errors().contains("needs 64-bit Linux"), rejected::toString);
         assertNothingIsLeft();
 
-        shell("echo 'CAROUSEL_OPTS = -Dsite=north -Dos.arch=arm' > " + format.environmentFile);
+        shell("echo 'CAROUSEL_OPTS = -Dsite=north -Dos.arch=arm' > " + ENVIRONMENT_FILE);
         assertFails(install("1.0"), "native code of JNA does not load");
         assertEquals(daemon, process());
         hosts.reboot(HOST);
-        shell("systemctl start client; : > " + format.environmentFile);
+        shell("systemctl start client; : > " + ENVIRONMENT_FILE);
         assertEngine(DAEMON);
 
         assertFailedRestartRestores("1.0", DAEMON);
         // The check must not compete with the running node for this port.
         shell("echo CAROUSEL_OPTS=-agentlib:jdwp=transport=dt_socket,server=y,suspend=n,address=127.0.0.1:8000 > "
-                + format.environmentFile);
+                + ENVIRONMENT_FILE);
         shell(install("1.0"));
         assertEngine(NODE);
 
@@ -185,13 +172,13 @@ class PackageFailureIT {
         node = process();
         configure(
                 CONFIGURATION.replace("version: 2", "version: 2\ninterface {\nlinknumber: 0\nknet_transport: tcp\n}"));
-        ProgramRun refused = run(format.remove);
+        ProgramRun refused = run(REMOVE);
         assertNotEquals(0, refused.status());
         assertTrue(refused.errors().contains("links with the transport tcp"), refused::toString);
         assertEquals(node, process());
 
         configure(CONFIGURATION + FEATURES);
-        String removal = shell(format.remove + " 2>&1");
+        String removal = shell(REMOVE + " 2>&1");
         assertTrue(removal.contains("singleton shop") && removal.contains("floating address 10.77.0.100"), removal);
         assertEngine(DAEMON);
         assertNothingIsLeft();
@@ -233,7 +220,7 @@ class PackageFailureIT {
         Optional<String> reason = hosts.boot();
         assumeTrue(reason.isEmpty(), () -> "skipped: " + reason.orElse(""));
         for (String version : versions) {
-            Packages.buildFull(version, hosts.file(HOST, format.file(version).substring(1)));
+            Packages.buildFull(version, hosts.file(HOST, "root/carousel-" + version + ".deb"));
         }
         configure(CONFIGURATION);
         shell(PREPARATION);
@@ -244,7 +231,7 @@ class PackageFailureIT {
     }
 
     private String install(String version) {
-        return format.install + " " + format.file(version);
+        return INSTALL + "/root/carousel-" + version + ".deb";
     }
 
     private String process() throws Exception {

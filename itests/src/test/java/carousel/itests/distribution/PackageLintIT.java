@@ -60,6 +60,7 @@ class PackageLintIT {
                 digests.contains("Header SHA256 digest: OK") && digests.contains("Payload SHA256 digest: OK"), digests);
         assertEquals("carousel-" + VERSION + "+full-1.noarch\n", rpm("-qp"));
         assertEquals("/etc/carousel/README\n/etc/carousel/jvm.options\n", rpm("-qpc"));
+        assertFalse(rpm("-qpR").contains("glibc"), "the systems have different packages of glibc");
         List<String> files = rpm("-qpl").lines().toList();
         assertTrue(files.containsAll(List.of("/usr/bin/carousel", "/usr/share/carousel")), files::toString);
         assertTrue(files.contains("/usr/share/bash-completion/completions/carousel"), files::toString);

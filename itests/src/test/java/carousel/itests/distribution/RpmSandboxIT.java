@@ -2,6 +2,7 @@ package carousel.itests.distribution;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -119,6 +120,14 @@ class RpmSandboxIT {
             mount -t bpf bpf /sys/fs/bpf
             """;
 
+    /** Adds the restrictions of openSUSE's unit for Corosync to that of Debian. */
+    private static final String RESTRICT_LIKE_SUSE = """
+            for setting in ProtectSystem=full ProtectHome=true PrivateDevices=true ProtectHostname=true ProtectClock=true \\
+                ProtectKernelTunables=true ProtectKernelModules=true ProtectKernelLogs=true ProtectControlGroups=true; do
+                sed -i "/^\\[Service/a $setting" /usr/lib/systemd/system/corosync.service
+            done
+            """;
+
     @TempDir
     Path directory;
 
@@ -147,6 +156,7 @@ class RpmSandboxIT {
     @Test
     void featuresWorkInSandboxAndRemovalRestoresDaemon() throws Exception {
         shell(PREPARATION);
+        shell(RESTRICT_LIKE_SUSE);
         hosts.write(HOST, "srv/application", APPLICATION);
         hosts.write(HOST, "etc/corosync/corosync.conf", CONFIGURATION + FEATURES);
         install(FULL, "1.0");
@@ -171,27 +181,55 @@ class RpmSandboxIT {
         awaitOutput("pgrep -c -u www-data", "^0");
 
         hosts.write(HOST, "etc/corosync/corosync.conf", CONFIGURATION);
+        String node = shell("pidof corosync");
         shell("rpm --erase carousel");
+        assertEquals(node, shell("pidof corosync"));
+        // Only Carousel's unit exempts this command from ProtectSystem.
+        shell("rm /etc/systemd/system/corosync.service.d/own.conf; systemctl daemon-reload");
+        shell("systemctl restart corosync");
         assertEquals("/usr/sbin/corosync\n", shell("readlink /proc/$(pidof corosync)/exe"));
-        assertEquals("no\n", shell("systemctl show -P ProtectSystem corosync"));
+        assertEquals("no\n", shell("systemctl show -P LockPersonality corosync"));
         assertTrue(shell("cat /srv/watchdog").endsWith("V"), "the node stopped cleanly");
         assertFalse(Files.exists(hosts.file(HOST, "usr/share/carousel")));
     }
 
     @Test
     @Soak.Slice5
-    void replacesRunningDaemonAndKeepsSettingsInUpgrade() throws Exception {
+    void runningEngineKeepsWorkingUntilItIsRestarted() throws Exception {
         shell("systemctl start corosync");
+        String daemon = shell("pidof corosync");
         install(Packages.withJarVersion(FULL, "0.0.1", directory.resolve("older")), "1.0");
-        awaitOutput("carousel status", "OPERATIONAL");
-        shell("echo -Dmine=kept >> /etc/carousel/jvm.options");
+        assertEquals(daemon, shell("pidof corosync"));
+        shell("systemctl restart corosync; echo -Dmine=kept >> /etc/carousel/jvm.options");
+        String node = shell("pidof corosync");
         install(FULL, "1.1");
-        awaitOutput("ps -ww -o args -C corosync", "-Dmine=kept.*classes.jsa");
         assertEquals("carousel-1.1+full-1.noarch\n", shell("rpm --query carousel"));
+        awaitOutput("carousel cluster status", "needs a restart, because Carousel was updated");
 
-        // rpm has deleted the older jars after the caches were made.
-        shell("systemctl restart corosync");
-        awaitOutput("ps -ww -o args -C corosync", "classes.jsa.*shared-jar.*bundle-cache");
+        // These sections need bundles that the node has not started yet, and whose jars are gone.
+        String services = """
+                sam {
+                    application {
+                        name: shop
+                        command: sleep 600
+                    }
+                }
+                maglev {
+                    floating.shop.addr: 10.77.0.100
+                }
+                """;
+        hosts.write(HOST, "etc/corosync/corosync.conf", CONFIGURATION + services.replace("10.77.0.100", "none"));
+        assertNotEquals(0, hosts.run(HOST, "systemctl", "reload", "corosync").status());
+        hosts.write(HOST, "etc/corosync/corosync.conf", CONFIGURATION + services);
+        shell("systemctl reload corosync");
+        awaitOutput("pgrep -a sleep", "sleep 600");
+        awaitOutput("ip address", "10.77.0.100");
+        assertEquals(node, shell("pidof corosync"));
+
+        shell("systemctl stop corosync");
+        assertEquals("success\n", shell("systemctl show -P Result corosync"));
+        shell("systemctl start corosync");
+        awaitOutput("ps -ww -o args -C corosync", "-Dmine=kept.*classes.jsa.*shared-jar.*bundle-cache");
     }
 
     private void install(Path distribution, String version) throws Exception {

@@ -32,6 +32,8 @@ final class DebianPackage {
     void write(String name, String version, Instant time, Path target) throws IOException {
         String packageVersion = PackageLayout.version(name, version);
         FileTree files = PackageLayout.of(distribution, name, packaging.resolveSibling(""), "/etc/default/corosync");
+        PackageLayout.addPackageScripts(files, packaging.resolveSibling(""));
+        files.file("etc/needrestart/conf.d/carousel.conf", read("needrestart"));
         files.file("etc/logrotate.d/carousel", read("logrotate"));
         files.file("usr/share/lintian/overrides/carousel", read("lintian-overrides"));
         files.file(PackageLayout.DOCUMENTS + "/copyright", read("copyright"));

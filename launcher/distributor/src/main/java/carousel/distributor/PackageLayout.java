@@ -58,7 +58,6 @@ final class PackageLayout {
         }
         layout.files.copy(distribution.resolve("doc"), DOCUMENTS);
         layout.addScripts(packaging.resolve("debian/carousel.8"));
-        layout.addPackageScripts(packaging.resolve(PACKAGE_SCRIPTS));
         layout.addSettings();
         layout.addService(environmentFile);
         return layout.files;
@@ -88,8 +87,9 @@ final class PackageLayout {
         return text.toString();
     }
 
-    private void addPackageScripts(Path directory) throws IOException {
-        for (Path script : list(directory)) {
+    /** Adds the scripts with which the Debian package changes the engine of the service. */
+    static void addPackageScripts(FileTree files, Path packaging) throws IOException {
+        for (Path script : list(packaging.resolve(PACKAGE_SCRIPTS))) {
             files.file(
                     HOME + "/" + PACKAGE_SCRIPTS + "/" + fileName(script),
                     Files.readAllBytes(script),
@@ -140,6 +140,7 @@ final class PackageLayout {
                         .replace(
                                 "/opt/carousel/bin/carousel-node",
                                 "/" + HOME + "/bin/carousel-node --etc " + SETTINGS + " --deploy " + DEPLOYED)
+                        .replace("/opt/carousel/", "/" + HOME + "/")
                 + "\n";
         files.file(UNITS + "/corosync.service.d/carousel.conf", dropIn);
         files.file(UNITS + "/" + SANDBOX, Files.readString(distribution.resolve("systemd/" + SANDBOX)));

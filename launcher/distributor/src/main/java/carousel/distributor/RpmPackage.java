@@ -28,7 +28,7 @@ import org.eclipse.packager.rpm.deps.Dependencies;
 import org.eclipse.packager.rpm.deps.RpmDependencyFlags;
 import org.eclipse.packager.rpm.header.Header;
 
-/** Packages a distribution as an RPM, with the paths and package names of Fedora and RHEL. The output is reproducible. */
+/** Packages a distribution as an RPM, for Fedora, the RHEL family and SUSE. The output is reproducible. */
 final class RpmPackage {
     private static final String LICENCES = "usr/share/licenses/carousel";
 
@@ -36,10 +36,6 @@ final class RpmPackage {
     private static final int CHANGELOG_TIME = 1080;
     private static final int CHANGELOG_NAME = 1081;
     private static final int CHANGELOG_TEXT = 1082;
-    private static final int POST_INSTALLATION_FLAGS = 5021;
-
-    /** Without this flag of rpmscript.h, rpm only warns about a failed %post script, and exits with 0. */
-    private static final int SCRIPT_IS_CRITICAL = 1 << 2;
 
     private final Path distribution;
     private final Path packaging;
@@ -70,12 +66,10 @@ final class RpmPackage {
             addDependencies(builder);
             addFiles(builder.newContext(), files, time);
             builder.setPreInstallationScript(script("pre"));
-            builder.setPostInstallationScript(script("post"));
             builder.setPostTransactionScript(script("posttrans"));
             builder.setPreRemoveScript(script("preun"));
             builder.setPostRemoveScript(script("postun"));
             builder.setHeaderCustomizer(header -> {
-                header.putInt(POST_INSTALLATION_FLAGS, SCRIPT_IS_CRITICAL);
                 addChangelog(header, rpmVersion, time);
                 makeReproducible(header, time);
             });
@@ -101,10 +95,11 @@ final class RpmPackage {
         builder.addRequirement("(jre-17-headless or jre-21-headless or jre-25-headless or jre-headless >= 1:17)", "");
         builder.addRequirement("rpmlib(RichDependencies)", "4.12.0-1", LESS, EQUAL, RPMLIB);
         // The scripts and the supervisor use these tools, which a minimal installation may lack.
-        for (String tools : List.of("diffutils", "findutils", "grep", "sed", "util-linux")) {
+        for (String tools : List.of("bash", "diffutils", "findutils", "grep", "sed", "util-linux")) {
             builder.addRequirement(tools, "");
         }
-        for (String tools : List.of("coreutils", "glibc-common", "sed")) {
+        // The systems have getconf in different packages.
+        for (String tools : List.of("coreutils", "/usr/bin/getconf")) {
             builder.addRequirement(tools, "", SCRIPT_PRE);
         }
         builder.addRecommends("iproute", "");

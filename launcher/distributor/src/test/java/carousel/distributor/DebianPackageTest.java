@@ -109,7 +109,7 @@ class DebianPackageTest {
         assertEquals("644 -Xmx1m\n", content.get("data/etc/carousel/jvm.options"));
         assertEquals("644 see /usr/share/carousel/defaults/jvm.options\n", content.get("data/etc/carousel/README"));
         assertEquals(
-                "644 /etc/carousel/README\n/etc/carousel/jvm.options\n/etc/logrotate.d/carousel\n",
+                "644 /etc/carousel/README\n/etc/carousel/jvm.options\n/etc/logrotate.d/carousel\n/etc/needrestart/conf.d/carousel.conf\n",
                 content.get("control/conffiles"));
         String sums = content.getOrDefault("control/md5sums", "");
         assertTrue(sums.contains("  usr/share/carousel/lib/a.jar\n"), sums);
