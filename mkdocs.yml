@@ -56,6 +56,7 @@ nav:
       - operating/migration.md
       - operating/nodes.md
       - operating/configuration.md
+      - operating/automation.md
       - operating/guarantees.md
       - operating/quorum.md
       - operating/failure-detection.md

@@ -2,6 +2,7 @@
 # Writes a release into a directory for a static web server. Part of ./carousel.
 
 APT_ARCHITECTURES='amd64 arm64'
+RELEASE_PACKAGES='apt-utils createrepo-c rpm gpg gpg-agent mkdocs mkdocs-material'
 
 help_release() {
     cat << 'END'
@@ -10,6 +11,8 @@ Builds this version, and writes a directory that any static web server can serve
 
   index.html   the commands for users, with your address
   apt/         a signed apt repository with the distribution full
+  rpm/         a signed dnf repository with the distribution full
+  ansible/     the Ansible role
   maven/       a Maven repository with all bundles, the launcher, the libraries, the Maven plugin and the BOM
   osgi/        all bundles and their dependencies as an OSGi repository, for bnd
   downloads/   the archives of full and satellite, their SBOMs, the executable jar, the RPM, and signed checksums
@@ -20,16 +23,17 @@ Builds this version, and writes a directory that any static web server can serve
   --package FILE  also put this Debian package of an earlier release into the apt repository
 
 If DIRECTORY has earlier releases, they stay available for rollbacks. A failed run leaves it unchanged.
-Needs apt-ftparchive, gpg and MkDocs (Debian: apt-get install apt-utils gpg gpg-agent mkdocs mkdocs-material).
+Needs apt-ftparchive, createrepo_c, rpmsign, gpg and MkDocs
+(Debian: apt-get install apt-utils createrepo-c rpm gpg gpg-agent mkdocs mkdocs-material).
 Exit status: 0 success, 1 failure, 2 usage error, 127 a program is missing.
 END
 }
 
 release() {
     read_release_options "$@"
-    for program in apt-ftparchive dpkg-deb gpg mkdocs; do
+    for program in apt-ftparchive dpkg-deb createrepo_c rpmsign gpg mkdocs; do
         command -v "$program" > /dev/null ||
-            fail 127 "$program was not found (Debian: apt-get install apt-utils gpg gpg-agent mkdocs mkdocs-material)."
+            fail 127 "$program was not found (Debian: apt-get install $RELEASE_PACKAGES)."
     done
     find_signing_key
     maven_version=$(sed -n 's/^  <version>\(.*\)<\/version>$/\1/p' "$root/pom.xml")
@@ -39,6 +43,7 @@ release() {
     cp -R "$root/target/manual" "$staging/manual"
     write_downloads
     write_apt_repository
+    write_dnf_repository
     write_maven_repository
     write_osgi_repository
     sed -e "s|@URL@|$base_url|g" -e "s|@VERSION@|$own_version|g" -e "s|@MAVEN_VERSION@|$maven_version|g" \
@@ -148,6 +153,9 @@ write_downloads() {
         fail 1 "the distributions have the versions $satellite_version and $own_version. Commit your changes first."
     cp "$output.tar.gz" "$output.cdx.json" "$output.jar" "$output.rpm" "$downloads"
     add_to_pool "$output.deb"
+    tar -C "$root/cnf/release/ansible" --sort=name --owner=0 --group=0 --numeric-owner --mtime=@0 -c carousel |
+        gzip --no-name > "$downloads/carousel-ansible-role.tar.gz"
+    install -D -m 644 "$downloads/carousel-ansible-role.tar.gz" "$staging/ansible/carousel.tar.gz"
     (cd "$downloads" && sha256sum carousel-* > SHA256SUMS)
     sign --detach-sign "$downloads/SHA256SUMS"
 }
@@ -176,6 +184,21 @@ write_apt_repository() (
         printf '%s\n' 'Types: deb' "URIs: $base_url/apt" 'Suites: stable' 'Components: main' 'Signed-By:'
         sed -e 's/^$/./' -e 's/^/ /' ../signing-key.asc
     } > carousel.sources
+)
+
+# The RPM in downloads stays unsigned, so that it is reproducible.
+write_dnf_repository() (
+    mkdir -p "$staging/rpm/packages"
+    package=packages/$(basename -- "$output.rpm")
+    cp "$output.rpm" "$staging/rpm/$package"
+    cd "$staging/rpm" || exit 1
+    rpmsign --define "__gpg $(command -v gpg)" --define "_gpg_name $fingerprint" --define '_gpg_digest_algo sha256' \
+        --addsign "$package" > /dev/null
+    rm -rf repodata
+    createrepo_c --quiet --no-database .
+    sign --detach-sign repodata/repomd.xml
+    printf '%s\n' '[carousel]' 'name=Carousel' "baseurl=$base_url/rpm" 'gpgcheck=1' 'repo_gpgcheck=1' \
+        "gpgkey=$base_url/signing-key.asc" > carousel.repo
 )
 
 # The BOM says which libraries are meant for users. Maven adds their parents and dependencies. The distribution minimal

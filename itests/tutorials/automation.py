@@ -1,0 +1,95 @@
+"""Runs the Ansible role with the files of docs/operating/automation.md, and checks what that page promises."""
+
+import re
+import shutil
+from pathlib import Path
+
+from machines import ADDRESSES, PREPARE_SSH, SERVICE_ADDRESS, SKIP_CACHES, Machines
+from page import Commands, Step
+from release import URL, with_url
+from shell import Shell, expect
+
+PLAY = "ansible-playbook -i hosts.ini"
+OPEN_PORTS = "ufw allow from 192.0.2.0/24"
+UUID = "grep cluster_uuid /etc/corosync/corosync.conf"
+SETTINGS = """
+ssh-keygen -q -t ed25519 -N '' -f key
+printf '%s\\n' '[defaults]' 'private_key_file = key' 'host_key_checking = no' 'interpreter_python = /usr/bin/python3' \\
+    '[ssh_connection]' 'pipelining = yes' 'ssh_args = -o UserKnownHostsFile=/dev/null' > ansible.cfg
+cat key.pub
+"""
+
+# Makes apt regard the package in the repository as an upgrade.
+LOWER_VERSION = r"sed -i '/^Package: carousel$/,/^$/s/^Version: .*/Version: 0.5.99/' /var/lib/dpkg/status"
+ERASE = "systemctl stop corosync; dpkg --purge carousel; rm -rf /etc/corosync/* /var/lib/corosync/*"
+
+
+def changed_hosts(output: str) -> set[str]:
+    return set(re.findall(r"^(node\d) +: ok=\d+ +changed=[1-9]", output, re.MULTILINE))
+
+
+def on_all(machines: Machines, command: str) -> list[str]:
+    return [shell.run(command).strip() for shell in machines.running()]
+
+
+def expect_service(machines: Machines, address: str) -> None:
+    for shell in machines.running():
+        shell.await_output(f"curl -sm 2 http://{address}:8080/", lambda page: "README.md" in page, "a directory")
+
+
+def check_changes(machines: Machines, control: Shell) -> None:
+    expect(not changed_hosts(output := control.run(f"{PLAY} cluster.yml")), f"a second run changes something: {output}")
+    before = on_all(machines, "cat /etc/corosync/corosync.conf")
+    control.run(f"sed -i s/{SERVICE_ADDRESS}/192.0.2.101/ cluster.yml")
+    expect(bool(changed_hosts(control.run(f"{PLAY} cluster.yml --check"))), "check mode predicts no change")
+    expect(on_all(machines, "cat /etc/corosync/corosync.conf") == before, "check mode has changed the configuration")
+
+
+def check_reinstallation(machines: Machines, control: Shell) -> None:
+    """The run that brings the first host back also applies the new address."""
+    uuids = on_all(machines, UUID)
+    first = machines.shells["node1"]
+    first.run(ERASE)
+    machines.perform_on(machines.running()[1:], Commands("", "systemctl stop ssh"))
+    refused = control.attempt(f"{PLAY} cluster.yml --limit node1")
+    expect(refused.returncode != 0 and "a cluster may exist" in refused.stdout, f"no refusal: {refused.stdout}")
+    machines.perform_on(machines.running()[1:], Commands("", "systemctl start ssh"))
+    control.run(f"{PLAY} cluster.yml")
+    expect(on_all(machines, UUID) == uuids, "the first host has founded another cluster")
+    expect_service(machines, "192.0.2.101")
+
+
+def check_upgrades(machines: Machines, control: Shell) -> None:
+    on_all(machines, LOWER_VERSION)
+    before = on_all(machines, "pidof corosync")
+    # The next start of node2 succeeds, but leaves it without its load balancer.
+    stop_bundle = "carousel bundle:stop carousel.service.maglev"
+    unit = "/etc/systemd/system/corosync.service.d/fault.conf"
+    second = machines.shells["node2"]
+    second.run(f"mkdir -p $(dirname {unit}); printf '[Service]\\nExecStartPost={stop_bundle}\\n' > {unit}")
+    stopped = control.attempt(f"{PLAY} upgrade.yml -e carousel_health_timeout_seconds=20")
+    restarted = [old != new for old, new in zip(before, on_all(machines, "pidof corosync"), strict=True)]
+    expect(stopped.returncode != 0 and restarted == [True, True, False], f"restarted: {restarted}\n{stopped.stdout}")
+    second.run(f"rm {unit}; systemctl daemon-reload; systemctl restart corosync")
+    expect(changed_hosts(output := control.run(f"{PLAY} upgrade.yml")) == {"node3"}, output)
+    expect_service(machines, "192.0.2.101")
+
+
+def run_role(machines: Machines, steps: list[Step]) -> None:
+    directory: Path = machines.roots["node1"].parent.with_name("control")
+    directory.mkdir()
+    expect(shutil.which("ansible-lint") is not None, "ansible-lint is missing")
+    enter = ["ip", "netns", "exec", machines.switch(), "env", f"HOME={directory}", "LC_ALL=C.UTF-8", "no_proxy=*"]
+    control = Shell("control", enter, str(directory))
+    key = control.run(SETTINGS)
+    for shell in machines.running():
+        shell.run(f"{SKIP_CACHES}; {OPEN_PORTS}; {PREPARE_SSH}", key)
+    for step in steps:
+        control.perform(with_url(step, URL))
+    control.run("ansible-lint --offline --profile production roles/carousel cluster.yml upgrade.yml")
+    ids = on_all(machines, "corosync-quorumtool -s | sed -n 's/^Node ID: *//p'")
+    expect(ids == [name[-1] for name in ADDRESSES], f"the nodes have the ids {ids}")
+    expect_service(machines, SERVICE_ADDRESS)
+    check_changes(machines, control)
+    check_reinstallation(machines, control)
+    check_upgrades(machines, control)
