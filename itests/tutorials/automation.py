@@ -14,7 +14,8 @@ OPEN_PORTS = "ufw allow from 192.0.2.0/24"
 UUID = "grep cluster_uuid /etc/corosync/corosync.conf"
 SETTINGS = """
 ssh-keygen -q -t ed25519 -N '' -f key
-printf '%s\\n' '[defaults]' 'private_key_file = key' 'host_key_checking = no' 'interpreter_python = /usr/bin/python3' \\
+printf '%s\\n' '[defaults]' 'private_key_file = key' 'host_key_checking = no' 'remote_user = root' \\
+    'interpreter_python = /usr/bin/python3' \\
     '[ssh_connection]' 'pipelining = yes' 'ssh_args = -o UserKnownHostsFile=/dev/null' > ansible.cfg
 cat key.pub
 """
@@ -81,6 +82,7 @@ def run_role(machines: Machines, steps: list[Step]) -> None:
     expect(shutil.which("ansible-lint") is not None, "ansible-lint is missing")
     enter = ["ip", "netns", "exec", machines.switch(), "env", f"HOME={directory}", "LC_ALL=C.UTF-8", "no_proxy=*"]
     control = Shell("control", enter, str(directory))
+    control.run("ip link set lo up")  # for the web server in the same network
     key = control.run(SETTINGS)
     for shell in machines.running():
         shell.run(f"{SKIP_CACHES}; {OPEN_PORTS}; {PREPARE_SSH}", key)

@@ -1,11 +1,11 @@
 ---
+# With run_once, an unreachable host would end the play despite ignore_unreachable.
 - name: Look for members among all hosts
   ansible.builtin.stat:
     path: /etc/corosync/carousel-cluster/state
     get_checksum: false
   delegate_to: "{{ item }}"
   loop: "{{ carousel_hosts }}"
-  run_once: true # noqa: run-once[task]
   ignore_unreachable: true
   register: carousel_states
 
