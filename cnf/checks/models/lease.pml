@@ -602,45 +602,85 @@ init {
             slowRate = SETTING("REAL_RATES") ? 9 : 1; fastRate = SETTING("REAL_RATES") ? 11 : 2;
             suspending = SETTING("SUSPENDING"); pausing = SETTING("PAUSING"); outside = SETTING("OUTSIDE");
             shortNodes = SETTING("SHORT"); shortening = SETTING("SHORTENING");
+            /* O-1: A node makes a promise to a node outside its last committed ring. */
             noMemberCheck = WITHOUT("promise-to-members");
+            /* O-1: A shorter promise replaces a longer one. */
             noLatestEnd = WITHOUT("latest-end");
+            /* O-1: A node forgets a promise when it commits an inquorate ring without the holder. */
             noPromiseKept = WITHOUT("promise-outlives-ring");
+            /* O-2: A node accepts a promise although its installed ring is older than since. */
             noSince = WITHOUT("accept-checks-since");
+            /* O-2: A node accepts a promise although its installed ring is newer than current. */
             noCurrent = WITHOUT("accept-checks-current");
+            /* O-2: A node counts from the arrival of the pong. */
             noSendTime = WITHOUT("count-from-ping");
+            /* O-2: A node counts the whole promised time. */
             noMargin = WITHOUT("drift-margin");
+            /* O-3: One promise suffices for a lease. */
             noLeaseQuorum = WITHOUT("lease-needs-quorum");
+            /* O-3: A lease suffices, even if the view has no quorum. */
             noViewQuorum = WITHOUT("view-needs-quorum");
+            /* O-3: Only a timer ends the lease. */
             noClockAtQuery = WITHOUT("clock-at-query");
+            /* O-3: A lease that was acquired after a gap covers an older view. */
             noFirstRing = WITHOUT("first-ring-sequence");
+            /* O-4: A node commits regardless of its promises. */
             noGate = WITHOUT("gate");
+            /* O-4: Only the representative checks its promises. */
             noForwardGate = WITHOUT("gate-at-every-member");
+            /* O-4: A ring forms although a member abandoned it before the last member committed it. */
             noSecondRotation = WITHOUT("second-rotation");
+            /* O-5: A node does not wait after its start. */
             noWait = WITHOUT("restart-wait");
+            /* O-5: A restart loses the ring sequence number. */
             noStoredSequence = WITHOUT("stored-sequence");
+            /* O-5: One settled candidate, which is past its own wait, lifts the wait. */
             noSettledQuorum = WITHOUT("settled-quorum");
+            /* O-5: Settled nodes outside the ring count. */
             noSettledCandidates = WITHOUT("settled-candidates");
+            /* O-5: The waiting node counts its own votes. */
             noSettledOthers = WITHOUT("settled-excludes-self");
+            /* O-5: The response to a ping of the previous process counts. */
             noFreshPong = WITHOUT("settled-after-start");
+            /* O-6: A node keeps its promises when it sends a leave message. */
             noLeaveDiscard = WITHOUT("discard-before-leave");
+            /* O-6: A node accepts promises after its leave message. */
             noLeaveStop = WITHOUT("leave-stops-accepting");
+            /* O-6: It accepts them again after installing the ring that the leave message names. */
             noNewerRing = WITHOUT("leave-until-newer-ring");
+            /* O-6: A node honours a leave message from an earlier ring. */
             noLeaveSequence = WITHOUT("leave-sequence");
+            /* O-6: A node keeps its promises when it publishes a ring without a quorum. */
             noNoteDiscard = WITHOUT("discard-before-note");
+            /* O-6: A node honours a note from an earlier ring. */
             noNoteSequence = WITHOUT("note-sequence");
+            /* O-6: A node honours a note from the ring that it shares with the sender. */
             noStrictNote = WITHOUT("note-strictly-newer");
+            /* O-2: A node counts 90 %, which allows only for its own clock. */
             noSecondClock = WITHOUT("margin-for-both-clocks");
+            /* O-12: A node keeps its promises after a suspend. */
             noSuspendDiscard = WITHOUT("suspend-ends-lease");
+            /* O-12: A node accepts the response to a ping from before a suspend. */
             noSuspendPongs = WITHOUT("suspend-drops-pongs");
+            /* O-11: Any promise continues a lease after a gap. */
             noContinuity = WITHOUT("renewal-covers-gap");
+            /* O-13: A node keeps its lease when a pong names a newer ring without it. */
             noLeftOut = WITHOUT("left-out-ends-lease");
+            /* O-15: A promise from outside the ring does not delay a commit. */
             noOutsideGate = WITHOUT("outside-gate");
+            /* O-15: Such a promise also starts a lease. */
             noOutsideExtension = WITHOUT("outside-only-extends");
+            /* O-15: A release that is older than the end of its range ends it. */
             noOutsideRelease = WITHOUT("outside-release-sequence");
+            /* O-5: A release lifts the wait although this process has had no ring with its sender. */
             noOwnRelease = WITHOUT("release-after-restart");
+            /* O-14: A node counts its own lease time instead of a shorter promise. */
             noPromisedTime = WITHOUT("count-promised-time");
+            /* O-14: A node holds a longer lease than a peer with shorter times expects. */
             noShortestLease = WITHOUT("lease-of-shortest");
+            /* O-14: A node with the longer times does not wait after such a peer's restart. */
             noPeerWait = WITHOUT("wait-for-shorter-peer");
+            /* O-14: Two nodes shorten their times within one promise. No rule prevents that. */
             noSingleChange = WITHOUT("one-change-at-a-time");
             seekRenewal = GOAL("renewal");
             seekStaleQuorum = GOAL("stale-quorum");
