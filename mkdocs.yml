@@ -137,6 +137,7 @@ nav:
           - protocol/host-failures.md
           - protocol/supervision.md
           - protocol/singletons.md
+          - protocol/reservations.md
           - protocol/floating-addresses.md
           - protocol/load-balancer.md
           - protocol/console.md

@@ -71,6 +71,11 @@ send() {
     kill -s "$1" -- "-$2" || kill -s "$1" "$2"
 }
 
+# The successor must find the reservations, because only taking them spares it the wait for the watchdog.
+keep_reservations() {
+    [ -z "$record" ] || [ ! -e "$record.earlier" ] || true > "$record.earlier"
+}
+
 new_permit() {
     token=$1 warning=$2
     phase=valid # then "ended", then "killed"
@@ -102,6 +107,7 @@ check_lease() {
     if [ $phase = valid ] && [ "$now" -ge "$lease_end" ]; then
         phase=ended
         echo "$token"
+        keep_reservations
         [ "$group" = 0 ] || warn "$group"
     fi
     if [ $phase = ended ] && [ "$now" -ge "$kill_time" ]; then
@@ -179,6 +185,7 @@ while read -r word value extra; do
 done 2> /dev/null
 trap - EXIT
 if [ "$word" != end ]; then
+    keep_reservations
     end_all
     [ -z "$releasing" ] || wait "$releasing"
 fi 2> /dev/null

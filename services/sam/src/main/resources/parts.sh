@@ -1,8 +1,8 @@
 #!/bin/sh
 # Functions that stop the systemd units of an application. unit.sh and the guard read this file, and mounts.sh.
 # The caller sets "record" to DIRECTORY/NAME, where NAME is the application's. The files in that directory are:
-#   NAME.parts      a line "KIND UNIT" for each part, in the order of their stop. KIND is service, container, oneshot
-#                   or mount. The file exists from before the first start until all parts are released
+#   NAME.parts      a line "KIND UNIT" for each part, in the order of their stop. KIND is service, container, oneshot,
+#                   mount or reservation. The file exists from before the first start until all parts are released
 #   NAME.lock       held exclusively while an instance runs, and shared while the parts are released without one
 #   UNIT.env        the fencing token. The unit's drop-in allows a start only while this file exists
 #   UNIT.stopping   forbids a start, while the unit's stop commands can still read the token
@@ -151,7 +151,7 @@ END
         rm -f "${record%/*}/$unit.env"
         clear_marks
     done
-    rm -f "$record.devices" "$record.parts"
+    rm -f "$record.devices" "$record.reserved" "$record.parts"
 }
 
 # Releases the parts for the guard, however long that takes. It gives way to a newer instance, which has the lock.

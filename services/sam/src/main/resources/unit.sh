@@ -2,11 +2,11 @@
 # Controls the systemd units of an application for the supervisor. parts.sh describes RECORD and the files next to it.
 #   unit.sh run RECORD PART...            starts the parts in order, and runs for as long as they do. SIGTERM stops them.
 #                                         Status 0: a part has stopped; 64 + N: the listed unit with the index N has
-#                                         failed. "release" must follow
+#                                         failed; 63: a disk is not reserved. "release" must follow
 #   unit.sh release RECORD TICKS PART...  stops the recorded parts, or else these, unless "run" holds them. It kills
 #                                         services after TICKS hundredths of a second. Status 0: all are released
 # A PART is a unit, +UNIT for a mount that systemd starts for the next unit, or @UNIT for a service whose container runs
-# outside its cgroup.
+# outside its cgroup. CAROUSEL_SAM_RESERVE lists the disks that reservation.sh must hold for the parts.
 set -u
 # shellcheck source=services/sam/src/main/resources/parts.sh
 . "${0%/*}/.parts.sh"
@@ -16,9 +16,11 @@ set -u
 # The supervisor ends a longer stop with SIGKILL.
 UNLIMITED_TICKS=100000000
 FIRST_FAILURE_STATUS=64
+NOT_RESERVED_STATUS=63
 
 write_parts() {
-    lines=''
+    lines=${reserved_disks:+"reservation $reserver
+"}
     for part; do
         unit=${part#[+@]}
         case $part in
@@ -42,6 +44,28 @@ require_guard() {
     kill_services
     release_parts 0
     exit 1
+}
+
+require_reserver() {
+    [ -e "$record.unreserved" ] || [ ! -e "/proc/$reserver_process/exe" ] || return 0
+    cat "$record.unreserved" 2> /dev/null || echo "$reserver has exited."
+    kill_services
+    exit $NOT_RESERVED_STATUS
+}
+
+reserve_disks() {
+    rm -f "$record.reserved" "$record.unreserved"
+    # shellcheck disable=SC2086 # one disk a word
+    systemd-run --quiet --collect --unit="$reserver" --description="Carousel: disks of the application ${record##*/}" \
+        --property=DefaultDependencies=no --property=KillMode=mixed --property=TimeoutStopSec=10 \
+        --property=ConditionPathExists="$record.parts" \
+        sh "${0%/*}/.reservation.sh" hold "$record" "$CAROUSEL_SAM_FENCING_TOKEN" $reserved_disks
+    reserver_process=$(systemctl show --value --property=MainPID -- "$reserver")
+    until [ -e "$record.reserved" ]; do
+        require_guard
+        require_reserver
+        sleep 0.05
+    done
 }
 
 # Leaves the free space for disk.sh, because a service on a full disk can fail before the next probe.
@@ -111,6 +135,7 @@ watch_parts() {
     while :; do
         sleep 1
         require_guard
+        [ -z "$reserved_disks" ] || require_reserver
         # One query is enough while nothing changes.
         states=$(systemctl show --property=ActiveState,SubState,Job -- "$@")
         if [ -z "$known" ] || [ "$states" != "$known" ]; then
@@ -134,6 +159,7 @@ run_parts() {
     done
     write_parts "$@" || exit 1
     trap 'release_parts $UNLIMITED_TICKS; exit 0' TERM
+    [ -z "$reserved_disks" ] || reserve_disks
     index=0
     for unit; do
         if [ "$unit" = "${unit#+}" ]; then
@@ -164,6 +190,7 @@ release() {
 
 action=$1 record=$2
 shift 2
+reserved_disks=${CAROUSEL_SAM_RESERVE:-} reserver=carousel-reservation-${record##*/}.service
 exec 9> "$record.lock"
 case $action in
     run) run_parts "$@" ;;

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param allowsMountWithoutWatchdog whether a singleton may mount a file system on a node without an armed watchdog
  * @param fall the number of consecutive failed checks of a command or URL after which the application has failed
  * @param diskTimeoutMillis how long a singleton's disk may be unreadable before its owner gives way to another node
+ * @param reservesDisks whether a singleton holds SCSI-3 persistent reservations on the disks of its mounts
  */
 public record Application(
         String name,
@@ -59,7 +60,8 @@ public record Application(
         ResourceLimits limits,
         boolean allowsMountWithoutWatchdog,
         int fall,
-        long diskTimeoutMillis) {
+        long diskTimeoutMillis,
+        boolean reservesDisks) {
 
     /** The default for {@link #stopTimeoutMillis}: 5 seconds. */
     public static final long STOP_TIMEOUT_MILLIS = 5000;
@@ -70,7 +72,7 @@ public record Application(
     /** The default for {@link #diskTimeoutMillis}: twice Linux's timeout of a SCSI command, which a path switch awaits. */
     public static final long DEFAULT_DISK_TIMEOUT_MILLIS = 60_000;
 
-    /** Creates settings with the defaults for {@link #fall} and {@link #diskTimeoutMillis}. */
+    /** Creates settings with the defaults for {@link #fall} and {@link #diskTimeoutMillis}, and without reservations. */
     public Application(
             String name,
             List<String> command,
@@ -114,7 +116,8 @@ public record Application(
                 limits,
                 allowsMountWithoutWatchdog,
                 DEFAULT_FALL,
-                DEFAULT_DISK_TIMEOUT_MILLIS);
+                DEFAULT_DISK_TIMEOUT_MILLIS,
+                false);
     }
 
     /** Creates the settings of an application whose listed mounts need a watchdog. */
@@ -293,6 +296,13 @@ public record Application(
         return builder.build();
     }
 
+    /** Returns a copy that reserves its disks, which requires a singleton. See {@link #reservesDisks}. */
+    public Application withDiskReservation() {
+        Builder builder = new Builder(this);
+        builder.reservesDisks = true;
+        return builder.build();
+    }
+
     /** Returns a copy with different limits. */
     public Application withLimits(ResourceLimits newLimits) {
         Builder builder = new Builder(this);
@@ -392,6 +402,7 @@ public record Application(
         private boolean allowsMountWithoutWatchdog;
         private int fall;
         private long diskTimeoutMillis;
+        private boolean reservesDisks;
 
         Builder(Application before) {
             this.before = before;
@@ -410,6 +421,7 @@ public record Application(
             allowsMountWithoutWatchdog = before.allowsMountWithoutWatchdog;
             fall = before.fall;
             diskTimeoutMillis = before.diskTimeoutMillis;
+            reservesDisks = before.reservesDisks;
         }
 
         Application build() {
@@ -435,7 +447,8 @@ public record Application(
                     limits,
                     allowsMountWithoutWatchdog,
                     fall,
-                    diskTimeoutMillis);
+                    diskTimeoutMillis,
+                    reservesDisks);
         }
     }
 }

@@ -1,5 +1,6 @@
 package carousel.api.sam;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastFailure why the application last failed or cannot be started; empty if it has never failed
  * @param user the configured user; empty for the node's user
  * @param singleton where the application runs in the cluster; null if it is not a singleton
+ * @param disks the block devices that move with a singleton; empty on a witness
  */
 public record ApplicationStatus(
         String name,
@@ -25,7 +27,22 @@ public record ApplicationStatus(
         long restarts,
         String lastFailure,
         String user,
-        @Nullable SingletonStatus singleton) {
+        @Nullable SingletonStatus singleton,
+        List<DiskStatus> disks) {
+
+    /** Creates the status of an application without disks. */
+    public ApplicationStatus(
+            String name,
+            State state,
+            int instance,
+            long processId,
+            long supervisorId,
+            long restarts,
+            String lastFailure,
+            String user,
+            @Nullable SingletonStatus singleton) {
+        this(name, state, instance, processId, supervisorId, restarts, lastFailure, user, singleton, List.of());
+    }
 
     /** Creates the status of an application that runs as the node's user and is not a singleton. */
     public ApplicationStatus(
@@ -41,7 +58,23 @@ public record ApplicationStatus(
 
     /** Returns a copy with a different failure reason. */
     public ApplicationStatus withLastFailure(String reason) {
-        return new ApplicationStatus(name, state, instance, processId, supervisorId, restarts, reason, user, singleton);
+        return new ApplicationStatus(
+                name, state, instance, processId, supervisorId, restarts, reason, user, singleton, disks);
+    }
+
+    /** Returns a copy with different disks. */
+    public ApplicationStatus withDisks(List<DiskStatus> newDisks) {
+        return new ApplicationStatus(
+                name,
+                state,
+                instance,
+                processId,
+                supervisorId,
+                restarts,
+                lastFailure,
+                user,
+                singleton,
+                List.copyOf(newDisks));
     }
 
     /** Returns the state to display. Unlike {@link #state}, it is STARTING until a singleton counts as healthy. */

@@ -4,6 +4,7 @@ import carousel.api.diagnosis.Problem;
 import carousel.api.maglev.BalancerStatus;
 import carousel.api.maintenance.MaintenanceState;
 import carousel.api.sam.ApplicationStatus;
+import carousel.api.sam.DiskStatus;
 import carousel.api.sam.SingletonStatus;
 import carousel.cluster.internal.ClusterStatus;
 import carousel.cluster.internal.protocol.ConfiguredVotes;
@@ -102,7 +103,19 @@ final class StatusJson {
         return singleton == null
                 ? json
                 : withOwner(json, singleton.ownerNodeId())
-                        .with("phase", singleton.phase().label());
+                        .with("phase", singleton.phase().label())
+                        .with(
+                                "disks",
+                                application.disks().stream()
+                                        .map(StatusJson::disk)
+                                        .toList());
+    }
+
+    private static JsonObject disk(DiskStatus disk) {
+        return new JsonObject()
+                .with("device", disk.device())
+                .with("protection", disk.protection().label())
+                .with("detail", disk.detail());
     }
 
     private JsonObject floating(BalancerStatus.Floating floating) {

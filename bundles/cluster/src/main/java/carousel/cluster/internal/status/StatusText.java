@@ -37,6 +37,7 @@ final class StatusText {
                         text.header(),
                         text.nodes(),
                         text.applications(),
+                        text.disks(),
                         text.floating(),
                         text.pools(),
                         text.remarks(),
@@ -126,6 +127,17 @@ final class StatusText {
             }
         }
         return overview.applications().isEmpty() ? "" : table.toString();
+    }
+
+    private String disks() {
+        TextTable table = new TextTable("Disk", "Singleton", "Protection");
+        List<ApplicationStatus> withDisks = overview.applications().stream()
+                .filter(each -> !each.disks().isEmpty())
+                .toList();
+        for (ApplicationStatus application : withDisks) {
+            application.disks().forEach(disk -> table.row(disk.device(), application.name(), disk.describe()));
+        }
+        return withDisks.isEmpty() ? "" : table.toString();
     }
 
     private String floating() {

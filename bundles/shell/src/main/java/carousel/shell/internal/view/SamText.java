@@ -3,6 +3,7 @@ package carousel.shell.internal.view;
 import carousel.api.node.NodeNames;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.ApplicationStatus.State;
+import carousel.api.sam.DiskStatus;
 import carousel.api.sam.SingletonStatus;
 import carousel.text.Json.JsonObject;
 import carousel.text.TextTable;
@@ -35,6 +36,9 @@ final class SamText {
                         .append(application.name())
                         .append(placement(singleton, names));
                 separator = "\n";
+                application
+                        .disks()
+                        .forEach(disk -> text.append("\n  " + disk.device() + " is protected by: " + disk.describe()));
             }
         }
         return text.toString();
@@ -69,7 +73,17 @@ final class SamText {
                 : json.with("owner", Integer.toUnsignedLong(singleton.ownerNodeId()))
                         .with("fencing_token", singleton.fencingToken())
                         .with("wait_reason", singleton.waitReason())
-                        .with("phase", singleton.phase().label());
+                        .with("phase", singleton.phase().label())
+                        .with(
+                                "disks",
+                                application.disks().stream().map(SamText::json).toList());
+    }
+
+    private static JsonObject json(DiskStatus disk) {
+        return new JsonObject()
+                .with("device", disk.device())
+                .with("protection", disk.protection().label())
+                .with("detail", disk.detail());
     }
 
     /** Returns the state for people, to whom "standby" is the maintenance mode and "running" means healthy. */

@@ -7,7 +7,10 @@ import carousel.service.sam.internal.application.Fitness;
 import carousel.service.sam.internal.application.RunningTime;
 import carousel.service.sam.internal.application.SupervisedApplication;
 import carousel.service.sam.internal.application.UnitWatch;
+import carousel.service.sam.internal.singleton.InstanceLease;
 import carousel.service.sam.internal.singleton.NodeLease;
+import carousel.service.sam.internal.singleton.Resources;
+import carousel.service.sam.internal.singleton.Resources.Fencing;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -18,8 +21,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes an owner that cannot serve give way: it stops the instance, and has the host reset if that does not release it.
- * Both need a successor, so a fault that hits all nodes changes nothing. No rule that excludes a second instance depends
- * on this class, because the node keeps its claim until the release. Use only on the supervisor's event loop.
+ * Both need a successor, so a fault that hits all nodes changes nothing. The node keeps its claim until the release,
+ * unless it has killed the instance and a successor can take the reservations of its disks. Use only on the supervisor's
+ * event loop.
  */
 final class OwnerFaults {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
@@ -43,6 +47,7 @@ final class OwnerFaults {
         /** Since when all conditions of a reset have held. */
         long overdueMillis = Long.MAX_VALUE;
 
+        boolean isAbandoned;
         boolean isResetDecided;
         Optional<HostWatchdog.Hold> reset = Optional.empty();
 
@@ -60,6 +65,7 @@ final class OwnerFaults {
     private final NodeLease lease;
     private final RunningTime time;
     private final LoopTimer timer;
+    private final Runnable changed;
     private final Map<String, Held> held = new HashMap<>();
 
     /** By singleton, since when another node has been ready without interruption. */
@@ -71,7 +77,9 @@ final class OwnerFaults {
             UnitWatch units,
             SingletonAddresses addresses,
             SingletonRecords records,
-            NodeLease lease) {
+            NodeLease lease,
+            Runnable changed) {
+        this.changed = changed;
         this.loop = loop;
         this.supervisor = supervisor;
         this.units = units;
@@ -91,6 +99,17 @@ final class OwnerFaults {
 
     Fitness fitness(String name) {
         return units.disks().fitness(name).worse(addresses.fitness(name));
+    }
+
+    /** Returns what the singletons occupy, and which instances a successor need not wait for. */
+    Map<String, Resources> resources() {
+        Map<String, Resources> resources = units.resources();
+        held.forEach((name, state) -> {
+            if (state.isAbandoned) {
+                resources.computeIfPresent(name, (same, own) -> own.with(Fencing.ABANDONED));
+            }
+        });
+        return resources;
     }
 
     /** Applies a change of the applications, their disks or their addresses. */
@@ -136,6 +155,13 @@ final class OwnerFaults {
         }
     }
 
+    private boolean canBePreempted(String name) {
+        Resources own = units.resources().get(name);
+        return own != null
+                && own.fencing() == Fencing.RESERVATION
+                && units.disks().canBeAborted(name);
+    }
+
     private void resetIfOverdue(SupervisedApplication application, Held state) {
         String name = application.settings().name();
         long nowMillis = time.millis();
@@ -151,6 +177,14 @@ final class OwnerFaults {
             return;
         }
         state.overdueMillis = Math.min(state.overdueMillis, nowMillis);
+        if (!state.isAbandoned
+                && nowMillis - state.overdueMillis >= InstanceLease.STOP_MILLIS
+                && canBePreempted(name)) {
+            state.isAbandoned = true;
+            LOG.warn(
+                    "Singleton {} has been killed, but cannot be released. Another node may now take its disks.", name);
+            changed.run();
+        }
         if (state.isResetDecided || nowMillis - state.overdueMillis < RESET_MARGIN_MILLIS || lease.resetMillis() == 0) {
             return;
         }

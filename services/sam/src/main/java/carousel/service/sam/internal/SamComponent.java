@@ -498,7 +498,7 @@ public final class SamComponent implements Sam, ProblemSource {
         return loop.call(() -> CompletableFuture.completedFuture(
                 supervision == null
                         ? List.<ApplicationStatus>of()
-                        : supervisor().status()));
+                        : supervision().singletons().status()));
     }
 
     @Override

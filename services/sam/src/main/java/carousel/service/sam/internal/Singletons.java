@@ -7,6 +7,7 @@ import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.maintenance.MaintenanceState;
 import carousel.api.node.NodeNames;
+import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.SingletonStatus;
 import carousel.api.sam.SingletonStatus.Phase;
 import carousel.service.sam.internal.application.Fitness;
@@ -16,6 +17,7 @@ import carousel.service.sam.internal.config.SamConfiguration;
 import carousel.service.sam.internal.host.Units;
 import carousel.service.sam.internal.io.SupervisorLoop;
 import carousel.service.sam.internal.singleton.Availability;
+import carousel.service.sam.internal.singleton.EarlierOwners;
 import carousel.service.sam.internal.singleton.FencingTokens;
 import carousel.service.sam.internal.singleton.LocalState;
 import carousel.service.sam.internal.singleton.MaintenanceFile;
@@ -106,7 +108,8 @@ final class Singletons {
                 services.lease()::resetMillis,
                 () -> isLeaving || services.lease().isArmingWatchdog(),
                 this::applicationsChanged);
-        faults = new OwnerFaults(loop, supervisor, units, addresses, records, services.lease());
+        faults = new OwnerFaults(
+                loop, supervisor, units, addresses, records, services.lease(), this::applicationsChanged);
         vacancyLog = loop.newTimer(() -> statuses.forEach(this::log));
     }
 
@@ -144,6 +147,13 @@ final class Singletons {
         List<Problem> problems = new ArrayList<>(units.problems());
         singletons().forEach(each -> records.problem(each.settings().name()).ifPresent(problems::add));
         return problems;
+    }
+
+    /** Returns the status of all applications, with the disks of the singletons. */
+    List<ApplicationStatus> status() {
+        return supervisor.status().stream()
+                .map(status -> status.withDisks(units.diskStatus(status.name())))
+                .toList();
     }
 
     private Stream<SupervisedApplication> singletons() {
@@ -241,7 +251,7 @@ final class Singletons {
             Set<Long> returned = new HashSet<>(grantedTokens);
             supervisor.applications().forEach(application -> returned.remove(application.fencingToken()));
             grantedTokens.removeAll(returned);
-            present.service().setResources(units.resources());
+            present.service().setResources(faults.resources());
             present.service().localChanged(localStates(), returned);
             awaitingStart.forEach(started -> started.complete(present.service()));
             awaitingStart.clear();
@@ -415,6 +425,16 @@ final class Singletons {
         }
     }
 
+    private Map<String, Long> otherOwners() {
+        Map<String, Long> tokens = new HashMap<>();
+        statuses.forEach((name, status) -> {
+            if (status.phase() == Phase.RUNNING && settings != null && status.ownerNodeId() != settings.nodeId()) {
+                tokens.put(name, status.fencingToken());
+            }
+        });
+        return tokens;
+    }
+
     private NodeNames names() {
         return settings == null ? NodeNames.NONE : settings.names();
     }
@@ -438,6 +458,11 @@ final class Singletons {
         @Override
         public void successorsChanged(Set<String> names) {
             loop.tryExecute(() -> faults.setSuccessors(names));
+        }
+
+        @Override
+        public void earlierOwnersChanged(String name, long token, EarlierOwners state) {
+            loop.tryExecute(() -> units.disks().setEarlierOwners(name, token, state));
         }
 
         @Override
@@ -471,6 +496,7 @@ final class Singletons {
             loop.tryExecute(() -> {
                 statuses = now;
                 supervisor.placementChanged(now);
+                units.disks().setOtherOwners(otherOwners());
                 logged.keySet().retainAll(now.keySet());
                 ownerKeys.retain(now.keySet());
                 now.forEach((name, status) -> {

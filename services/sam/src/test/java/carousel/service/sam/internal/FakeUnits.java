@@ -4,8 +4,10 @@ import carousel.api.diagnosis.Problem;
 import carousel.api.sam.Application;
 import carousel.service.sam.internal.disk.Disk;
 import carousel.service.sam.internal.disk.DiskProbe;
+import carousel.service.sam.internal.disk.Reservations;
 import carousel.service.sam.internal.host.UnitChain;
 import carousel.service.sam.internal.host.Units;
+import carousel.service.sam.internal.singleton.EarlierOwners;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,7 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** A fake systemd, whose operations complete immediately. */
-final class FakeUnits implements Units {
+final class FakeUnits implements Units, Reservations {
     /** The applications that have drop-ins. */
     final Set<String> restricted = new HashSet<>();
 
@@ -34,6 +36,9 @@ final class FakeUnits implements Units {
     String fingerprint = "";
     int restrictions;
     final FakeDisk disk = new FakeDisk();
+
+    Reservations.State reservation = Reservations.State.NONE;
+    String checkFailure = "";
 
     /** The argument of the latest release. */
     long graceMillis = -1;
@@ -86,6 +91,24 @@ final class FakeUnits implements Units {
     @Override
     public CompletableFuture<List<Problem>> hazards(List<Application> applications, Set<String> undecided) {
         return CompletableFuture.completedFuture(List.of());
+    }
+
+    @Override
+    public Reservations reservations() {
+        return this;
+    }
+
+    @Override
+    public Reservations.State state(String name, List<Disk> disks) {
+        return reservation;
+    }
+
+    @Override
+    public void setEarlierOwners(String name, long token, EarlierOwners state) {}
+
+    @Override
+    public CompletableFuture<String> check(String name, long token, List<Disk> disks) {
+        return CompletableFuture.completedFuture(checkFailure);
     }
 
     static final class FakeDisk implements DiskProbe {

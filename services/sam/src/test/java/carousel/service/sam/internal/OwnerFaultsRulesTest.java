@@ -2,6 +2,7 @@ package carousel.service.sam.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.diagnosis.Problem;
@@ -14,16 +15,19 @@ import carousel.service.sam.internal.application.UnitWatch;
 import carousel.service.sam.internal.config.SamConfiguration;
 import carousel.service.sam.internal.disk.Disk;
 import carousel.service.sam.internal.disk.DiskProbe;
+import carousel.service.sam.internal.disk.Reservations;
 import carousel.service.sam.internal.host.UnitChain;
 import carousel.service.sam.internal.singleton.Availability;
 import carousel.service.sam.internal.singleton.NodeLease;
 import carousel.service.sam.internal.singleton.Permit;
+import carousel.service.sam.internal.singleton.Resources;
 import carousel.service.sam.internal.singleton.TestPermits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -33,6 +37,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests when an owner with a disk and an address gives way, and when its host is reset. */
 class OwnerFaultsRulesTest implements HostWatchdog {
@@ -97,15 +103,7 @@ class OwnerFaultsRulesTest implements HostWatchdog {
         guard = new ProcessBuilder("sleep", "600").start();
         machine.guardPid = guard.pid();
         machine.isHealthy = true;
-        machine.units.chains.put(
-                "db",
-                new UnitChain(
-                        DB.units(),
-                        Map.of(),
-                        true,
-                        List.of(),
-                        List.of(),
-                        List.of(new Disk("srv.mount", "/dev/sdb", false))));
+        setChain(false);
         lease.useWatchdog(this);
         supervisor.add(DB);
         units.configure(new SamConfiguration(List.of(DB), new TreeMap<>()));
@@ -118,8 +116,37 @@ class OwnerFaultsRulesTest implements HostWatchdog {
         guard.destroy();
     }
 
+    private void setChain(boolean needsStopCommands) {
+        List<Disk> disks = List.of(new Disk("srv.mount", "/dev/sdb", false));
+        machine.units.chains.put(
+                "db", new UnitChain(DB.units(), Map.of(), needsStopCommands, List.of(), List.of(), disks));
+    }
+
+    private void useReservation() {
+        var unused = supervisor.remove("db");
+        machine.loop.advanceMillis(1000);
+        supervisor.add(DB.withDiskReservation());
+        units.configure(new SamConfiguration(List.of(DB.withDiskReservation()), new TreeMap<>()));
+        advance(5000);
+    }
+
+    private void confirmReservation(long number, boolean aborts) {
+        machine.units.reservation =
+                new Reservations.State(number, Map.of("/dev/sdb", new Reservations.Held(aborts, true)), List.of(), "");
+        advance(2000);
+    }
+
+    private Resources.Fencing fencing() {
+        return Objects.requireNonNull(faults.resources().get("db")).fencing();
+    }
+
+    private String protection() {
+        return units.diskStatus("db").get(0).describe();
+    }
+
     private void boot() {
-        faults = new OwnerFaults(machine.loop, supervisor, units, addresses, new SingletonRecords(directory), lease);
+        faults = new OwnerFaults(
+                machine.loop, supervisor, units, addresses, new SingletonRecords(directory), lease, () -> {});
         faults.setSuccessors(Set.of("db"));
         advance(5000);
     }
@@ -168,6 +195,54 @@ class OwnerFaultsRulesTest implements HostWatchdog {
         machine.units.stuck = "";
         advance(3000);
         assertFalse(isResetPending());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false, ABANDONED", "false, false, RESERVATION", "true, true, NONE"})
+    void killedInstanceIsAbandonedOnlyIfPreemptingItIsEnough(
+            boolean aborts, boolean needsStopCommands, Resources.Fencing expected) {
+        setChain(needsStopCommands);
+        useReservation();
+        own();
+        confirmReservation(1, aborts);
+        failWithStuckMount();
+        advance(DB.stopTimeoutMillis() + 1000);
+        assertNotEquals(Resources.Fencing.ABANDONED, fencing());
+        advance(2500);
+        assertEquals(expected, fencing());
+        machine.units.stuck = "";
+        advance(3000);
+        assertNotEquals(Resources.Fencing.ABANDONED, fencing());
+    }
+
+    @Test
+    void ownerShowsOnlyARecentlyConfirmedReservationAsHeld() {
+        assertEquals("watchdog", protection());
+        useReservation();
+        own();
+        confirmReservation(1, true);
+        assertEquals("reservation (held by this node)", protection());
+        advance(30_000);
+        assertEquals("reservation (not confirmed)", protection());
+        assertProblems("reservation_unproven");
+        confirmReservation(2, true);
+        assertProblems();
+    }
+
+    @Test
+    void idleNodeReportsACheckThatFailsTwice() {
+        useReservation();
+        assertEquals("reservation (not checked yet)", protection());
+        machine.units.checkFailure = "/dev/sdb accepts writes";
+        units.disks().setOtherOwners(Map.of("db", 7L));
+        advance(5000);
+        assertProblems();
+        advance(10_000);
+        assertProblems("reservation_unproven");
+        machine.units.checkFailure = "";
+        advance(12_000);
+        assertProblems();
+        assertEquals("reservation (rejects this node's writes)", protection());
     }
 
     @Test

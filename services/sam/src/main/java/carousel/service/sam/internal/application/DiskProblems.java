@@ -4,6 +4,7 @@ import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.Problem.Severity;
 import carousel.service.sam.internal.disk.Disk;
 import carousel.text.Printable;
+import java.util.List;
 import java.util.Optional;
 
 /** Describes the problems of a singleton's disks. */
@@ -68,6 +69,38 @@ final class DiskProblems {
                 name,
                 "The file system of singleton " + name + " on " + disk + " is full or nearly full: " + detail + ".",
                 "Enlarge it, or move files away that the service does not use. Never delete a database's own logs.");
+    }
+
+    static Problem notReserved(String name, String reason) {
+        return new Problem(
+                Severity.WARNING,
+                "reservation_failed",
+                name,
+                "Singleton " + name + " could not get or keep its disks on this node: " + Printable.masked(reason)
+                        + ".",
+                "\"sg_persist --read-keys DEVICE\" shows the registered keys. Remove disk_reservation if the disk does not"
+                        + " support it.");
+    }
+
+    static Problem reservationUnproven(String name, String reason) {
+        return new Problem(
+                Severity.WARNING,
+                "reservation_unproven",
+                name,
+                "This node cannot show that the reservation of singleton " + name + " works: "
+                        + Printable.masked(reason) + ".",
+                "Each server needs its own connection to a disk that enforces SCSI-3 persistent reservations. Otherwise,"
+                        + " remove disk_reservation.");
+    }
+
+    static Problem pathsUnused(String name, List<String> paths) {
+        return new Problem(
+                Severity.WARNING,
+                "disk_path_unused",
+                name,
+                "Singleton " + name + " does not use the path " + String.join(", ", paths)
+                        + ", which was not available when it reserved its disks.",
+                "When the path works, restart or move the singleton.");
     }
 
     static Problem unchecked(String name, Disk disk, String reason) {

@@ -18,12 +18,17 @@ final class ExitReason {
     /** The status of {@code unit.sh} if the first unit has failed. The following units have the following values. */
     private static final int FIRST_UNIT_FAILED_STATUS = 64;
 
+    private static final int NOT_RESERVED_STATUS = 63;
+
     private ExitReason() {}
 
     static String of(Application settings, int status, ExitReport report) {
         List<String> units = settings.units();
         if (!units.isEmpty() && status == 0) {
             return "exited, because " + (units.size() == 1 ? units.get(0) : "one of its units") + " has stopped";
+        }
+        if (settings.reservesDisks() && status == NOT_RESERVED_STATUS) {
+            return "exited, because it could not get or keep the reservation of its disks";
         }
         int index = status - FIRST_UNIT_FAILED_STATUS;
         if (index >= 0 && index < units.size()) {

@@ -3,26 +3,42 @@ package carousel.service.sam.internal.application;
 import carousel.api.diagnosis.Problem;
 import carousel.api.loop.EventLoop;
 import carousel.api.sam.Application;
+import carousel.api.sam.DiskStatus;
+import carousel.api.sam.DiskStatus.Protection;
 import carousel.service.sam.internal.disk.Disk;
 import carousel.service.sam.internal.host.Units;
 import carousel.service.sam.internal.singleton.Availability;
+import carousel.service.sam.internal.singleton.EarlierOwners;
+import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The disks of all singletons on this node. Use only on the supervisor's event loop, unless stated otherwise. */
 public final class SingletonDisks {
     /** The watches of one singleton. {@code disks} is null until systemd has described its mounts. */
-    private record Watched(Application settings, @Nullable List<Disk> disks, List<DiskWatch> watches) {}
+    private record Watched(
+            Application settings,
+            @Nullable List<Disk> disks,
+            List<DiskWatch> watches,
+            Optional<ReservationWatch> reservation) {}
+
+    private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
     private final EventLoop loop;
     private final Units units;
     private final Runnable changed;
     private final Map<String, Watched> singletons = new ConcurrentHashMap<>();
+
+    /** The token of each singleton's healthy instance on another node. */
+    private Map<String, Long> otherOwners = Map.of();
 
     SingletonDisks(EventLoop loop, Units units, Runnable changed) {
         this.loop = loop;
@@ -40,9 +56,49 @@ public final class SingletonDisks {
                     .stream()
                             .map(disk -> new DiskWatch(loop, settings, disk, units.probe(name, disk), changed))
                             .toList();
-            singletons.put(name, new Watched(settings, disks, watches));
+            Optional<ReservationWatch> reservation = Optional.ofNullable(disks)
+                    .filter(known -> settings.reservesDisks() && !known.isEmpty())
+                    .map(known -> new ReservationWatch(loop, name, known, units.reservations()));
+            singletons.put(name, new Watched(settings, disks, watches, reservation));
         }
         watches(name).forEach(watch -> watch.poll(isHeld, isChanging));
+        reservation(name).ifPresent(watch -> watch.poll(isHeld, otherOwners.getOrDefault(name, 0L)));
+    }
+
+    /** Sets the token of each singleton that has a healthy instance on another node. */
+    public void setOtherOwners(Map<String, Long> tokens) {
+        otherOwners = tokens;
+    }
+
+    /** Passes the state of the earlier owners to this node's instance, if that reserves its disks. */
+    public void setEarlierOwners(String name, long token, EarlierOwners state) {
+        Watched watched = singletons.get(name);
+        if (watched != null && watched.settings().reservesDisks()) {
+            try {
+                units.reservations().setEarlierOwners(name, token, state);
+            } catch (IOException e) {
+                LOG.error(
+                        "Singleton {} may not start, because this node cannot write to its runtime directory: {}.",
+                        name,
+                        e.toString());
+            }
+        }
+    }
+
+    private Optional<ReservationWatch> reservation(String name) {
+        return Optional.ofNullable(singletons.get(name)).flatMap(Watched::reservation);
+    }
+
+    /** Returns whether this node holds all disks, and a successor could abort its commands. */
+    public boolean canBeAborted(String name) {
+        return reservation(name).filter(ReservationWatch::canBeAborted).isPresent();
+    }
+
+    DiskStatus status(String name, Disk disk, boolean hasWatchdog) {
+        return reservation(name)
+                .map(watch -> new DiskStatus(disk.device(), Protection.RESERVATION, watch.detail(disk)))
+                .orElseGet(
+                        () -> new DiskStatus(disk.device(), hasWatchdog ? Protection.WATCHDOG : Protection.NONE, ""));
     }
 
     void remove(String name) {
@@ -78,6 +134,9 @@ public final class SingletonDisks {
     }
 
     List<Problem> problems(String name) {
-        return watches(name).flatMap(watch -> watch.problem().stream()).toList();
+        return Stream.concat(
+                        watches(name).flatMap(watch -> watch.problem().stream()),
+                        reservation(name).stream().flatMap(watch -> watch.problems().stream()))
+                .toList();
     }
 }

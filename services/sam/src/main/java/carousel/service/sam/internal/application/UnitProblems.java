@@ -20,7 +20,8 @@ final class UnitProblems {
                 name,
                 "Application " + name + " has stopped, but " + unit
                         + (isMount ? " cannot be unmounted, or its disk is still in use." : " has not been released."),
-                "It does not restart or move until then. Read \"journalctl -u " + unit + "\", and "
+                "Until then, it does not restart, and moves only after a failure with disk_reservation."
+                        + " Read \"journalctl -u " + unit + "\", and "
                         + (isMount
                                 ? "look for a stalled disk, or an NFS export, loop device or swap file on it."
                                 : "check its disks. If its stop command has failed, undo what it set up, and run"

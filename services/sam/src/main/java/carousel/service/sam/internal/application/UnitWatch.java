@@ -4,6 +4,7 @@ import carousel.api.diagnosis.Problem;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.sam.Application;
+import carousel.api.sam.DiskStatus;
 import carousel.common.log.Futures;
 import carousel.service.sam.internal.config.SamConfiguration;
 import carousel.service.sam.internal.host.UnitChain;
@@ -11,6 +12,7 @@ import carousel.service.sam.internal.host.Units;
 import carousel.service.sam.internal.host.Units.Restriction;
 import carousel.service.sam.internal.singleton.Availability;
 import carousel.service.sam.internal.singleton.Resources;
+import carousel.service.sam.internal.singleton.Resources.Fencing;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -341,10 +343,35 @@ public final class UnitWatch {
             if (entry.settings != null && entry.settings.isSingleton()) {
                 boolean needsRelease =
                         entry.running != null || entry.chain().orElseThrow().needsRelease();
-                resources.put(name, new Resources(entry.settings.units(), needsRelease ? resetMillis(entry) : 0));
+                resources.put(
+                        name,
+                        new Resources(
+                                entry.settings.units(),
+                                needsRelease ? resetMillis(entry) : 0,
+                                canBePreempted(entry) ? Fencing.RESERVATION : Fencing.NONE));
             }
         });
         return resources;
+    }
+
+    private static boolean canBePreempted(Entry entry) {
+        UnitChain chain = entry.chain().orElseThrow();
+        // A node without the disks starts no instance, so it must not lengthen the wait for the others.
+        boolean isIdle = entry.running == null && entry.release == null;
+        return entry.settings != null
+                && entry.settings.reservesDisks()
+                && (chain.disks().isEmpty() ? isIdle : chain.leavesOnlyDisks());
+    }
+
+    /** Returns how the disks of a singleton are protected on this node. */
+    public List<DiskStatus> diskStatus(String name) {
+        Entry entry = entries.get(name);
+        if (entry == null || entry.settings == null || !entry.settings.isSingleton()) {
+            return List.of();
+        }
+        return entry.chain().orElseThrow().disks().stream()
+                .map(disk -> disks.status(name, disk, resetMillis(entry) != 0))
+                .toList();
     }
 
     public List<Problem> problems() {

@@ -110,12 +110,15 @@ public final class ApplicationKeys {
         if (application.allowsMountWithoutWatchdog()) {
             keys.put(SamKeys.MOUNT_WITHOUT_WATCHDOG.name(), "yes");
         }
-        // An older supervisor that takes the application over does not know these two keys.
+        // An older supervisor that takes the application over does not know these keys.
         if (application.fall() != Application.DEFAULT_FALL) {
             keys.put(SamKeys.FALL.name(), Integer.toString(application.fall()));
         }
         if (application.diskTimeoutMillis() != Application.DEFAULT_DISK_TIMEOUT_MILLIS) {
             keys.put(SamKeys.DISK_TIMEOUT.name(), Long.toString(application.diskTimeoutMillis()));
+        }
+        if (application.reservesDisks()) {
+            keys.put(SamKeys.DISK_RESERVATION.name(), "yes");
         }
         LimitKeys.write(application.limits(), keys);
         Path workingDirectory = application.workingDirectory();
@@ -200,7 +203,11 @@ public final class ApplicationKeys {
                 LimitKeys.read(values),
                 values.flag(SamKeys.MOUNT_WITHOUT_WATCHDOG),
                 fall(health),
-                values.longNumber(SamKeys.DISK_TIMEOUT));
+                values.longNumber(SamKeys.DISK_TIMEOUT),
+                values.flag(SamKeys.DISK_RESERVATION));
+        if (application.reservesDisks() && !(application.isSingleton() && keys.containsKey("unit"))) {
+            throw new IllegalArgumentException("the key disk_reservation requires the key unit and \"singleton: yes\"");
+        }
         if (keys.containsKey("unit")) {
             UnitKeys.check(application);
         } else if (application.allowsMountWithoutWatchdog()) {

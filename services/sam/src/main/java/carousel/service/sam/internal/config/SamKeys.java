@@ -48,6 +48,9 @@ final class SamKeys {
     static final Key DISK_TIMEOUT =
             TABLE.add(Key.number("disk_timeout", Application.DEFAULT_DISK_TIMEOUT_MILLIS, 10_000, MAX_MILLIS));
 
+    /** With {@code yes}, a singleton takes SCSI-3 persistent reservations, so that its disks reject a former owner. */
+    static final Key DISK_RESERVATION = TABLE.add(Key.flag("disk_reservation", false));
+
     /** The name or id of the user who runs the application. */
     static final Key USER = TABLE.add(Key.text("user").defaultIs("the node's user"));
 

@@ -89,8 +89,7 @@ final class ChainDiscovery {
                 stoppedBeforeNode.add(unit);
             }
         }
-        boolean needsRelease = needsStopCommands || parts.stream().anyMatch(MountPoints::isMount);
-        return new UnitChain(parts, restricted, needsRelease, unmoved, stoppedBeforeNode, disks);
+        return new UnitChain(parts, restricted, needsStopCommands, unmoved, stoppedBeforeNode, disks);
     }
 
     /** Adds the mounts that a unit needs directly or indirectly, each after those that it needs itself. */

@@ -42,7 +42,8 @@ public final class HostRequirements {
     }
 
     static @Nullable String unitProblem(Application application) {
-        return application.unit().isEmpty() ? null : Systemd.problem(application.units());
+        String problem = application.unit().isEmpty() ? null : Systemd.problem(application.units());
+        return problem == null && application.reservesDisks() ? ReservationScript.problem(application) : problem;
     }
 
     private static boolean hasRelativeProgram(Application application) {

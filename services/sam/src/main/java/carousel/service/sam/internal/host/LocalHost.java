@@ -93,6 +93,8 @@ public final class LocalHost implements ProcessHost {
         unpack("/mounts.sh", ".mounts.sh");
         unpack("/evidence.sh", ".evidence.sh");
         unpack("/disk.sh", DiskScript.FILE);
+        unpack("/scsi.sh", ".scsi.sh");
+        unpack("/reservation.sh", ReservationScript.FILE);
         units = new SystemdUnits(
                 this.directory, new UnitScript(unpack("/unit.sh", ".unit.sh"), runtimeDirectory.resolve("units")));
     }

@@ -6,6 +6,7 @@ import carousel.api.sam.Application;
 import carousel.service.sam.internal.disk.Disk;
 import carousel.service.sam.internal.disk.DiskProbe;
 import carousel.service.sam.internal.disk.MountPoints;
+import carousel.service.sam.internal.disk.Reservations;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -220,6 +221,11 @@ final class SystemdUnits implements Units {
     @Override
     public DiskProbe probe(String name, Disk disk) {
         return new DiskScript(name, disk, script, threads);
+    }
+
+    @Override
+    public Reservations reservations() {
+        return new ReservationScript(script, threads);
     }
 
     @Override

@@ -13,7 +13,7 @@ import java.util.Map;
  * @param parts the arguments of {@code unit.sh}, in the order of their start: the listed units, and {@link #IMPLIED}
  *     followed by each mount that systemd starts for the next listed unit
  * @param restricted the units that only an instance may start, each with the listed unit whose start allows that
- * @param needsRelease whether a part holds something that killing its processes does not free, such as a mount
+ * @param needsStopCommands whether a service holds something that killing its processes does not free
  * @param unmovedMounts required mounts that stay because they were active before, although the boot does not mount them
  * @param stoppedBeforeNode the listed units that systemd stops before the node at a shutdown
  * @param disks the block devices of the restricted mounts
@@ -21,7 +21,7 @@ import java.util.Map;
 public record UnitChain(
         List<String> parts,
         Map<String, String> restricted,
-        boolean needsRelease,
+        boolean needsStopCommands,
         List<String> unmovedMounts,
         List<String> stoppedBeforeNode,
         List<Disk> disks) {
@@ -34,8 +34,7 @@ public record UnitChain(
     public static UnitChain listed(Application application) {
         Map<String, String> restricted = new LinkedHashMap<>();
         application.units().forEach(unit -> restricted.put(unit, unit));
-        return new UnitChain(
-                application.units(), restricted, hasListedMount(application), List.of(), List.of(), List.of());
+        return new UnitChain(application.units(), restricted, false, List.of(), List.of(), List.of());
     }
 
     /** Returns whether an application's units may run only while the node runs an instance. */
@@ -50,6 +49,16 @@ public record UnitChain(
 
     private static boolean hasListedMount(Application application) {
         return application.units().stream().anyMatch(MountPoints::isMount);
+    }
+
+    /** Returns whether killing the processes does not free everything. */
+    public boolean needsRelease() {
+        return needsStopCommands || !mounts().isEmpty();
+    }
+
+    /** Returns whether killing the processes leaves nothing but the mounts of {@link #disks}. */
+    public boolean leavesOnlyDisks() {
+        return !needsStopCommands && disks.stream().map(Disk::unit).toList().containsAll(mounts());
     }
 
     /** Returns the names of all parts. */

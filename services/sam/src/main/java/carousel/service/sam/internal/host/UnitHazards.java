@@ -119,7 +119,7 @@ public final class UnitHazards {
         return !application.unit().isEmpty() && Systemd.isRunning();
     }
 
-    private static List<Disk> disks(Application application) throws IOException {
+    static List<Disk> disks(Application application) throws IOException {
         if (!hasUnits(application)) {
             return List.of();
         }

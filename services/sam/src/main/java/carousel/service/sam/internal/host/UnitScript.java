@@ -56,6 +56,10 @@ record UnitScript(Path script, Path directory) {
                 command.add("--property=After=" + unit.replace("\\", "\\\\"));
             }
         }
+        if (application.reservesDisks()) {
+            command.add(
+                    "--setenv=CAROUSEL_SAM_RESERVE=" + String.join(" ", ReservationScript.kernelNames(chain.disks())));
+        }
         command.addAll(command("run", application.name()));
         command.addAll(chain.parts());
         return command;

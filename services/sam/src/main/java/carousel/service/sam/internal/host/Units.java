@@ -4,6 +4,7 @@ import carousel.api.diagnosis.Problem;
 import carousel.api.sam.Application;
 import carousel.service.sam.internal.disk.Disk;
 import carousel.service.sam.internal.disk.DiskProbe;
+import carousel.service.sam.internal.disk.Reservations;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -49,6 +50,8 @@ public interface Units {
 
     /** Returns a new probe of an application's disk. */
     DiskProbe probe(String name, Disk disk);
+
+    Reservations reservations();
 
     /** Returns the warnings of {@link UnitHazards}. {@code undecided} names the applications without the key singleton. */
     CompletableFuture<List<Problem>> hazards(List<Application> applications, Set<String> undecided);

@@ -41,6 +41,9 @@ import org.slf4j.LoggerFactory;
  *   <li>A member acknowledges no claim while an absent node may still run an instance (see {@link TakeoverDelay}).
  * </ol>
  *
+ * <p>A successor that reserves the disks needs neither the reset of an absent owner nor the unmount of an {@link
+ * Resources.Fencing#ABANDONED abandoned} instance. If the disks cannot exclude them, it waits for {@link EarlierOwners}.
+ *
  * <p>The order of messages alone would not be enough, because each side of a new partition may deliver its own claim.
  *
  * <p>The maintenance modes only choose among candidates, prevent starts and request stops. None is an exception to the
@@ -80,6 +83,7 @@ final class Placement {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
     private static final long DISK_RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final String UNCOORDINATED = " runs it without \"singleton: yes\", or has one of its mounts active.";
+    private static final String ABANDONED = " cannot unmount its disks, so the next owner must reserve them.";
 
     private final Actions actions;
     private final FencingTokens tokens;
@@ -447,11 +451,18 @@ final class Placement {
             return "With two_node, the unreachable node may still run it. If that node is down, run \"carousel sam takeover "
                     + name + "\".";
         }
+        if (isAbandoned(name)) {
+            return view().describe(settings.nodeId()) + ABANDONED;
+        }
         if (slot.local.availability() == Availability.UNCOORDINATED) {
             return view().describe(settings.nodeId()) + UNCOORDINATED;
         }
         for (Map.Entry<Integer, Entry> other : others(name).entrySet()) {
-            if (other.getValue().mayBeRunning()) {
+            if (view().hasAbandoned(name, other.getKey())) {
+                if (!view().reserves(name, settings.nodeId())) {
+                    return view().describe(other.getKey()) + ABANDONED;
+                }
+            } else if (other.getValue().mayBeRunning()) {
                 return view().describe(other.getKey()) + (other.getValue().isStarted() ? " runs it." : UNCOORDINATED);
             }
         }
@@ -475,7 +486,20 @@ final class Placement {
     }
 
     Optional<Integer> awaitedNode(String name) {
-        return takeoverDelay.awaitedNode(reportedResources.resetMillis(name));
+        return awaitedNode(name, settings.nodeId());
+    }
+
+    private Optional<Integer> awaitedNode(String name, int successor) {
+        return takeoverDelay.awaitedNode(reportedResources.resetMillis(name, view().reserves(name, successor)));
+    }
+
+    EarlierOwners earlierOwners(String name) {
+        return EarlierOwners.of(name, view(), takeoverDelay.awaitedNode().isPresent());
+    }
+
+    private boolean isAbandoned(String name) {
+        Resources own = resources.get(name);
+        return own != null && own.fencing() == Resources.Fencing.ABANDONED;
     }
 
     private boolean isConnected() {
@@ -524,7 +548,7 @@ final class Placement {
             if (entry.claimToken() != 0
                     && !entry.isStarted()
                     && view().allowsClaim(name, nodeId)
-                    && awaitedNode(name).isEmpty()
+                    && awaitedNode(name, nodeId).isEmpty()
                     && !isNeededForQuorum
                     && isDiskFree(name)) {
                 claims.add(new Claim(nodeId, entry.claimToken()));
@@ -547,6 +571,10 @@ final class Placement {
     }
 
     private Entry entry(String name, Slot slot) {
+        if (isAbandoned(name)) {
+            // This keeps a node that does not reserve the disks, such as one of release 0.5.0, from starting.
+            return new Entry(Availability.UNCOORDINATED, 0, false, slot.newestToken, false, slot.crashLoopToken);
+        }
         // An unfit node withdraws instead of ranking lower, because all releases must rank the candidates alike.
         boolean givesWay =
                 slot.local.isUnfit() && !maintenance.modes().isOn(Kind.FROZEN, name) && view().hasFitPeer(name);

@@ -2,6 +2,7 @@ package carousel.service.sam.internal.singleton;
 
 import carousel.common.wire.Decoder;
 import carousel.common.wire.Encoder;
+import carousel.service.sam.internal.singleton.Resources.Fencing;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -106,6 +107,11 @@ record PlacementReport(
         return isLeaving && entries.values().stream().noneMatch(Entry::mayBeRunning);
     }
 
+    Fencing fencing(String name) {
+        Resources reported = resources.get(name);
+        return reported == null ? Fencing.NONE : reported.fencing();
+    }
+
     ByteBuffer encode() {
         Encoder out = new Encoder().putByte(VERSION).putLong(highestToken).putBoolean(isLeaving);
         out.putShort(entries.size());
@@ -129,6 +135,7 @@ record PlacementReport(
             out.putLong(maintenance.ringSequence())
                     .putShort(maintenance.overridden().size());
             maintenance.overridden().forEach(out::putUtf);
+            Resources.writeFencing(resources, out);
         }
         return out.toBuffer();
     }
@@ -168,9 +175,12 @@ record PlacementReport(
         Modes maintenance =
                 new Modes(MaintenanceModes.read(in, highestToken), in.getBoolean(), in.getBoolean(), in.getBoolean());
         Map<String, Progress> progress = in.hasRemaining() ? readProgress(in) : null;
-        Map<String, Resources> resources = in.hasRemaining() ? Resources.read(in) : Map.of();
+        Map<String, Resources> resources = in.hasRemaining() ? Resources.read(in) : new HashMap<>();
         if (in.hasRemaining()) {
             maintenance = maintenance.withExtension(in);
+        }
+        if (in.hasRemaining()) {
+            Resources.readFencing(resources, in);
         }
         return new PlacementReport(highestToken, isLeaving, entries, acknowledged, maintenance, progress, resources);
     }

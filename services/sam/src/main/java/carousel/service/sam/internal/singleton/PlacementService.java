@@ -53,6 +53,9 @@ public final class PlacementService {
         /** Reports the singletons that another node would serve if this node released them. */
         default void successorsChanged(Set<String> names) {}
 
+        /** Reports a change for this node's instance with this token. */
+        default void earlierOwnersChanged(String name, long token, EarlierOwners state) {}
+
         /** Returns whether this host may be using a singleton's disk without an instance. */
         default boolean mayUseDiskOf(String name) {
             return false;
@@ -71,6 +74,7 @@ public final class PlacementService {
     private final LoopTimer successorTimeout;
     private final Map<Long, Permit> permits = new HashMap<>();
     private final Map<String, Permit> newestPermits = new HashMap<>();
+    private final Map<Long, EarlierOwners> earlierOwners = new HashMap<>();
     private final CompletableFuture<Void> handedOver = new CompletableFuture<>();
     private Map<String, SingletonStatus> statuses = Map.of();
     private Set<String> successors = Set.of();
@@ -133,6 +137,7 @@ public final class PlacementService {
     public void localChanged(Map<String, LocalState> states, Set<Long> returnedTokens) {
         loop.tryExecute(() -> {
             permits.keySet().removeAll(returnedTokens);
+            earlierOwners.keySet().removeAll(returnedTokens);
             newestPermits.values().removeIf(permit -> returnedTokens.contains(permit.token()));
             returnedTokens.forEach(lease::release);
             placement.localChanged(states, returnedTokens);
@@ -249,6 +254,13 @@ public final class PlacementService {
             return listener.mayUseDiskOf(name);
         }
 
+        private void reportEarlierOwners(String name, long token) {
+            EarlierOwners state = placement.earlierOwners(name);
+            if (state != earlierOwners.put(token, state)) {
+                listener.earlierOwnersChanged(name, token, state);
+            }
+        }
+
         @Override
         public void updated() {
             MaintenanceModes nowModes = placement.view().modes();
@@ -259,6 +271,7 @@ public final class PlacementService {
                 listener.maintenanceChanged(nowModes.state());
             }
             changes.placementChanged();
+            newestPermits.forEach((name, permit) -> reportEarlierOwners(name, permit.token()));
             Set<String> nowSuccessors = placement.names().stream()
                     .filter(placement.view()::hasSuccessor)
                     .collect(Collectors.toSet());

@@ -48,6 +48,17 @@ record PlacementView(
         return reported == null ? Progress.NONE : reported.getOrDefault(name, Progress.NONE);
     }
 
+    /** Returns whether a node takes the disks of a singleton from a former owner before it starts an instance. */
+    boolean reserves(String name, int nodeId) {
+        PlacementReport report = reports.get(nodeId);
+        return report != null && report.fencing(name) == Resources.Fencing.RESERVATION;
+    }
+
+    boolean hasAbandoned(String name, int nodeId) {
+        PlacementReport report = reports.get(nodeId);
+        return report != null && report.fencing(name) == Resources.Fencing.ABANDONED;
+    }
+
     /** Returns the phase of a node's instance. That of an older release counts as running, as it does there. */
     Phase phase(String name, int ownerId) {
         Phase reported = progress(name, ownerId).phase();
@@ -139,7 +150,8 @@ record PlacementView(
     boolean hasSuccessor(String name) {
         boolean isBlocked = entries(name).entrySet().stream()
                 .anyMatch(node -> node.getKey() != settings.nodeId()
-                        && node.getValue().availability() == Availability.UNCOORDINATED);
+                        && node.getValue().availability() == Availability.UNCOORDINATED
+                        && !hasAbandoned(name, node.getKey()));
         return quorum.quorate()
                 && !isBlocked
                 && !modes.forbidsStart(name)

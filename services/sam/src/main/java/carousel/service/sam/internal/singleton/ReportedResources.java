@@ -26,13 +26,18 @@ final class ReportedResources {
         byNode.put(nodeId, next);
     }
 
-    /** Returns the longest reset time of any node for a singleton, or for one of its units under another name. */
-    long resetMillis(String name) {
+    /**
+     * Returns the longest reset time of any node for a singleton, or for one of its units under another name.
+     *
+     * @param reserves whether the successor reserves the disks, which excludes the nodes that do so too without a reset
+     */
+    long resetMillis(String name, boolean reserves) {
         Set<String> units = units(name);
         return byNode.values().stream()
                 .flatMap(resources -> resources.entrySet().stream())
                 .filter(each -> each.getKey().equals(name)
                         || !Collections.disjoint(each.getValue().units(), units))
+                .filter(each -> !reserves || each.getValue().fencing() == Resources.Fencing.NONE)
                 .mapToLong(each -> each.getValue().resetMillis())
                 .max()
                 .orElse(0);

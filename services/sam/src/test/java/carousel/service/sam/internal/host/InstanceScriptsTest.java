@@ -67,6 +67,20 @@ class InstanceScriptsTest {
     }
 
     @Test
+    void startsNothingWithoutTheReservation() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    guarded(host);
+                    host.define("CAROUSEL_SAM_RESERVE=sdb; alias systemd-run='echo no support > db.unreserved; :'");
+                    assertEquals(63, host.run(RUN));
+                    assertFalse(host.hasCalled(START));
+                    assertEquals("service part\nreservation carousel-reservation-db.service\n", host.read("db.parts"));
+                },
+                new Bug("unit", "|| reserve_disks", ""));
+    }
+
+    @Test
     void startsNothingWithoutTheLock() throws Exception {
         ScriptHost.verify(
                 directory,

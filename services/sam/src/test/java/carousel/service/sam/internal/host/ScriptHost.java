@@ -29,9 +29,10 @@ final class ScriptHost {
     private final Path root;
     private String output = "";
 
-    private ScriptHost(Path directory, @Nullable Bug bug) throws IOException {
+    ScriptHost(Path directory, @Nullable Bug bug) throws IOException {
         root = Files.createTempDirectory(directory, "host");
-        for (String script : List.of("unit", "parts", "evidence", "mounts", "guard", "disk", "start", "fake-host")) {
+        for (String script : List.of(
+                "unit", "parts", "evidence", "mounts", "guard", "disk", "start", "scsi", "reservation", "fake-host")) {
             String text;
             try (InputStream in = ScriptHost.class.getResourceAsStream("/" + script + ".sh")) {
                 text = new String(in.readAllBytes(), UTF_8);
@@ -78,15 +79,19 @@ final class ScriptHost {
 
     /** Runs a script with arguments, such as {@code unit release ./db 0}, and returns its exit status. */
     int run(String commandLine, String... input) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of("sh", "-c", ". ./.fake-host.sh; . \"$0\""));
-        command.addAll(List.of(commandLine.replaceFirst("\\w+", "./.$0.sh").split(" ", -1)));
-        Process process = new ProcessBuilder(command)
-                .directory(root.toFile())
+        Process process = command(commandLine)
                 .redirectInput(Files.write(path("input"), List.of(input)).toFile())
-                .redirectError(path("errors").toFile())
                 .start();
         output = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
         return process.waitFor();
+    }
+
+    ProcessBuilder command(String commandLine) {
+        List<String> command = new ArrayList<>(List.of("sh", "-c", ". ./.fake-host.sh; . \"$0\""));
+        command.addAll(List.of(commandLine.replaceFirst("\\w+", "./.$0.sh").split(" ", -1)));
+        return new ProcessBuilder(command)
+                .directory(root.toFile())
+                .redirectError(path("errors").toFile());
     }
 
     String output() {

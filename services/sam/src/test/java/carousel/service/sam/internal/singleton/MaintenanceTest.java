@@ -311,7 +311,7 @@ class MaintenanceTest {
                 Set.of(),
                 old.maintenance(),
                 Map.of("web", progress),
-                Map.of("web", new Resources(List.of("a.mount"), 6000)));
+                Map.of("web", new Resources(List.of("a.mount"), 6000, Resources.Fencing.ABANDONED)));
         assertEquals(old.encode(), report.encode().limit(old.encode().limit()));
         assertEquals(report, PlacementReport.decode(report.encode()));
     }

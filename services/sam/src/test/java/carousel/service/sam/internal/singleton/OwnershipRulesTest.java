@@ -439,6 +439,71 @@ class OwnershipRulesTest implements Placement.Actions {
         assertEquals(waits, own().claimToken() == 0);
     }
 
+    private static Map<String, Resources> disk(Resources.Fencing fencing) {
+        return Map.of("web", new Resources(List.of("a.mount"), 12_000, fencing));
+    }
+
+    private void setOwnFencing(Resources.Fencing fencing) {
+        placement.setResources(disk(fencing));
+        placement.localChanged(READY, Set.of());
+        settle();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RESERVATION, RESERVATION, false", "NONE, RESERVATION, true", "RESERVATION, NONE, true"})
+    void watchdogIsSkippedOnlyIfTheOwnerAndTheSuccessorReserve(
+            Resources.Fencing owner, Resources.Fencing successor, boolean waits) {
+        setOwnFencing(successor);
+        peerResources = disk(owner);
+        report(3, running(7));
+        peerResources = Map.of();
+
+        form(8, 1, 2);
+        advance(2709);
+        assertEquals(0, own().claimToken());
+        advance(1);
+
+        assertEquals(waits, own().claimToken() == 0);
+        assertEquals(EarlierOwners.UNKNOWN, placement.earlierOwners("web"));
+        advance(12_300);
+        assertEquals(EarlierOwners.TIMED_OUT, placement.earlierOwners("web"));
+        form(12, 1, 2, 3);
+        assertEquals(EarlierOwners.RELEASED, placement.earlierOwners("web"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RESERVATION, true", "NONE, false"})
+    void claimDuringTheWatchdogsTimeIsAcknowledgedOnlyIfItsNodeReserves(
+            Resources.Fencing claimant, boolean isAcknowledged) {
+        setOwnFencing(Resources.Fencing.RESERVATION);
+        form(8, 1, 2);
+        advance(2710);
+        peerResources = disk(claimant);
+        report(2, claiming(NEWER));
+
+        assertEquals(isAcknowledged, lastReport().acknowledged().contains(new Claim(2, NEWER)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RESERVATION, ABANDONED, true", "NONE, ABANDONED, false", "RESERVATION, RESERVATION, false"})
+    void onlyANodeThatReservesSucceedsAnAbandonedInstance(
+            Resources.Fencing successor, Resources.Fencing owner, boolean claims) {
+        setOwnFencing(successor);
+        peerResources = disk(owner);
+        report(3, new Entry(Availability.UNCOORDINATED, 0, false, 7, false, 0));
+
+        assertEquals(claims, own().claimToken() != 0);
+        assertEquals(EarlierOwners.UNKNOWN, placement.earlierOwners("web"));
+    }
+
+    @Test
+    void abandonedInstanceStillBlocksTheNodesOfOlderReleases() {
+        startInstance();
+        setOwnFencing(Resources.Fencing.ABANDONED);
+
+        assertEquals(new Entry(Availability.UNCOORDINATED, 0, false, startedToken, false, 0), own());
+    }
+
     @Test
     void loneNodeWithALeaseNeedsNoConfirmation() {
         loseThePeer();
