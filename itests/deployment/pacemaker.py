@@ -33,8 +33,15 @@ SBD_OPTS=-T
 """
 
 # Pacemaker waits for twice the watchdog's timeout, as the manual of sbd advises.
+SBD_FENCING = f"property stonith-enabled=true stonith-watchdog-timeout={2 * WATCHDOG_SECONDS}"
+
+SCSI_FENCING = f"""
+primitive fence stonith:fence_scsi params devices={DEVICE} pcmk_host_list="{" ".join(SERVERS)}" meta provides=unfencing
+location no-fence-on-witness fence resource-discovery=never -inf: {WITNESS}
+property stonith-enabled=true
+"""
+
 RESOURCES = f"""
-property stonith-enabled=true stonith-watchdog-timeout={2 * WATCHDOG_SECONDS}
 rsc_defaults resource-stickiness=100
 primitive disk Filesystem params device={DEVICE} directory={MOUNT_POINT} fstype=ext4 op monitor interval=20s
 primitive postgresql systemd:{UNIT.removesuffix(".service")} op monitor interval=60s
@@ -45,7 +52,8 @@ location not-on-witness db resource-discovery=never -inf: {WITNESS}
 
 
 class Pacemaker:
-    def __init__(self, database: Database) -> None:
+    def __init__(self, database: Database, uses_sbd: bool = True) -> None:
+        self._uses_sbd = uses_sbd
         self._database = database
         self._hosts = database.hosts
 
@@ -58,12 +66,15 @@ class Pacemaker:
             hosts.write(host, "/etc/default/sbd", hosts.file(host, "/etc/default/sbd").read_text() + SBD)
             # The agent Filesystem requires this program, although a container can load no module.
             hosts.run(host, "command -v modprobe || ln -s /bin/false /usr/sbin/modprobe")
-        start = "systemctl enable corosync pacemaker sbd; systemctl start pacemaker"
+        start = f"systemctl enable corosync pacemaker {'sbd' if self._uses_sbd else ''}; systemctl start pacemaker"
         hosts.tasks.concurrently(partial(hosts.run, host, start) for host in hosts.names)
         self.await_no_fault()
-        hosts.write(SERVERS[0], "/root/resources", RESOURCES)
-        hosts.run(SERVERS[0], "crm --force configure load update /root/resources")
+        self.configure((SBD_FENCING if self._uses_sbd else "property stonith-enabled=false") + RESOURCES)
         self._database.client.await_commit("Pacemaker has started the database")
+
+    def configure(self, commands: str) -> None:
+        self._hosts.write(WITNESS, "/root/resources", commands)
+        self._hosts.run(WITNESS, "crm --force configure load update /root/resources")
 
     def move(self, server: str) -> None:
         self._hosts.run(server, f"crm_resource --resource db --move --node {server}")
@@ -71,8 +82,8 @@ class Pacemaker:
 
     def await_no_fault(self) -> None:
         def are_online() -> bool:
-            status = self._hosts.attempt(SERVERS[0], "crm_mon --output-as xml").output
+            status = self._hosts.attempt(WITNESS, "crm_mon --output-as xml").output
             return len(re.findall(r'<node name=\S+ id=\S+ online="true"', status)) == len(ADDRESSES)
 
         self._hosts.tasks.until("all of Pacemaker's nodes are online", are_online, poll_seconds=1)
-        self._hosts.run(SERVERS[0], "crm_resource --wait")
+        self._hosts.run(WITNESS, "crm_resource --wait")

@@ -1,6 +1,5 @@
 """The cases of the test. Each begins while the guest runs the singleton, and its docstring is its title."""
 
-from guest import PORT
 from package import INSTALL_WITHOUT_CACHES
 from servers import DISK_SECONDS, LAST_STAGE, STOP_SECONDS, WATCHDOG_SECONDS, Servers
 from tasks import Failed
@@ -65,7 +64,7 @@ def busy(servers: Servers) -> None:
 def lease(servers: Servers) -> None:
     """The lease ends while the disk is busy. The host begins to power off, and the node is killed meanwhile."""
     servers.keep_disk_busy()
-    with servers.hosts.cut([(PORT, "spare"), (PORT, "witness"), ("spare", PORT), ("witness", PORT)]):
+    with servers.hosts.cut([("guest", "spare"), ("guest", "witness"), ("spare", "guest"), ("witness", "guest")]):
         servers.await_console("The watchdog resets this machine unless")
         servers.guest.start(f"systemctl poweroff; {KILL_NODE}")
         servers.expect_reset()

@@ -5,7 +5,7 @@ import subprocess
 from pathlib import Path
 
 import package
-from guest import HERE, Guest
+from guest import Guest
 from hosts import Hosts, Result
 from tasks import TIMEOUT_SECONDS, Failed
 
@@ -63,7 +63,7 @@ def install(hosts: Hosts, deb: Path) -> None:
         hosts.run(host, "systemctl disable --now corosync")
         for path, text in FILES.items():
             hosts.write(host, path, text)
-        shutil.copy(HERE / "probe", hosts.file(host, "/root/probe"))
+        shutil.copy(Path(__file__).with_name("probe"), hosts.file(host, "/root/probe"))
         # A shutdown that hangs at its very end can only be ended by the watchdog.
         hook = "/usr/lib/systemd/system-shutdown/hang"
         hosts.write(host, hook, f"#!/bin/sh\necho {LAST_STAGE} > /dev/console\nexec sleep infinity\n")

@@ -1,17 +1,17 @@
-"""Runs one of the booted hosts in User Mode Linux, where it has a real softdog."""
+"""Runs one of the booted hosts in User Mode Linux, where it has a real softdog and can use iSCSI."""
 
 import contextlib
 import os
 import shutil
 import signal
 import subprocess
+from collections.abc import Iterator
 from pathlib import Path
 
 from hosts import Hosts, Result
 from tasks import TIMEOUT_SECONDS, Failed
 
 HERE = Path(__file__).resolve().parent
-PORT = "tap0"
 RESET_MESSAGE = "softdog: Initiating system reboot"
 # AVX-512 registers do not survive a signal handler in this kernel; see itests/native/sctp-kernel.
 GLIBC = "GLIBC_TUNABLES=glibc.cpu.hwcaps=" + ",".join(f"-AVX512{part}" for part in ("F", "VL", "BW", "DQ", "CD"))
@@ -25,59 +25,70 @@ UNITS = {
 }
 
 
+def convert(hosts: Hosts, name: str) -> None:
+    """Switches a host's container off, and prepares its files for a guest. Each boot begins with those files."""
+    hosts.run(
+        name,
+        """
+        mkdir -p /lib/modules; ln -s /usr/lib/uml/modules/* /lib/modules
+        rm -rf /etc/systemd/system/*.target.wants /lib/systemd/system/sysinit.target.wants
+        rm -rf /lib/systemd/system/timers.target.wants
+        cd /lib/systemd/system-generators; ls | grep -v carousel | xargs rm
+        """,
+    )
+    hosts.control("power-off", name)
+    shutil.copy(HERE / "guest-init", hosts.file(name, "/init"))
+    for unit, text in UNITS.items():
+        hosts.write(name, f"/etc/systemd/system/{unit}", text)
+    settings = f"[Manager]\nShowStatus=no\nDefaultEnvironment={GLIBC} JDK_JAVA_OPTIONS=-XX:UseAVX=2\n"
+    hosts.write(name, "/etc/systemd/system.conf", settings)
+    hosts.write(name, "/etc/systemd/journald.conf", "[Journal]\nStorage=none\nForwardToConsole=yes\nReadKMsg=no\n")
+
+
 class Guest:
-    def __init__(self, hosts: Hosts, name: str, address: str, logs: Path) -> None:
-        """Takes over the files of a host, whose container it switches off. Each boot begins with those files."""
+    def __init__(self, hosts: Hosts, name: str, address: str, logs: Path, files_of: str = "") -> None:
+        """Uses the files of a converted host, by default the one with the same name."""
+        self.name = name
+        self.address = address
+        # With "iscsi", the guest lacks the hosts' disk, and may run udev.
+        self.storage = "local"
+        self.cpu = max(os.sched_getaffinity(0))
         self._hosts = hosts
-        self._name = name
-        self._address = address
+        self._root = hosts.directory / (files_of or name)
+        self._port = f"{name}-tap"
         self._logs = logs
         self._boots = 0
         self._kernel: subprocess.Popen[bytes] | None = None
         self._in_switch = ["nsenter", f"--net=/run/netns/{hosts.control('network', 'switch')}"]
         self._environment = {"PATH": os.environ["PATH"], "TMPDIR": str(hosts.directory)}
-        self._prepare_files()
-        links = f"tuntap add {PORT} mode tap\nlink set {PORT} master switch up\n"
+        links = f"tuntap add {self._port} mode tap\nlink set {self._port} master switch up\n"
         subprocess.run([*self._in_switch, "ip", "-batch", "-"], input=links, text=True, check=True)
         if "amx_tile" in Path("/proc/cpuinfo").read_text():
-            library = str(hosts.directory / "uml-xstate.so")
-            source = str(HERE.parent / "native/uml-xstate.c")
-            subprocess.check_call(["gcc", "-O2", "-shared", "-fPIC", "-Wl,-z,now", "-o", library, source, "-ldl"])
-            self._environment["LD_PRELOAD"] = library
+            self.preload("uml-xstate")
 
-    def _prepare_files(self) -> None:
-        hosts, name = self._hosts, self._name
-        hosts.run(
-            name,
-            """
-            mkdir -p /lib/modules; ln -s /usr/lib/uml/modules/* /lib/modules
-            rm -rf /etc/systemd/system/*.target.wants /lib/systemd/system/sysinit.target.wants
-            rm -rf /lib/systemd/system/timers.target.wants
-            cd /lib/systemd/system-generators; ls | grep -v carousel | xargs rm
-            """,
-        )
-        hosts.control("power-off", name)
-        shutil.copy(HERE / "init", hosts.file(name, "/init"))
-        for unit, text in UNITS.items():
-            hosts.write(name, f"/etc/systemd/system/{unit}", text)
-        settings = f"[Manager]\nShowStatus=no\nDefaultEnvironment={GLIBC} JDK_JAVA_OPTIONS=-XX:UseAVX=2\n"
-        hosts.write(name, "/etc/systemd/system.conf", settings)
-        hosts.write(name, "/etc/systemd/journald.conf", "[Journal]\nStorage=none\nForwardToConsole=yes\nReadKMsg=no\n")
+    def preload(self, name: str) -> None:
+        """Adds a library from itests/native to the kernel."""
+        library = str(self._hosts.directory / f"{self.name}-{name}.so")
+        source = str(HERE.parent / f"native/{name}.c")
+        subprocess.check_call(["gcc", "-O2", "-shared", "-fPIC", "-Wl,-z,now", "-o", library, source, "-ldl"])
+        self._environment["LD_PRELOAD"] = f"{self._environment.get('LD_PRELOAD', '')} {library}".strip()
 
     def boot(self) -> None:
         self.power_off()
         self._boots += 1
         directory = self._hosts.directory
         arguments = (
-            f"mem=1G root=none rootfstype=hostfs hostfs={directory / self._name} ro init=/init ubdbc={directory}/disk"
-            f" uml_dir={directory} vec0:transport=tap,ifname={PORT} con=null ssl=null con0=null,fd:1 printk.time=1"
-            f" ADDRESS={self._address} {GLIBC}"
+            f"mem=1G root=none rootfstype=hostfs hostfs={self._root} ro init=/init ubdbc={directory}/disk"
+            f" uml_dir={directory} vec0:transport=tap,ifname={self._port},gro=1 con=null ssl=null"
+            f" con0=null,fd:1 printk.time=1 ADDRESS={self.address} HOST={self.name} STORAGE={self.storage} {GLIBC}"
             # The kernel's built-in watchdog would otherwise take /dev/watchdog.
             " initcall_blacklist=harddog_miscdev_init"
         )
+        if self.storage == "iscsi":
+            arguments = arguments.replace(f" ubdbc={directory}/disk", "")
         # The kernel and its processes take turns at each system call, which is much faster on one CPU. They also need
         # priority, because the watchdog's time passes while they wait for that CPU.
-        prefix = f"setpriv --pdeathsig TERM nice -n -15 taskset -c {max(os.sched_getaffinity(0))}"
+        prefix = f"setpriv --pdeathsig TERM nice -n -15 taskset -c {self.cpu}"
         with self._console_file().open("wb") as console:
             self._kernel = subprocess.Popen(
                 [*self._in_switch, *prefix.split(), "linux.uml", *arguments.split()],
@@ -89,9 +100,17 @@ class Guest:
             )
         with contextlib.suppress(FileNotFoundError):
             Path(f"/proc/{self._kernel.pid}/autogroup").write_text("-15")
-        self._hosts.tasks.until("the guest has booted", lambda: not self.is_on() or self.attempt("true").status == 0)
+        self._hosts.tasks.until(f"{self.name} has booted", lambda: not self.is_on() or self.attempt("true").status == 0)
         if not self.is_on():
-            raise Failed(f"the guest did not boot: {self.console()[-3000:]}")
+            raise Failed(f"{self.name} did not boot: {self.console()[-3000:]}")
+
+    @contextlib.contextmanager
+    def paused(self) -> Iterator[None]:
+        """Stops the kernel, without which its processes cannot make a system call. See the library uml-pause."""
+        assert self._kernel
+        self._kernel.send_signal(signal.SIGSTOP)
+        yield
+        self._kernel.send_signal(signal.SIGCONT)
 
     def is_on(self) -> bool:
         return self._kernel is not None and self._kernel.poll() is None
@@ -104,7 +123,7 @@ class Guest:
             self._kernel = None
 
     def _console_file(self) -> Path:
-        return self._logs / f"guest-{self._boots}.log"
+        return self._logs / f"{self.name}-{self._boots}.log"
 
     def console(self) -> str:
         """Returns the kernel's messages and the journal of the latest boot."""
@@ -116,7 +135,7 @@ class Guest:
     def attempt(self, script: str) -> Result:
         """Runs a shell script. The status is -1 if the guest does not finish it."""
         output = subprocess.run(
-            [*self._in_switch, "socat", f"-t{TIMEOUT_SECONDS}", "-", f"TCP:{self._address}:23,connect-timeout=3"],
+            [*self._in_switch, "socat", f"-t{TIMEOUT_SECONDS}", "-", f"TCP:{self.address}:23,connect-timeout=3"],
             input=f"(set -e\n{script}\n) < /dev/null; echo status=$?\n",
             capture_output=True,
             text=True,
@@ -128,7 +147,7 @@ class Guest:
     def run(self, script: str) -> str:
         status, output = self.attempt(script)
         if status != 0:
-            raise Failed(f'"{script}" exited with status {status} in the guest: {output}')
+            raise Failed(f'"{script}" exited with status {status} on {self.name}: {output}')
         return output
 
     def start(self, script: str) -> None:
