@@ -12,7 +12,7 @@ MODULE is a directory such as bundles/totem, or its last part. The command then 
 dependencies, and runs only that module's tests. CLASS selects among them, and may contain the wildcard *.
 
   --all      also the other integration tests, such as mixed rings and packages on hosts with systemd
-  --slice N  as --all, and also slice N (1 to 15) of the long tests
+  --slice N  as --all, and also slice N (1 to 17) of the long tests
   --soak     as --all, and also all long tests: 1,000 satellites, 100 bundle swaps, and further variants of the
              tests of rings, reloads, links and load balancers; then the release criterion and "./carousel explore"
   --mutations
@@ -40,8 +40,8 @@ test_all() {
         1,--soak) set -- -Pall,soak ;;
         *,--slice)
             case $#,${2:-} in
-                2,[1-9] | 2,1[0-5]) set -- -Pall "-Dcarousel.slice=$2" ;;
-                *) misuse "--slice needs one number from 1 to 15" ;;
+                2,[1-9] | 2,1[0-7]) set -- -Pall "-Dcarousel.slice=$2" ;;
+                *) misuse "--slice needs one number from 1 to 17" ;;
             esac
             ;;
         *) misuse "unknown option \"$*\" for test" ;;

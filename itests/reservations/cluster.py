@@ -1,0 +1,143 @@
+"""A singleton on an iSCSI disk with two paths, on two servers with their own kernels and a witness in a container."""
+
+import shutil
+import subprocess
+from pathlib import Path
+
+import package
+from hosts import Hosts, Result
+from iscsi import MULTIPATH_DEVICE, IscsiServers
+from records import Client, DataDamaged, Record
+from tasks import TIMEOUT_SECONDS, Failed
+
+SERVERS = {"server1": "10.79.0.1", "server2": "10.79.0.2"}
+ADDRESSES = {**SERVERS, "witness": "10.79.0.3"}
+TARGET_ADDRESS = "10.79.0.4"
+CLIENT_ADDRESS = "10.79.0.9"
+WATCHDOG_SECONDS = 15
+START_NODE = "systemctl start corosync"
+
+NODES = "".join(
+    f"node {{\nname: {name}\nnodeid: {number}\nring0_addr: {address}\n"
+    f"witness: {'no' if name in SERVERS else 'yes'}\n}}\n"
+    for number, (name, address) in enumerate(ADDRESSES.items(), start=1)
+)
+
+# The disk's timeout outlasts a path switch of iSCSI, which takes up to 15 s.
+CONFIGURATION = f"""
+totem {{
+version: 2
+cluster_name: reservations
+token: 5000
+}}
+quorum {{
+provider: corosync_votequorum
+}}
+nodelist {{
+{NODES}}}
+resources {{
+watchdog_device: /dev/watchdog
+watchdog_timeout: {WATCHDOG_SECONDS}
+}}
+sam {{
+application {{
+name: store
+singleton: yes
+unit: srv-store.mount store.service
+stop_timeout: 3000
+disk_timeout: 25000
+disk_reservation: RESERVES
+}}
+}}
+"""
+
+FILES = {
+    "/etc/systemd/system/srv-store.mount": f"[Mount]\nWhat={MULTIPATH_DEVICE}\nWhere=/srv/store\nType=ext4\n",
+    "/etc/systemd/system/store.service": "[Service]\nExecStart=perl /root/recorder\n"
+    "EnvironmentFile=-/run/carousel-sam/units/store.service.env\n",
+    "/etc/nsswitch.conf": "passwd: files\ngroup: files\nhosts: files\n",
+}
+
+
+def install(hosts: Hosts, deb: Path, reserves: bool) -> None:
+    subprocess.check_call(["mkfs.ext4", "-q", hosts.directory / "disk"])
+    for host in hosts.names:
+        hosts.file(host, "/var/lib/man-db/auto-update").unlink(missing_ok=True)
+    package.install(hosts, hosts.names, deb)
+    for host in hosts.names:
+        hosts.run(host, "systemctl disable --now corosync")
+        hosts.write(host, "/etc/corosync/corosync.conf", CONFIGURATION.replace("RESERVES", "yes" if reserves else "no"))
+    for host in SERVERS:
+        for path, text in FILES.items():
+            hosts.write(host, path, text)
+        shutil.copy(Path(__file__).with_name("recorder"), hosts.file(host, "/root/recorder"))
+
+
+class Cluster:
+    def __init__(self, hosts: Hosts, storage: IscsiServers) -> None:
+        self.hosts = hosts
+        self.tasks = hosts.tasks
+        self.storage = storage
+        self.servers = storage.servers
+        self.client = Client(hosts, SERVERS)
+
+    def start(self) -> None:
+        self.hosts.run("witness", START_NODE)
+        for server in self.servers.values():
+            server.start(START_NODE)
+        self.tasks.start(self.client.run)
+
+    def attempt(self, arguments: str) -> Result:
+        return self.hosts.attempt("witness", f"carousel cluster {arguments}")
+
+    def command(self, arguments: str) -> None:
+        if not self.tasks.within(TIMEOUT_SECONDS, lambda: self.attempt(arguments).status == 0, 1):
+            raise Failed(f'"{arguments}" keeps failing: {self.attempt("status").output}')
+
+    def await_problem(self, text: str) -> None:
+        self.tasks.until(f'the status shows "{text}"', lambda: text in self.attempt("status").output, 1)
+
+    def boot(self, name: str) -> None:
+        self.storage.boot(name, START_NODE)
+
+    def other(self, name: str) -> str:
+        return next(each for each in SERVERS if each != name)
+
+    def await_takeover(self, before: Record) -> Record:
+        """Waits for the other server, and logs for how long no record was synced."""
+        after = self.client.await_record(f"{self.other(before.server)} has taken over", before.token)
+        if after.server == before.server:
+            raise Failed(f"{before.server} has restarted the singleton instead of giving way")
+        last = max(each.acknowledged for each in self.client.records if each.token == before.token)
+        self.tasks.log(f"  {after.server} has taken over after {after.acknowledged - last:.1f} s")
+        return after
+
+    def recover(self) -> Record:
+        """Boots the servers that the watchdog has reset, waits until there is no fault, and checks the records."""
+
+        def is_healthy() -> bool:
+            for name, server in self.servers.items():
+                if server.was_reset() or not server.is_on():
+                    self.tasks.log(f"  booting {name}")
+                    self.boot(name)
+            return self.attempt("status --check").status == 0
+
+        if not self.tasks.within(TIMEOUT_SECONDS, is_healthy, 1):
+            raise Failed(f"the cluster does not recover: {self.attempt('status').output}")
+        record = self.client.await_record("the singleton serves")
+        count = len(self.client.records)
+        # The read passes the owner's cache, which would hide a former owner's writes.
+        content = self.servers[record.server].run("dd if=/srv/store/records iflag=direct bs=1M status=none")
+        self.client.check(count, content)
+        return record
+
+    def check_disk(self) -> None:
+        """Stops the singleton, and reads the disk from outside the servers."""
+        self.command("disable store")
+        disk = str(self.hosts.directory / "disk")
+        content = subprocess.run(["debugfs", "-R", "cat records", disk], capture_output=True, check=False).stdout
+        self.client.check(len(self.client.records), content.decode(errors="replace"))
+        result = subprocess.run(["e2fsck", "-fn", disk], capture_output=True, text=True, check=False)
+        # With -n, some findings leave the status at 0.
+        if result.returncode != 0 or "? no" in result.stdout:
+            raise DataDamaged(f"e2fsck found errors:\n{result.stdout}")
