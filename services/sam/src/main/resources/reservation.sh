@@ -261,7 +261,7 @@ check() {
             [ "$status" = $CONFLICT ] || fail_command
         done
     done
-    rm -f "$record.unenforced"
+    rm -f "$record.unenforced" "$record.unreserved"
 }
 
 action=$1 record=$2 token=$3

@@ -68,7 +68,7 @@ final class ReservationWatch {
         if (next.confirmations() != state.confirmations()) {
             confirmedMillis = nowMillis;
         }
-        state = isHeld ? next : new State(0, Map.of(), List.of(), hasRejectedWrites ? "" : next.failure());
+        state = isHeld ? next : new State(0, Map.of(), List.of(), next.failure());
         long token = isHeld ? 0 : runningToken;
         if (token != ownerToken) {
             ownerToken = token;

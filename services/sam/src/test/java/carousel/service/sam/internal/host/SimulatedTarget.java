@@ -34,7 +34,7 @@ final class SimulatedTarget {
     boolean canAbort = true;
     boolean canPersist = true;
 
-    /** Whether a registration lets all connections of its server write, as on Linux. Their names begin alike. */
+    /** Whether writes are accepted and aborted by server, as on Linux. A connection's name begins with its server. */
     boolean isPerServer;
 
     private final Set<String> attention = new HashSet<>();
@@ -145,7 +145,9 @@ final class SimulatedTarget {
                 keys.remove(each);
                 attention.add(each);
                 if (aborts) {
-                    endSession(each);
+                    pending.removeIf(write -> isPerServer
+                            ? write.connection().charAt(0) == each.charAt(0)
+                            : write.connection().equals(each));
                 }
             }
         }
