@@ -91,8 +91,10 @@ class Cluster:
         return self.hosts.attempt("witness", f"carousel cluster {arguments}")
 
     def command(self, arguments: str) -> None:
-        if not self.tasks.within(TIMEOUT_SECONDS, lambda: self.attempt(arguments).status == 0, 1):
-            raise Failed(f'"{arguments}" keeps failing: {self.attempt("status").output}')
+        """Runs a command that a witness cannot."""
+        server, script = self.servers["server1"], f"carousel cluster {arguments}"
+        if not self.tasks.within(TIMEOUT_SECONDS, lambda: server.attempt(script).status == 0, 1):
+            raise Failed(f'"{arguments}" keeps failing: {server.attempt(script).output}')
 
     def await_problem(self, text: str) -> None:
         self.tasks.until(f'the status shows "{text}"', lambda: text in self.attempt("status").output, 1)

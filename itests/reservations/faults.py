@@ -2,13 +2,12 @@
 
 from collections.abc import Callable
 
-from cluster import ADDRESSES, START_NODE, WATCHDOG_SECONDS, Cluster
+from cluster import ADDRESSES, START_NODE, Cluster
 from iscsi import PORTS
 from records import Record
 from tasks import Failed
 
-WATCHDOG_WAIT_SECONDS = 2 * WATCHDOG_SECONDS
-# The library uml-pause needs a gap of several seconds, and the successor's records should fill further blocks.
+# A late write of the former owner must find records of the successor to overwrite.
 SUCCESSOR_SECONDS = 3
 
 
@@ -43,8 +42,9 @@ def pause(cluster: Cluster, owner: Record) -> None:
 def power_loss(cluster: Cluster, owner: Record) -> None:
     """The owner loses its power."""
     cluster.servers[owner.server].power_off()
-    if cluster.await_takeover(owner).acknowledged - owner.acknowledged > WATCHDOG_WAIT_SECONDS:
-        raise Failed("the successor seems to have waited for the watchdog")
+    successor = cluster.servers[cluster.await_takeover(owner).server]
+    if "UNKNOWN" not in successor.run("cat /run/carousel-sam/units/store.earlier"):
+        raise Failed("the successor has waited for the watchdog")
 
 
 def reboot(cluster: Cluster, owner: Record) -> None:
