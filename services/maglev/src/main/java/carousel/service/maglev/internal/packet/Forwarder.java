@@ -260,6 +260,9 @@ public final class Forwarder {
         int seconds = (int) (nowNanos / 1_000_000_000);
         Map<String, Integer> flows = new TreeMap<>();
         synchronized (controlLock) {
+            synchronized (this) {
+                selector.tick(nowNanos);
+            }
             int[] counts = new int[targets.capacity()];
             int parts = (selector.connections().capacity() + ENTRIES_PER_SCAN - 1) / ENTRIES_PER_SCAN;
             for (int part = 0; part < parts; part++) {

@@ -78,6 +78,8 @@ public final class BackendSelector {
     public void tick(long nowNanos) {
         int second = (int) (nowNanos / NANOS_PER_SECOND);
         if (second != seconds) {
+            connections.own().sweep(second - seconds, second);
+            clients.own().sweep(second - seconds, second);
             seconds = second;
             newFlows = 0;
             cacheVersion++;

@@ -2,6 +2,7 @@ package carousel.service.maglev.internal.packet.selection;
 
 import carousel.api.maglev.Affinity;
 import carousel.api.maglev.SharedFlows.Phase;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.function.IntConsumer;
 
@@ -37,6 +38,9 @@ public final class FlowTable {
     /** An expiry time that is further ahead than this has passed and wrapped around. */
     private static final int MAX_REMAINING_SECONDS = 2 * Affinity.MAX_TIMEOUT_SECONDS;
 
+    /** The time in which {@link #sweep} visits all entries. An expiry time wraps around after 194 days. */
+    private static final int SWEEP_SECONDS = 7 * 86_400;
+
     /**
      * The entries, as two longs each. The first is the key. The second holds, from the highest bits down: the expiry
      * time in seconds (24 bits), the backend's id (24), that id's generation (8), and the flow's phase plus one (8; 0 in
@@ -49,6 +53,8 @@ public final class FlowTable {
 
     private final int bucketMask;
     private final long keyBits;
+
+    private long sweptEntries;
 
     /** Never read. It keeps the compiler from optimising {@link #prefetch} away. */
     @SuppressWarnings("UnusedVariable")
@@ -183,6 +189,25 @@ public final class FlowTable {
 
     void remove(int entry) {
         entries[entry + 1] = 0;
+    }
+
+    /**
+     * Erases entries that expired long ago, before their time wraps around. Call it whenever the time changes, and
+     * before any other use at the new time. The work is proportional to the elapsed time.
+     */
+    void sweep(int elapsedSeconds, int nowSeconds) {
+        if (elapsedSeconds > SWEEP_SECONDS) {
+            Arrays.fill(entries, 0); // all have expired, and their times may already look current
+            return;
+        }
+        for (long left = ((long) capacity() * elapsedSeconds + SWEEP_SECONDS - 1) / SWEEP_SECONDS; left > 0; left--) {
+            int at = (int) (sweptEntries++ % capacity()) * LONGS;
+            int expiredSeconds = -remainingSeconds(at, nowSeconds) & EXPIRY_MASK;
+            // A lookup can still use an entry that has expired recently.
+            if (!isLive(at, nowSeconds) && expiredSeconds > MAX_REMAINING_SECONDS) {
+                remove(at);
+            }
+        }
     }
 
     /** Shortens the lookups again after entries that had overflowed have expired or been removed. */

@@ -20,6 +20,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests plane changes with flows that all belong to the table's last bucket, so that overflow wraps around. */
 class FlowDirectoryTest {
@@ -87,6 +89,25 @@ class FlowDirectoryTest {
         return IntStream.range(0, flows)
                 .filter(flow -> directory.find(key(flow), nowSeconds) == Lookup.FOUND)
                 .count();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {600, 3 * 86_400, (1 << 24) - 100})
+    void expiredFlowDoesNotReturnWhenItsTimeWrapsAround(int stepSeconds) {
+        FlowTable table = new FlowTable(1024, ConnectionHash.FLOW_BITS);
+        table.put(-1L, target, Phase.DATAGRAM, 60, 0);
+        for (int now = stepSeconds; now < 2 << 24; now += stepSeconds) {
+            table.sweep(stepSeconds, now);
+            assertEquals(FlowTable.NONE, table.next(FlowTable.NONE, now), "at second " + now);
+        }
+    }
+
+    @Test
+    void sweepKeepsLiveFlows() {
+        FlowTable table = new FlowTable(4, ConnectionHash.FLOW_BITS);
+        table.put(-1L, target, Phase.DATAGRAM, 86_400, 0);
+        IntStream.range(1, 86_400).forEach(now -> table.sweep(1, now));
+        assertEquals(-1L, table.key(table.next(FlowTable.NONE, 86_399)));
     }
 
     @Test
