@@ -8,7 +8,10 @@ import java.security.CodeSigner;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -17,11 +20,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies bundle signatures made with jarsigner. A signer is trusted if a keystore contains its certificate or that of
- * a certificate authority in its chain.
+ * a certificate authority in its chain. Certificates in the keystore are trusted whatever their dates, so that neither
+ * their expiry nor a wrong clock keeps a node from starting. The others in a chain must be valid.
  *
  * <p>The framework property {@code carousel.signers} names the keystore, and {@code carousel.signers.password} gives
  * its password. {@code carousel.signers.of} selects the bundles that must be signed: {@code deployed} (those in the
@@ -91,7 +96,7 @@ final class Signatures {
     @Nullable
     String problem(Path jar) {
         try (JarFile opened = new JarFile(jar.toFile(), true)) {
-            Set<X509Certificate> signers = null;
+            boolean hasSignedEntry = false;
             byte[] buffer = new byte[BUFFER_BYTES];
             for (JarEntry entry : Collections.list(opened.entries())) {
                 if (entry.isDirectory() || isSignatureFile(entry.getName())) {
@@ -100,21 +105,14 @@ final class Signatures {
                 readFully(opened, entry, buffer);
                 CodeSigner[] signed = entry.getCodeSigners();
                 if (signed == null) {
-                    return signers == null ? "it is not signed" : "its " + entry.getName() + " is not signed";
+                    return hasSignedEntry ? "its " + entry.getName() + " is not signed" : "it is not signed";
                 }
-                Set<X509Certificate> trustedHere = new HashSet<>();
-                for (CodeSigner signer : signed) {
-                    X509Certificate anchor = anchor(signer.getSignerCertPath().getCertificates());
-                    if (anchor != null) {
-                        trustedHere.add(anchor);
-                    }
+                if (Stream.of(signed).allMatch(signer -> distrust(signer) != null)) {
+                    return "it is signed by " + name(signed[0]) + ", " + distrust(signed[0]);
                 }
-                if (trustedHere.isEmpty()) {
-                    return "it is signed by " + name(signed[0]) + ", which is not in the keystore of " + SIGNERS;
-                }
-                signers = trustedHere;
+                hasSignedEntry = true;
             }
-            return signers == null ? "it is empty" : null;
+            return hasSignedEntry ? null : "it is empty";
         } catch (SecurityException e) {
             return "its signature is invalid (" + e.getMessage() + ")";
         } catch (IOException e) {
@@ -130,35 +128,51 @@ final class Signatures {
         }
     }
 
-    /**
-     * Returns the trusted certificate that a chain of currently valid certificates leads to, or null if there is none.
-     */
-    private @Nullable X509Certificate anchor(List<? extends Certificate> chain) {
-        try {
-            for (int i = 0; i < chain.size(); i++) {
-                if (!(chain.get(i) instanceof X509Certificate certificate)) {
-                    return null;
-                }
-                certificate.checkValidity();
-                if (trusted.contains(certificate)) {
-                    return certificate;
-                }
-                X509Certificate issuer = issuer(certificate);
-                if (issuer != null) {
-                    issuer.checkValidity();
-                    return issuer;
-                }
-                if (i + 1 < chain.size()) {
-                    if (!(chain.get(i + 1) instanceof X509Certificate next) || next.getBasicConstraints() < 0) {
-                        return null; // Only a certificate authority can issue certificates.
-                    }
-                    certificate.verify(next.getPublicKey());
-                }
-            }
-            return null;
-        } catch (GeneralSecurityException e) {
-            return null;
+    /** Returns why a signer is not trusted, as a relative clause, or null if it is. */
+    private @Nullable String distrust(CodeSigner signer) {
+        List<X509Certificate> outside =
+                certificatesOutsideKeystore(signer.getSignerCertPath().getCertificates());
+        if (outside == null) {
+            return "which is not in the keystore of " + SIGNERS;
         }
+        for (X509Certificate certificate : outside) {
+            String subject =
+                    "whose certificate " + certificate.getSubjectX500Principal().getName();
+            try {
+                certificate.checkValidity();
+            } catch (CertificateExpiredException e) {
+                return subject + " expired at " + certificate.getNotAfter().toInstant()
+                        + "; sign it again, or add that certificate to the keystore";
+            } catch (CertificateNotYetValidException e) {
+                return subject + " is not valid before "
+                        + certificate.getNotBefore().toInstant() + "; check the clock";
+            }
+        }
+        return null;
+    }
+
+    /** Returns the part of a chain that leads to a certificate in the keystore, or null if it leads to none. */
+    private @Nullable List<X509Certificate> certificatesOutsideKeystore(List<? extends Certificate> chain) {
+        List<X509Certificate> outside = new ArrayList<>();
+        for (Certificate each : chain) {
+            if (!(each instanceof X509Certificate certificate)) {
+                return null;
+            }
+            // Only a certificate authority can issue certificates.
+            if (!outside.isEmpty()
+                    && (certificate.getBasicConstraints() < 0
+                            || !isSigned(outside.get(outside.size() - 1), certificate))) {
+                return null;
+            }
+            if (trusted.contains(certificate)) {
+                return outside;
+            }
+            outside.add(certificate);
+            if (issuer(certificate) != null) {
+                return outside;
+            }
+        }
+        return null;
     }
 
     /** Returns the trusted authority that issued a certificate, or null. The jar need not include the authority. */

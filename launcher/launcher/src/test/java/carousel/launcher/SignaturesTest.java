@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
@@ -81,6 +82,24 @@ class SignaturesTest {
         sign(jar, "friend");
 
         assertNull(signatures("deployed").problem(jar));
+    }
+
+    @Test
+    void expiredCertificateIsAcceptedOnlyIfItIsInTheKeystore() throws Exception {
+        Path store = directory.resolve("own.p12");
+        String keytool = "keytool -keystore " + store + " -storepass " + PASSWORD + " -genkeypair -keyalg EC -alias ";
+        run((keytool + "authority -dname CN=authority -ext bc:c").split(" "));
+        run((keytool + "team -dname CN=team -signer authority -startdate -91d -validity 90").split(" "));
+        Path jar = jar(Map.of("a/A.class", "code"));
+        run("jarsigner", "-keystore", store.toString(), "-storepass", PASSWORD, jar.toString(), "team");
+        Map<String, String> settings = Map.of(Signatures.SIGNERS, store.toString(), Signatures.PASSWORD, PASSWORD);
+
+        assertNull(Objects.requireNonNull(Signatures.of(settings)).problem(jar));
+
+        run("keytool", "-keystore", store.toString(), "-storepass", PASSWORD, "-delete", "-alias", "team");
+        String problem =
+                String.valueOf(Objects.requireNonNull(Signatures.of(settings)).problem(jar));
+        assertTrue(problem.startsWith("it is signed by CN=team, whose certificate CN=team expired at "), problem);
     }
 
     @Test
