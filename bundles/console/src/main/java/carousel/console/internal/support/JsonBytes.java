@@ -12,6 +12,8 @@ import java.util.function.Supplier;
 public final class JsonBytes {
     private static final Gson GSON = new Gson();
     private static final Gson WITH_NULLS = new GsonBuilder().serializeNulls().create();
+    private static final Gson OF_PEERS =
+            new GsonBuilder().registerTypeAdapterFactory(new MissingLists()).create();
     private static final int MAX_BYTES = 4 << 20;
     private static final int BAD_REQUEST = 400;
 
@@ -26,21 +28,25 @@ public final class JsonBytes {
      * Decodes a record. Missing members become null, so records received from outside must validate their components.
      */
     public static <T> T read(byte[] json, Class<T> type) {
+        return read(GSON, json, type);
+    }
+
+    private static <T> T read(Gson gson, byte[] json, Class<T> type) {
         if (json.length > MAX_BYTES) {
             throw new ConsoleException(BAD_REQUEST, "The data exceeds the limit of " + MAX_BYTES + " bytes.");
         }
-        return decode(type, () -> GSON.fromJson(new String(json, UTF_8), type));
+        return decode(type, () -> gson.fromJson(new String(json, UTF_8), type));
     }
 
-    /** Decodes another node's data, and rejects it if any string, list or record in it is missing. */
+    /** Decodes another node's data, and rejects it if any string or record in it is missing. */
     public static <T> T readComplete(byte[] json, Class<T> type) {
-        T value = read(json, type);
+        T value = read(OF_PEERS, json, type);
         return decode(type, () -> requireComplete(value));
     }
 
     /** Decodes a part of another node's data in the same way. */
     public static <T> T readComplete(JsonElement json, Class<T> type) {
-        return decode(type, () -> requireComplete(GSON.fromJson(json, type)));
+        return decode(type, () -> requireComplete(OF_PEERS.fromJson(json, type)));
     }
 
     private static <T> T decode(Class<T> type, Supplier<T> decoder) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.maglev.BalancerStatus;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.JsonBytes;
 import carousel.console.internal.view.ConsoleReport;
@@ -46,6 +47,12 @@ class TopicTest {
     void rejectsAResponseWithoutData() {
         assertTrue(
                 rejection(Topic.LOG, "{'bundles':[],'events':[],'traffic':[]}").contains("no data"));
+    }
+
+    @Test
+    void acceptsAnEarlierReleaseThatLacksAList() {
+        BalancerStatus status = JsonBytes.readComplete(json("{'services':[],'backends':[]}"), BalancerStatus.class);
+        assertEquals(List.of(), status.floating());
     }
 
     @Test
