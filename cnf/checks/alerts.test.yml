@@ -162,3 +162,23 @@ tests:
             exp_annotations:
               summary: "restart_needed on db3"
               description: "Run carousel cluster status to see the cause and the remedy."
+  - interval: 1m
+    input_series:
+      - series: 'corosync_quorate{instance="a"}'
+        values: "1x200"
+      - series: 'jvm_memory_max_bytes{instance="a",area="heap"}'
+        values: "100x200"
+      - series: 'jvm_memory_used_bytes{instance="a",area="heap"}'
+        values: "90x30 10 90x170"
+      - series: 'process_open_fds{instance="other"}'
+        values: "99x200"
+      - series: 'process_max_fds{instance="other"}'
+        values: "100x200"
+    alert_rule_test:
+      - {eval_time: 90m, alertname: NodeNearItsLimits}
+      - eval_time: 110m
+        alertname: NodeNearItsLimits
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, area: heap}
+            exp_annotations:
+              summary: "a is running out of heap or file descriptors"

@@ -66,6 +66,15 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} is quarantined because its connection is unreliable"
           description: "Run carousel doctor on {{ $labels.instance }}."
+      - alert: NodeNearItsLimits
+        # The lowest use of the heap approximates what remains after a collection. A full heap ends the node.
+        expr: >-
+          (min_over_time(jvm_memory_used_bytes{area="heap"}[1h]) / jvm_memory_max_bytes > 0.7
+          or process_open_fds / process_max_fds > 0.8) and on (instance) corosync_quorate
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is running out of heap or file descriptors"
   - name: problems
     rules:
       # Every node reports the problems of the whole cluster, so these rules merge the instances. They omit the

@@ -2,13 +2,16 @@ package carousel.metrics.internal;
 
 import carousel.api.process.ThreadPools;
 import carousel.api.process.ThreadStartException;
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.prometheus.metrics.exporter.httpserver.HealthyHandler;
 import io.prometheus.metrics.exporter.httpserver.MetricsHandler;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,8 +36,8 @@ final class HttpExporter implements AutoCloseable {
 
     static {
         // Without these limits, in seconds, slow clients could hold all threads. The JDK reads them only once.
-        System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", "60");
-        System.getProperties().putIfAbsent("sun.net.httpserver.maxRspTime", "600");
+        System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", "20");
+        System.getProperties().putIfAbsent("sun.net.httpserver.maxRspTime", "20");
     }
 
     private final ExecutorService threads = ThreadPools.upTo(MAX_THREADS, "carousel-metrics", Duration.ofMinutes(2));
@@ -65,12 +68,54 @@ final class HttpExporter implements AutoCloseable {
         server.setExecutor(threads);
         HostCheck hostCheck = new HostCheck(address, hosts);
         Map.<String, HttpHandler>of(
-                        "/", new NodePages(readiness),
-                        "/metrics", exchange -> metrics().handle(exchange),
-                        "/-/healthy", exchange -> new HealthyHandler().handle(exchange))
+                        "/",
+                        new NodePages(readiness),
+                        "/metrics",
+                        this::scrape,
+                        "/-/healthy",
+                        exchange -> new HealthyHandler().handle(exchange))
                 .forEach((path, handler) -> server.createContext(path, handler).setAuthenticator(hostCheck));
         server.start();
         LOG.info("Metrics are served at http://{}:{}/metrics", address, port());
+    }
+
+    /** Prometheus' handler ignores a failed write, but the JDK closes the connection only if the handler throws. */
+    private void scrape(HttpExchange exchange) throws IOException {
+        WatchedStream body = new WatchedStream(exchange.getResponseBody());
+        exchange.setStreams(null, body);
+        metrics().handle(exchange);
+        if (body.failure != null) {
+            throw body.failure;
+        }
+    }
+
+    private static final class WatchedStream extends FilterOutputStream {
+        @Nullable
+        IOException failure;
+
+        WatchedStream(OutputStream out) {
+            super(out);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            try {
+                out.write(bytes, offset, length);
+            } catch (IOException e) {
+                failure = e;
+                throw e;
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            try {
+                out.close();
+            } catch (IOException e) {
+                failure = e;
+                throw e;
+            }
+        }
     }
 
     private synchronized HttpHandler metrics() {

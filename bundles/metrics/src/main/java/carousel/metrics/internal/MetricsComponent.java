@@ -93,6 +93,7 @@ public final class MetricsComponent {
                 new ProblemCollector(health),
                 new QuorumCollector(quorum, votequorum),
                 new SatelliteCollector(satellites),
+                new ProcessCollector(),
                 new HaClusterCollector(cmap, quorum, votequorum));
     }
 

@@ -12,6 +12,7 @@ import carousel.api.totem.RingId;
 import carousel.itest.doubles.FakeCmap;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -22,7 +23,9 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -57,6 +60,21 @@ class HttpExporterTest {
                     .sorted()
                     .toList();
         }
+    }
+
+    @Test
+    void exportsTheResourcesOfTheProcess() throws Exception {
+        collectors = List.of(new ProcessCollector());
+        Map<String, Double> values = new TreeMap<>();
+        samples().stream()
+                .map(line -> line.split(" ", -1))
+                .forEach(pair -> values.put(pair[0], Double.valueOf(pair[1])));
+
+        assertEquals(ProcessCollector.METRICS.size(), values.size(), values::toString);
+        assertEquals((double) Runtime.getRuntime().maxMemory(), values.get("jvm_memory_max_bytes{area=\"heap\"}"));
+        assertTrue(values.getOrDefault("process_resident_memory_bytes", 0.0) > 10e6, values::toString);
+        long startSeconds = ManagementFactory.getRuntimeMXBean().getStartTime() / 1000;
+        assertEquals((double) startSeconds, values.getOrDefault("process_start_time_seconds", 0.0), 30);
     }
 
     @Test

@@ -22,6 +22,7 @@ public final class MetricsPage {
             new Section("clients", "corosync_(ipc|service)|carousel_sam"),
             new Section("satellites", "carousel_(satellite|parent)"),
             new Section("balancer", "carousel_maglev"),
+            new Section("process", "process|jvm"),
             new Section("clusterlabs", "ha_cluster"));
 
     private MetricsPage() {}
