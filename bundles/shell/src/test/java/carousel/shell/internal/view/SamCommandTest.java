@@ -10,6 +10,7 @@ import carousel.api.node.NodeNames;
 import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.ApplicationStatus.State;
+import carousel.api.sam.DiskStatus;
 import carousel.api.sam.Sam;
 import carousel.api.sam.SingletonStatus;
 import carousel.text.command.CommandFailure;
@@ -98,7 +99,7 @@ class SamCommandTest {
                 {
                   "applications": [
                     {"name": "clock", "state": "running", "instance": 3, "process_id": 77, "supervisor_id": 76, "restarts": 2, "last_failure": "ended with status 1", "user": "", "singleton": false},
-                    {"name": "shop", "state": "waiting_for_quorum", "instance": 0, "process_id": 0, "supervisor_id": 78, "restarts": 0, "last_failure": "", "user": "www", "singleton": true, "owner": 0, "fencing_token": 0, "wait_reason": "This node has no quorum.", "phase": "down"}
+                    {"name": "shop", "state": "waiting_for_quorum", "instance": 0, "process_id": 0, "supervisor_id": 78, "restarts": 0, "last_failure": "", "user": "www", "singleton": true, "owner": 0, "fencing_token": 0, "wait_reason": "This node has no quorum.", "phase": "down", "disks": []}
                   ]
                 }""", run("--json"));
         assertTrue(run("-h").contains("sam restart APPLICATION"));
@@ -112,6 +113,16 @@ class SamCommandTest {
         String text = SamText.of(List.of(web), new NodeNames(Map.of(2, "node3")));
         assertTrue(text.endsWith("Singleton web runs on node3 (id 2) with fencing token 9."), text);
         assertTrue(text.contains(" idle ") && !text.contains("standby"), text);
+    }
+
+    @Test
+    void showsHowEachDiskIsProtected() {
+        List<ApplicationStatus> db = List.of(new ApplicationStatus(
+                        "db", State.STANDBY, 0, 0, 0, 0, "", "", new SingletonStatus(2, 9, ""))
+                .withDisks(List.of(new DiskStatus("/dev/sdb", DiskStatus.Protection.RESERVATION, "not checked yet"))));
+        String text = SamText.of(db, NodeNames.NONE);
+        assertTrue(text.endsWith("\n  /dev/sdb is protected by: reservation (not checked yet)"), text);
+        assertTrue(SamText.json(db).text().contains("\"protection\": \"reservation\""));
     }
 
     @Test
