@@ -46,6 +46,7 @@ for module in configfs target_core_mod target_core_iblock iscsi_target_mod crc32
     busybox modprobe $module || true
 done
 mountpoint -q /sys/kernel/config || mount -t configfs configfs /sys/kernel/config
+mkdir -p /etc/rtslib-fb-target
 mount -t hostfs -o /target none /etc/rtslib-fb-target
 targetctl restore
 """
