@@ -91,10 +91,13 @@ public final class BalancerTarget {
 
     /** Returns well-formed inputs. */
     public static List<byte[]> seeds() {
-        BalancerMessages.State own = (BalancerMessages.State)
-                BalancerMessages.decode(new BalancerTarget().group.drain().get(0))
-                        .orElseThrow();
-        int view = own.view();
+        List<ByteBuffer> sent = new BalancerTarget().group.drain();
+        int view = sent.stream()
+                .map(message -> BalancerMessages.decode(message.duplicate()).orElseThrow())
+                .filter(BalancerMessages.State.class::isInstance)
+                .mapToInt(message -> ((BalancerMessages.State) message).view())
+                .findFirst()
+                .orElseThrow();
         SortedMap<String, Integer> steps = new TreeMap<>(Map.of("web/10.77.0.11", 2));
         SortedMap<String, String> withHook = new TreeMap<>(KEYS);
         withHook.put(MapKeys.HOOK, "/foreign/hook");
@@ -104,6 +107,13 @@ public final class BalancerTarget {
                 GroupInput.of(BalancerMessages.encode(
                         new BalancerMessages.State(view, 1, 5, 9, withHook, steps, HealthResults.NONE))),
                 GroupInput.of(state, change(view, "pool.web.backend.10.77.0.13.weight", "2")),
+                GroupInput.of(sent.get(0), state),
+                GroupInput.of(
+                        state,
+                        BalancerMessages.encode(new BalancerMessages.Adoption(
+                                new BalancerMessages.Change(view, new TreeMap<>(Map.of("mtu", Optional.of("1400")))),
+                                1,
+                                withHook))),
                 GroupInput.of(state, change(view, "tunnel6.1", "fd00::1"), change(view, "vip.web.proto", "udp")),
                 GroupInput.of(
                         state,
