@@ -9,7 +9,11 @@ from pacemaker import SCSI_FENCING, Pacemaker
 
 KERNEL_SYSTEMS = (CAROUSEL, SBD, FENCE_SCSI) = ("Carousel reserving", "Pacemaker sbd", "Pacemaker fence_scsi")
 TARGET_ADDRESS = "192.0.2.4"
-ADD_KEY = "sed 's/singleton: yes/&\\ndisk_reservation: yes/' /etc/corosync/corosync.conf | carousel cluster apply -"
+# The default interval is also the timeout of a health check, and is too short for these slow hosts.
+ADD_KEYS = (
+    "sed 's/singleton: yes/&\\ndisk_reservation: yes\\ninterval: 20000/' /etc/corosync/corosync.conf"
+    " | carousel cluster apply -"
+)
 
 
 class KernelDeployment:
@@ -35,7 +39,7 @@ class KernelDeployment:
         self._storage.start(self._start)
         self._await_service()
         if isinstance(self._manager, Nodes):
-            self._storage.servers[SERVERS[0]].run(ADD_KEY)
+            self._storage.servers[SERVERS[0]].run(ADD_KEYS)
         elif self._system == FENCE_SCSI:
             self._manager.configure(SCSI_FENCING)
         self._await_service()
