@@ -40,7 +40,7 @@ public final class TestCluster {
     final SimulatedGroup network;
     final Map<Integer, Node> nodes = new TreeMap<>();
 
-    /** What each node has written to its state directory. */
+    /** The content of each node's state file. */
     final Map<Integer, byte[]> disks = new TreeMap<>();
 
     private final Executor reconciler;

@@ -3,7 +3,7 @@ package carousel.service.sam.internal.singleton;
 import carousel.service.sam.internal.singleton.PlacementReport.Entry;
 import java.util.Map;
 
-/** What the owner of a singleton knows about all earlier instances. {@code reservation.sh} reads these names. */
+/** The state of all earlier instances, as a singleton's owner sees it. {@code reservation.sh} reads these names. */
 public enum EarlierOwners {
     /** One may still write to the disks. */
     UNKNOWN,
