@@ -6,9 +6,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A timer that is cheap to restart. The token timer is restarted at every hop of the token, thousands of times per
- * second, and almost never fires. Postponing the deadline therefore only stores a number, and cancelling only clears a
- * flag. The task stays in Netty's queue, runs at the old time, and reschedules itself if the deadline has moved.
+ * A timer that is cheap to restart. Under load, the token timer is restarted thousands of times per second, and almost
+ * never fires. Postponing the deadline of such a busy timer only stores a number, and cancelling only clears a flag. The
+ * task stays in Netty's queue, runs at the old time, and reschedules itself if the deadline has moved. A timer that
+ * changes rarely leaves the queue instead, so that it does not wake an idle node.
  */
 final class NettyTimer implements LoopTimer, Runnable {
     /** Longer delays are capped at this value, so that adding them to the clock cannot overflow. */
@@ -16,6 +17,10 @@ final class NettyTimer implements LoopTimer, Runnable {
 
     /** A cancelled timer with a longer delay leaves the queue, where it would keep a stopped bundle's classes alive. */
     private static final long LONG_DELAY_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    // A timer is busy after this many removals from the queue, until it has not been changed for this time.
+    private static final int MAX_REMOVALS = 4;
+    private static final long CALM_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final NodeEventLoop loop;
     private final Runnable task;
@@ -25,6 +30,8 @@ final class NettyTimer implements LoopTimer, Runnable {
     private @Nullable ScheduledFuture<?> queued;
     private long queuedNanos;
     private boolean isQueuedForLong;
+    private long changedNanos;
+    private int removals;
 
     NettyTimer(NodeEventLoop loop, Runnable task) {
         this.loop = loop;
@@ -43,7 +50,7 @@ final class NettyTimer implements LoopTimer, Runnable {
         ScheduledFuture<?> pending = queued;
         if (pending == null) {
             queue(now);
-        } else if (deadlineNanos - queuedNanos < 0) {
+        } else if (deadlineNanos - queuedNanos < 0 || mayRemove(now)) {
             pending.cancel(false);
             queue(now);
         }
@@ -54,15 +61,32 @@ final class NettyTimer implements LoopTimer, Runnable {
         checkThread();
         running = false;
         ScheduledFuture<?> pending = queued;
-        if (pending != null && isQueuedForLong) {
+        if (pending != null && (isQueuedForLong || mayRemove(loop.nanoTime()))) {
             pending.cancel(false);
             queued = null;
         }
     }
 
+    private boolean mayRemove(long now) {
+        if (now - changedNanos >= CALM_NANOS) {
+            removals = 0;
+        }
+        changedNanos = now;
+        if (removals == MAX_REMOVALS) {
+            return false;
+        }
+        removals++;
+        return true;
+    }
+
     @Override
     public boolean isRunning() {
         return running;
+    }
+
+    /** Returns whether the event loop will wake up for this timer. */
+    boolean isQueued() {
+        return queued != null;
     }
 
     /** Runs when the scheduled task is due, which may be before the current deadline. */

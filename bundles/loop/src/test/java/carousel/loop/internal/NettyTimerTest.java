@@ -139,6 +139,18 @@ class NettyTimerTest {
         assertTrue(allocated < 10_000, allocated + " bytes for 100000 restarts");
     }
 
+    @Test
+    void calmTimerLeavesNoWakeUpBehind() throws Exception {
+        List<Boolean> queued = onLoop(() -> {
+            NettyTimer timer = new NettyTimer(loop, () -> {});
+            timer.start(1000 * MILLI);
+            boolean wasQueued = timer.isQueued();
+            timer.cancel();
+            return List.of(wasQueued, timer.isQueued());
+        });
+        assertEquals(List.of(true, false), queued);
+    }
+
     private static void restart(LoopTimer timer, int times) {
         for (int count = 0; count < times; count++) {
             timer.start(TimeUnit.SECONDS.toNanos(3));
