@@ -33,10 +33,17 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Samples this node every second, and polls the other nodes while a browser shows the console. Uses one thread. */
+/**
+ * Samples this node, and polls the other nodes while a browser shows the console. It samples every second while any
+ * node's console is open and after a change of the ring, and otherwise every ten seconds. Uses one thread.
+ */
 public final class ClusterPoller implements QuorumListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("CONSOLE");
     private static final long PERIOD_MILLIS = 1000;
+    private static final long IDLE_PERIOD_MILLIS = 10_000;
+
+    /** How long the links can take to follow a change of the ring. */
+    private static final long SETTLING_MILLIS = 30_000;
     /**
      * How long to wait for the other nodes' reports before publishing a view. Later reports appear in the next view.
      */
@@ -68,6 +75,9 @@ public final class ClusterPoller implements QuorumListener, AutoCloseable {
     private final Supplier<UnaryOperator<String>> masking;
     private final InstantSource clock;
     private Future<Void> pendingPoll = CompletableFuture.completedFuture(null);
+    private Future<?> nextTick = CompletableFuture.completedFuture(null);
+    private volatile boolean isIdle;
+    private volatile long ringChangedMillis;
     private long pollSentMillis;
     private volatile long pollReceivedMillis;
     private long reportedMillis;
@@ -100,7 +110,29 @@ public final class ClusterPoller implements QuorumListener, AutoCloseable {
     }
 
     public void start() {
-        Futures.ignore(thread.scheduleWithFixedDelay(guarded(this::tick), 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS));
+        ringChangedMillis = clock.millis();
+        thread.execute(this::tickAndSchedule);
+    }
+
+    private void tickAndSchedule() {
+        guarded(this::tick).run();
+        isIdle = true; // before the test, so that a concurrent wake-up is not lost
+        if (feed.isWatched()
+                || isWithin(pollReceivedMillis, STALE_MILLIS)
+                || isWithin(ringChangedMillis, SETTLING_MILLIS)) {
+            isIdle = false;
+        }
+        // The node samples its problems at the same instants, so that the CPU wakes up only once for both.
+        long delayMillis = isIdle ? IDLE_PERIOD_MILLIS - clock.millis() % IDLE_PERIOD_MILLIS : PERIOD_MILLIS;
+        nextTick.cancel(false);
+        nextTick = thread.schedule(this::tickAndSchedule, delayMillis, TimeUnit.MILLISECONDS);
+    }
+
+    private void wakeUp() {
+        if (isIdle) {
+            isIdle = false;
+            thread.execute(this::tickAndSchedule);
+        }
     }
 
     private static Runnable guarded(Runnable task) {
@@ -139,6 +171,8 @@ public final class ClusterPoller implements QuorumListener, AutoCloseable {
     @Override
     public void membershipChanged(MembershipChange change) {
         long epochMillis = clock.millis();
+        ringChangedMillis = epochMillis;
+        wakeUp();
         thread.execute(guarded(() ->
                 membership.ringFormed(epochMillis, change, services.status().nodeNames())));
         Futures.ignore(thread.schedule(guarded(this::recordDepartures), DEPARTURE_DELAY_MILLIS, TimeUnit.MILLISECONDS));
@@ -152,6 +186,7 @@ public final class ClusterPoller implements QuorumListener, AutoCloseable {
     /** Schedules a view to be published shortly. */
     public void publishSoon() {
         if (feed.isWatched() && !publishScheduled.getAndSet(true)) {
+            wakeUp();
             Futures.ignore(thread.schedule(guarded(this::publish), PUBLISH_DELAY_MILLIS, TimeUnit.MILLISECONDS));
         }
     }
@@ -179,6 +214,7 @@ public final class ClusterPoller implements QuorumListener, AutoCloseable {
     /** Handles a request for a report from a node whose console is open in a browser. */
     public void pollReceived() {
         pollReceivedMillis = clock.millis();
+        wakeUp();
         if (!reportWanted.getAndSet(true)) {
             thread.execute(guarded(this::respondToPoll));
         }
@@ -228,6 +264,7 @@ public final class ClusterPoller implements QuorumListener, AutoCloseable {
     private static ScheduledExecutorService newTimer() {
         ScheduledThreadPoolExecutor timer = ThreadPools.timer("carousel-console-lookout");
         timer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+        timer.setRemoveOnCancelPolicy(true);
         return timer;
     }
 }
