@@ -1,7 +1,6 @@
 package carousel.metrics.internal;
 
 import carousel.api.process.ThreadPools;
-import carousel.api.process.ThreadStartException;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
@@ -32,18 +31,17 @@ final class HttpExporter implements AutoCloseable {
 
     private static final int MAX_THREADS = 10;
 
-    private static final int BACKLOG = 3;
-
     static {
         // Without these limits, in seconds, slow clients could hold all threads. The JDK reads them only once.
         System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", "20");
         System.getProperties().putIfAbsent("sun.net.httpserver.maxRspTime", "20");
+        System.getProperties().putIfAbsent("jdk.httpserver.maxConnections", "200");
     }
 
     private final ExecutorService threads = ThreadPools.upTo(MAX_THREADS, "carousel-metrics", Duration.ofMinutes(2));
 
     private final Supplier<List<MultiCollector>> collectors;
-    private final HttpServer server;
+    private final DormantServer server;
 
     /** Guarded by this. */
     private @Nullable HttpHandler metrics;
@@ -64,9 +62,13 @@ final class HttpExporter implements AutoCloseable {
             List<String> hosts)
             throws IOException {
         this.collectors = collectors;
-        server = HttpServer.create(new InetSocketAddress(address, port), BACKLOG);
-        server.setExecutor(threads);
-        HostCheck hostCheck = new HostCheck(address, hosts);
+        server = new DormantServer(
+                new InetSocketAddress(address, port), http -> setUp(http, readiness, new HostCheck(address, hosts)));
+        LOG.info("Metrics are served at http://{}:{}/metrics", address, port());
+    }
+
+    private void setUp(HttpServer http, ReadinessCheck readiness, HostCheck hostCheck) {
+        http.setExecutor(threads);
         Map.<String, HttpHandler>of(
                         "/",
                         new NodePages(readiness),
@@ -74,12 +76,13 @@ final class HttpExporter implements AutoCloseable {
                         this::scrape,
                         "/-/healthy",
                         exchange -> new HealthyHandler().handle(exchange))
-                .forEach((path, handler) -> server.createContext(path, handler).setAuthenticator(hostCheck));
-        server.start();
-        LOG.info("Metrics are served at http://{}:{}/metrics", address, port());
+                .forEach((path, handler) -> http.createContext(path, handler).setAuthenticator(hostCheck));
     }
 
-    /** Prometheus' handler ignores a failed write, but the JDK closes the connection only if the handler throws. */
+    /**
+     * Prometheus' handler would log a stack trace for a failed write, and then ignore it. The JDK closes the connection
+     * only if the handler throws.
+     */
     private void scrape(HttpExchange exchange) throws IOException {
         WatchedStream body = new WatchedStream(exchange.getResponseBody());
         exchange.setStreams(null, body);
@@ -98,22 +101,20 @@ final class HttpExporter implements AutoCloseable {
         }
 
         @Override
-        public void write(byte[] bytes, int offset, int length) throws IOException {
+        public void write(byte[] bytes, int offset, int length) {
             try {
                 out.write(bytes, offset, length);
             } catch (IOException e) {
                 failure = e;
-                throw e;
             }
         }
 
         @Override
-        public void close() throws IOException {
+        public void close() {
             try {
                 out.close();
             } catch (IOException e) {
                 failure = e;
-                throw e;
             }
         }
     }
@@ -150,27 +151,18 @@ final class HttpExporter implements AutoCloseable {
                             port,
                             e.getMessage());
                 }
-            } catch (OutOfMemoryError e) {
-                if (!ThreadStartException.matches(e)) {
-                    throw e;
-                }
-                // The JDK's server has bound the port by now, and offers no way to release it.
-                LOG.error(
-                        "Cannot serve metrics at {}:{}, because the node is at its task limit. Restart the node.",
-                        address,
-                        port);
             }
         }
         return started;
     }
 
     int port() {
-        return server.getAddress().getPort();
+        return server.port();
     }
 
     @Override
     public void close() {
-        server.stop(0);
+        server.close();
         threads.shutdown();
     }
 }
