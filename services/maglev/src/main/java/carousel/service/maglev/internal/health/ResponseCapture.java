@@ -11,7 +11,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -27,7 +26,6 @@ final class ResponseCapture implements AutoCloseable {
     private static final short ETHERTYPE_IPV6 = (short) 0x86dd;
     private static final int MAX_PACKET_BYTES = 65_575;
     private static final int BUFFER_BYTES = 4 << 20;
-    private static final int CLOSE_DELAY_MILLIS = 1000;
 
     private final boolean isV4;
     private final NativeSocket socket;
@@ -99,12 +97,13 @@ final class ResponseCapture implements AutoCloseable {
         } catch (IOException e) {
             LOG.debug("A response to a health check cannot be received", e);
         }
-        NativeSocket.await(List.of(socket), CLOSE_DELAY_MILLIS);
+        socket.await();
     }
 
-    /** Stops the capture. The thread exits within a second. */
+    /** Stops the capture. */
     @Override
     public void close() {
         isClosed = true;
+        socket.stopWaiting();
     }
 }

@@ -60,6 +60,8 @@ public final class LibC {
 
     static native long send(int socket, byte[] data, long length, int flags);
 
+    static native long write(int fileDescriptor, byte[] data, long length);
+
     static native long recv(int socket, byte[] data, long length, int flags);
 
     static native int poll(byte[] descriptors, long count, int timeoutMillis);

@@ -7,7 +7,6 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.List;
 
 /** A non-blocking Linux socket of a kind that Java does not offer. Do not close it while another thread uses it. */
 public final class NativeSocket implements AutoCloseable {
@@ -28,8 +27,15 @@ public final class NativeSocket implements AutoCloseable {
     private static final int POLL_ENTRY_BYTES = 8;
     private static final int ADDRESS_BYTES = 28;
 
+    /** Limits a wait if the process has no descriptor left for the signal that would end it. */
+    private static final int UNSIGNALLED_WAIT_MILLIS = 1000;
+
     private final int descriptor;
+    private volatile boolean isWaitStopped;
+
+    // Guarded by this.
     private boolean isClosed;
+    private int stopSignal = -1;
 
     private NativeSocket(int descriptor) {
         this.descriptor = descriptor;
@@ -133,21 +139,40 @@ public final class NativeSocket implements AutoCloseable {
         return checked(length);
     }
 
-    /** Blocks until one of the sockets has data or an error, or until the timeout expires. */
-    public static void await(List<NativeSocket> sockets, int timeoutMillis) {
-        ByteBuffer entries =
-                ByteBuffer.allocate(POLL_ENTRY_BYTES * sockets.size()).order(ByteOrder.nativeOrder());
-        sockets.forEach(
-                socket -> entries.putInt(socket.descriptor).putShort(READABLE).putShort((short) 0));
-        LibC.load();
-        LibC.poll(entries.array(), sockets.size(), timeoutMillis);
+    /** Blocks until the socket has data or an error, or until {@link #stopWaiting} has been called. */
+    public void await() {
+        int signal = stopSignal();
+        ByteBuffer entries = structure(2 * POLL_ENTRY_BYTES);
+        entries.putInt(descriptor).putShort(READABLE).putShort((short) 0);
+        entries.putInt(signal).putShort(READABLE).putShort((short) 0);
+        if (!isWaitStopped) {
+            LibC.poll(entries.array(), 2, signal < 0 ? UNSIGNALLED_WAIT_MILLIS : -1);
+        }
+    }
+
+    private synchronized int stopSignal() {
+        if (stopSignal < 0) {
+            stopSignal = LibC.eventfd(0, NON_BLOCKING | CLOSE_ON_EXEC);
+        }
+        return stopSignal;
+    }
+
+    /** Ends the current and all later calls of {@link #await}. Thread-safe, also after the socket has been closed. */
+    public synchronized void stopWaiting() {
+        isWaitStopped = true;
+        if (stopSignal >= 0 && !isClosed) {
+            LibC.write(stopSignal, structure(Long.BYTES).putLong(1).array(), Long.BYTES);
+        }
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         if (!isClosed) {
             isClosed = true;
             LibC.close(descriptor);
+            if (stopSignal >= 0) {
+                LibC.close(stopSignal);
+            }
         }
     }
 }

@@ -22,7 +22,6 @@ import org.slf4j.LoggerFactory;
 public final class NeighbourPort implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
 
-    private static final int CLOSE_DELAY_MILLIS = 1000;
     private static final int MAX_FRAME_BYTES = 1514;
     private static final int MAX_DRAINED_FRAMES = 2000;
     private static final int SOCKET_ADDRESS_BYTES = 20;
@@ -103,7 +102,7 @@ public final class NeighbourPort implements AutoCloseable {
         try {
             while (!isClosed) {
                 if (!receive()) {
-                    NativeSocket.await(List.of(socket), CLOSE_DELAY_MILLIS);
+                    socket.await();
                 }
             }
         } finally {
@@ -197,11 +196,12 @@ public final class NeighbourPort implements AutoCloseable {
         socket.send(NeighbourFrames.request(mac, address, source, knownMac));
     }
 
-    /** Stops responding. The thread exits within a second. */
+    /** Stops responding. */
     @Override
     public void close() {
         answered = Set.of();
         isClosed = true;
+        socket.stopWaiting();
         if (groupSocket != null) {
             groupSocket.close();
         }

@@ -85,6 +85,11 @@ public final class Netlink implements AutoCloseable {
     private static final int INTERRUPTED = 0x10;
     private static final int REPLACE = 0x100;
 
+    static final int SEQUENCE_OFFSET = 8;
+
+    /** The kernel copies a request's sequence number into the event. This one is the same in both byte orders. */
+    static final int QUIET_SEQUENCE = 0xCA4E4ECA;
+
     private static final int BUFFER_BYTES = 64 << 10;
     private static final int MAX_DUMP_ATTEMPTS = 10;
 
@@ -94,6 +99,8 @@ public final class Netlink implements AutoCloseable {
 
     /** Whether the objects changed during the last dump, which may then have skipped some. */
     private boolean wasInterrupted;
+
+    private int sequence;
 
     private Netlink(int descriptor) {
         this.descriptor = descriptor;
@@ -153,6 +160,16 @@ public final class Netlink implements AutoCloseable {
         exchange(object, 0, ACKNOWLEDGE | CREATE | REPLACE);
     }
 
+    /** Replaces an object like {@link #replace}. A {@link NetlinkWatcher} ignores the event, if it names the request. */
+    public void replaceQuietly(NetlinkMessage object) throws IOException {
+        sequence = QUIET_SEQUENCE;
+        try {
+            replace(object);
+        } finally {
+            sequence = 0;
+        }
+    }
+
     public void change(NetlinkMessage object) throws IOException {
         exchange(object, 0, ACKNOWLEDGE);
     }
@@ -181,7 +198,7 @@ public final class Netlink implements AutoCloseable {
     public void exchange(int requestType, int flags, ByteBuffer body, ResponseReader reader) throws IOException {
         bytes.clear();
         bytes.putInt(HEADER_BYTES + body.remaining()).putShort((short) requestType);
-        bytes.putShort((short) (REQUEST | flags)).putLong(0).put(body);
+        bytes.putShort((short) (REQUEST | flags)).putInt(sequence).putInt(0).put(body);
         sendAndReceive(flags, reader);
     }
 

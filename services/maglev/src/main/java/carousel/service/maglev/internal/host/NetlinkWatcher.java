@@ -20,7 +20,6 @@ public final class NetlinkWatcher implements AutoCloseable {
     /** The minimum time between two reports. A routing daemon can cause thousands of events per second. */
     private static final long MIN_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private static final int CLOSE_DELAY_MILLIS = 1000;
     private static final int MAX_EVENTS_PER_REPORT = 1000;
     private static final int ADDRESS_BYTES = 12;
 
@@ -33,6 +32,9 @@ public final class NetlinkWatcher implements AutoCloseable {
         this.listener = listener;
         socket = NativeSocket.open(NativeSocket.NETLINK, NativeSocket.RAW, 0);
         try {
+            socket.setFilter(new SocketFilter()
+                    .exclude(Netlink.SEQUENCE_OFFSET, Netlink.QUIET_SEQUENCE)
+                    .accept());
             socket.bind(NativeSocket.structure(ADDRESS_BYTES)
                     .putShort(0, (short) NativeSocket.NETLINK)
                     .putInt(
@@ -49,7 +51,7 @@ public final class NetlinkWatcher implements AutoCloseable {
     private void run() {
         try (socket) {
             while (!isClosed) {
-                NativeSocket.await(List.of(socket), CLOSE_DELAY_MILLIS);
+                socket.await();
                 if (discardEvents() && !isClosed) {
                     listener.run();
                     LockSupport.parkNanos(MIN_INTERVAL_NANOS);
@@ -72,9 +74,10 @@ public final class NetlinkWatcher implements AutoCloseable {
         return count > 0;
     }
 
-    /** Stops the reports. The thread exits within a second. */
+    /** Stops the reports. */
     @Override
     public void close() {
         isClosed = true;
+        socket.stopWaiting();
     }
 }

@@ -51,6 +51,14 @@ public final class SocketFilter {
         return this;
     }
 
+    /** Rejects a packet if the four bytes at an offset have this big-endian value. */
+    SocketFilter exclude(int offset, int value) {
+        add(LOAD_WORD, 0, offset);
+        add(JUMP_IF_EQUAL, 1, value);
+        add(RETURN, 0, 0);
+        return this;
+    }
+
     /** Ends the program by accepting the whole packet. */
     public SocketFilter accept() {
         add(RETURN, 0, Integer.MAX_VALUE);

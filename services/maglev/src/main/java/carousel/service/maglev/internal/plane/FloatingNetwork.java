@@ -275,10 +275,15 @@ public final class FloatingNetwork implements AutoCloseable {
         }
         // A preferred lifetime of 0 keeps the host's own IPv6 connections from using the address.
         boolean isV4 = lease.address() instanceof Inet4Address;
-        netlink.replace(message(lease)
+        NetlinkMessage address = message(lease)
                 .with(HostNetwork.ADDRESS_METRIC, LEASE_METRIC)
                 .with(LocalBackends.ADDRESS_FLAGS, isV4 ? 0 : LocalBackends.NO_DAD)
-                .with(LocalBackends.ADDRESS_LIFETIMES, isV4 ? lifetimeSeconds : 0, lifetimeSeconds, 0, 0));
+                .with(LocalBackends.ADDRESS_LIFETIMES, isV4 ? lifetimeSeconds : 0, lifetimeSeconds, 0, 0);
+        if (leases.contains(lease)) {
+            netlink.replaceQuietly(address); // a renewal changes nothing that a pass must see
+        } else {
+            netlink.replace(address);
+        }
     }
 
     /** Removes an address. */
