@@ -24,9 +24,12 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,9 +50,18 @@ final class ServiceSocket {
     /** The largest message size that a client may request. Corosync's libraries request 1 MiB. */
     private static final int MAX_MESSAGE_BYTES = 64 << 20;
 
+    // Any local user can connect. A client sends its request immediately, so these limits affect only abandoned
+    // sockets.
+    static final int MAX_SILENT_CLIENTS = 256;
+    static final long SETUP_TIMEOUT_SECONDS = 10;
+
     private final IpcService service;
     private final IpcServer server;
     private final Set<Channel> accepted = new HashSet<>();
+
+    /** The sockets whose setup request is incomplete, oldest first, with their timeouts. */
+    private final Map<Channel, Future<?>> silent = new LinkedHashMap<>();
+
     private final Set<ClientConnection> connections = new HashSet<>();
     private final Map<Channel, Listening> listeners = new HashMap<>();
     private boolean closed;
@@ -145,6 +157,27 @@ final class ServiceSocket {
         }
     }
 
+    private void awaitRequest(Channel channel) {
+        if (silent.size() >= MAX_SILENT_CLIENTS) {
+            abandon(silent.keySet().iterator().next());
+        }
+        silent.put(
+                channel, channel.eventLoop().schedule(() -> abandon(channel), SETUP_TIMEOUT_SECONDS, TimeUnit.SECONDS));
+    }
+
+    private void abandon(Channel channel) {
+        LOG.debug("Closing the socket of a client of {}, which has sent no request", service.name());
+        stopAwaiting(channel);
+        Futures.ignore(channel.close());
+    }
+
+    private void stopAwaiting(Channel channel) {
+        Future<?> timeout = silent.remove(channel);
+        if (timeout != null) {
+            timeout.cancel(false);
+        }
+    }
+
     private void connectionClosed(ClientConnection connection) {
         if (connections.remove(connection)) {
             server.disconnected(connection);
@@ -168,6 +201,7 @@ final class ServiceSocket {
                 Futures.ignore(channel.close());
             } else {
                 accepted.add(channel);
+                awaitRequest(channel);
             }
         }
 
@@ -180,6 +214,7 @@ final class ServiceSocket {
                     bytes.readBytes(request);
                     request.limit(request.capacity());
                     if (!request.hasRemaining()) {
+                        stopAwaiting(channel);
                         setupRequestReceived();
                     }
                 }
@@ -200,6 +235,7 @@ final class ServiceSocket {
         @Override
         public void channelInactive(ChannelHandlerContext context) {
             accepted.remove(channel);
+            stopAwaiting(channel);
             ClientConnection served = connection;
             if (served != null) {
                 server.loop().execute(served::hungUp); // Deferred, so that pending requests are read first.

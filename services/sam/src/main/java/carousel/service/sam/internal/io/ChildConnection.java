@@ -1,5 +1,6 @@
 package carousel.service.sam.internal.io;
 
+import carousel.api.loop.LoopTimer;
 import carousel.sam.protocol.Frame;
 import carousel.sam.protocol.FrameReader;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,11 +25,14 @@ final class ChildConnection implements Child {
      */
     private static final int MAX_UNSENT_FRAMES = 1000;
 
+    private static final long HELLO_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final SocketChannel channel;
     private final ChildAcceptor children;
     private final FrameReader reader;
     private final Queue<ByteBuffer> unsent = new ArrayDeque<>();
     private final SelectionKey key;
+    private final LoopTimer helloTimeout;
 
     /** Null until the instance has identified itself. */
     private @Nullable ChildListener listener;
@@ -37,6 +42,8 @@ final class ChildConnection implements Child {
         this.children = children;
         this.reader = new FrameReader(channel);
         this.key = loop.watch(channel, SelectionKey.OP_READ, this::ready);
+        helloTimeout = loop.newTimer(this::close);
+        helloTimeout.start(HELLO_TIMEOUT_NANOS);
     }
 
     /** Reads only once per call, so that an application that sends continuously cannot starve the others. */
@@ -60,6 +67,7 @@ final class ChildConnection implements Child {
             ByteBuffer content = frame.content();
             int instance = content.getInt();
             String name = StandardCharsets.UTF_8.decode(content).toString();
+            helloTimeout.cancel();
             listener = children.connected(name, instance, this);
         } else {
             throw new IOException("expected a HELLO frame, but received " + frame.kind());

@@ -25,12 +25,15 @@ public final class ChildServer implements AutoCloseable {
     /** A path length that every system can bind: {@code sun_path} has 104 to 108 bytes, including the final NUL. */
     private static final int MAX_PATH_BYTES = 100;
 
+    /** An application needs one connection. */
+    private static final int MAX_CONNECTIONS = 4096;
+
     private final SupervisorLoop loop;
     private final ChildAcceptor children;
     private final ServerSocketChannel server;
     private final Path socket;
     private final List<SocketChannel> connections = new ArrayList<>();
-    private int maxConnections = Integer.MAX_VALUE;
+    private int maxConnections = MAX_CONNECTIONS;
 
     /** Whether the socket is in a temporary directory, because its usual path would be too long. */
     private final boolean usesTemporaryDirectory;
