@@ -17,6 +17,7 @@ import carousel.service.maglev.internal.reconcile.Installer;
 import carousel.service.maglev.internal.reconcile.NetworkEvents;
 import carousel.service.maglev.internal.reconcile.RouteAnnouncer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -59,9 +60,14 @@ public final class MaglevComponent {
     private final NatPlane nat = new NatPlane(installer::usesSnat, System::nanoTime);
     private final ServiceRegistration<ClusterService> registration;
     private final ServiceRegistration<Runnable> startHook;
+    private final ServiceRegistration<Runnable> applicationHook;
     private final ServiceRegistration<ProblemSource> problems;
     private final ServiceRegistration<DataPlane> plane;
     private final ServiceRegistration<DataPlane> natPlane;
+
+    /** They spare the supervisor from polling the floating addresses. */
+    @Reference(target = "(carousel.maglev.on-change=true)", policy = ReferencePolicy.DYNAMIC)
+    private volatile List<Runnable> changeHooks = List.of();
 
     @Activate
     public MaglevComponent(BundleContext bundle) {
@@ -74,6 +80,11 @@ public final class MaglevComponent {
                 Runnable.class,
                 service::prepareApplicationStart,
                 FrameworkUtil.asDictionary(Map.of("carousel.sam.before-start", true)));
+        applicationHook = bundle.registerService(
+                Runnable.class,
+                service.ownerRequirements()::applicationsChanged,
+                FrameworkUtil.asDictionary(Map.of("carousel.sam.on-change", true)));
+        service.onFloatingChange(() -> changeHooks.forEach(Runnable::run));
         problems = bundle.registerService(ProblemSource.class, service::fileProblems, null);
         registration = bundle.registerService(ClusterService.class, service, null);
     }
@@ -87,6 +98,7 @@ public final class MaglevComponent {
     void deactivate() throws InterruptedException {
         registration.unregister();
         startHook.unregister();
+        applicationHook.unregister();
         problems.unregister();
         installer.stop();
         thread.shutdown();

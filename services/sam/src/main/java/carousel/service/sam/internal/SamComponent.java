@@ -118,6 +118,10 @@ public final class SamComponent implements Sam, ProblemSource {
     @Reference(target = "(carousel.sam.before-start=true)", policy = ReferencePolicy.DYNAMIC)
     private volatile List<Runnable> startHooks = List.of();
 
+    /** They run on the event loop, and spare the load balancer from polling the applications. */
+    @Reference(target = "(carousel.sam.on-change=true)", policy = ReferencePolicy.DYNAMIC)
+    private volatile List<Runnable> changeHooks = List.of();
+
     final NodeLease lease = new NodeLease(System::nanoTime, SuspendClock.system()::suspendedNanos);
 
     private final QuorumNotifications notifications =
@@ -158,6 +162,10 @@ public final class SamComponent implements Sam, ProblemSource {
     void activate(BundleContext bundle) {
         registrations = List.of(
                 bundle.registerService(new String[] {Sam.class.getName(), ProblemSource.class.getName()}, this, null),
+                bundle.registerService(
+                        Runnable.class,
+                        () -> ifStarted(started -> onLoop(started.singletons()::balancerChanged)),
+                        FrameworkUtil.asDictionary(Map.of("carousel.maglev.on-change", true))),
                 bundle.registerService(
                         LongSupplier.class, this::drain, FrameworkUtil.asDictionary(Map.of("carousel.drain", true))));
     }
@@ -211,7 +219,8 @@ public final class SamComponent implements Sam, ProblemSource {
                 () -> HandoverStore.highestToken(framework.getBundleContext()),
                 () -> SingletonAddresses.query(bundleContext),
                 () -> votes,
-                () -> startHooks.forEach(Runnable::run));
+                () -> startHooks.forEach(Runnable::run),
+                () -> changeHooks.forEach(Runnable::run));
     }
 
     private QuorumState currentQuorum() {
@@ -426,9 +435,10 @@ public final class SamComponent implements Sam, ProblemSource {
 
     /** Passes the lease to the guards before it returns. It runs on the node's event loop, so it must not block. */
     private void leaseChanged(Lease next) {
-        if (lease.update(next)) {
-            notifyPlacement();
+        if (!lease.update(next)) {
+            return; // a mere renewal changes nothing for the supervisor
         }
+        notifyPlacement();
         ifStarted(started -> onLoop(() -> {
             // A loss arrives as a notification. After a pause, the node first tries to renew its lease.
             if (!isNodeStopping() && currentQuorum().quorate()) {
@@ -454,6 +464,7 @@ public final class SamComponent implements Sam, ProblemSource {
             drain();
         } else {
             ifStarted(started -> started.supervisor().quorumChanged(isQuorate));
+            changeHooks.forEach(Runnable::run);
         }
     }
 

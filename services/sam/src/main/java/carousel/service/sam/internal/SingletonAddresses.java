@@ -7,6 +7,7 @@ import carousel.api.maglev.LoadBalancer;
 import carousel.common.log.Futures;
 import carousel.service.sam.internal.application.Fitness;
 import carousel.service.sam.internal.application.RunningTime;
+import carousel.service.sam.internal.application.Ticks;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -29,7 +30,13 @@ final class SingletonAddresses {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
     private static final Pattern APPLICATION_KEY = Pattern.compile("maglev\\.floating\\.([^.]+)\\.application");
     private static final long MISSING_POLL_MILLIS = 200;
-    private static final long USUAL_POLL_MILLIS = 1000;
+    private static final long RESPONSE_MILLIS = 900;
+
+    /** The load balancer reports its changes. While all addresses are in order, a poll only shows that it still responds. */
+    private static final long QUIET_POLL_MILLIS = 5000;
+
+    /** The status can lag behind such a report, because the nodes must first agree. */
+    private static final long SETTLING_MILLIS = 10_000;
 
     private final EventLoop loop;
     private final Supplier<CompletableFuture<BalancerStatus>> balancer;
@@ -43,6 +50,8 @@ final class SingletonAddresses {
     private final RunningTime time;
     private Map<String, AddressFitness.Role> roles = Map.of();
     private boolean isPolling;
+    private long polledMillis;
+    private long changedMillis;
 
     /** @param changed called when the result of {@link #fitness} may have changed */
     SingletonAddresses(EventLoop loop, Supplier<CompletableFuture<BalancerStatus>> balancer, Runnable changed) {
@@ -50,7 +59,7 @@ final class SingletonAddresses {
         this.balancer = balancer;
         this.changed = changed;
         time = new RunningTime(loop);
-        nextPoll = loop.newTimer(this::poll);
+        nextPoll = loop.newTimer(this::tick);
     }
 
     /** Queries the load balancer, if one is running. A declared reference would form a cycle with its own to Sam. */
@@ -90,8 +99,14 @@ final class SingletonAddresses {
             }
         });
         if (isChanged || !nextPoll.isRunning()) {
+            changedMillis = time.millis();
             poll();
         }
+    }
+
+    /** Makes the following seconds each query the load balancer, because its floating addresses have changed. */
+    void balancerChanged() {
+        changedMillis = time.millis();
     }
 
     Fitness fitness(String name) {
@@ -101,16 +116,33 @@ final class SingletonAddresses {
                 .reduce(Fitness.FIT, Fitness::worse);
     }
 
+    private void tick() {
+        long nowMillis = time.millis();
+        boolean isQuiet = !sections.isEmpty()
+                && !isPolling
+                && nowMillis - changedMillis >= SETTLING_MILLIS
+                && sections.values().stream()
+                        .allMatch(section -> section.fitness().equals(Fitness.FIT));
+        if (isQuiet && nowMillis - polledMillis < QUIET_POLL_MILLIS) {
+            nextPoll.start(Ticks.nanosUntilNext(loop));
+        } else {
+            poll();
+        }
+    }
+
     private void poll() {
         if (sections.isEmpty()) {
             return;
         }
-        nextPoll.start(TimeUnit.MILLISECONDS.toNanos(USUAL_POLL_MILLIS));
+        nextPoll.start(Ticks.nanosUntilNext(loop));
         if (isPolling) {
-            apply(BalancerStatus.NONE); // the last report is no longer recent
+            if (time.millis() - polledMillis >= RESPONSE_MILLIS) {
+                apply(BalancerStatus.NONE); // the last report is no longer recent
+            }
             return;
         }
         isPolling = true;
+        polledMillis = time.millis();
         Map<String, AddressFitness.Role> polledRoles = roles;
         Futures.whenDone(
                 CompletableFuture.completedFuture(balancer).thenCompose(Supplier::get),

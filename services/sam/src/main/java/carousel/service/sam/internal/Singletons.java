@@ -261,6 +261,7 @@ final class Singletons {
             awaitingStart.forEach(started -> started.completeExceptionally(failure));
             awaitingStart.clear();
         }
+        services.applicationsChanged().run();
         singletons().forEach(this::updateRecords); // last, so that the disk does not delay a successor
     }
 
@@ -401,6 +402,10 @@ final class Singletons {
         }
     }
 
+    void balancerChanged() {
+        addresses.balancerChanged();
+    }
+
     void mapChanged() {
         ownerKeys.writeAll();
     }
@@ -496,6 +501,7 @@ final class Singletons {
             loop.tryExecute(() -> {
                 statuses = now;
                 supervisor.placementChanged(now);
+                services.applicationsChanged().run();
                 units.disks().setOtherOwners(otherOwners());
                 logged.keySet().retainAll(now.keySet());
                 ownerKeys.retain(now.keySet());

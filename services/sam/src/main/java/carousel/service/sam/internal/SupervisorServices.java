@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param highestToken the highest fencing token that this or a previous supervisor of this process has seen
  * @param balancer queries the load balancer
  * @param beforeStart lets other bundles prepare the host for an application; it does not wait for a disk
+ * @param applicationsChanged notifies other bundles that the status of an application may have changed
  */
 record SupervisorServices(
         Supplier<@Nullable Icmap> map,
@@ -31,4 +32,5 @@ record SupervisorServices(
         Supplier<AtomicLong> highestToken,
         Supplier<CompletableFuture<BalancerStatus>> balancer,
         Supplier<@Nullable Votequorum> votes,
-        Runnable beforeStart) {}
+        Runnable beforeStart,
+        Runnable applicationsChanged) {}

@@ -39,6 +39,7 @@ class PlannedStopTest {
                 AtomicLong::new,
                 CompletableFuture::new,
                 () -> null,
+                () -> {},
                 () -> {});
         Singletons singletons =
                 new Singletons(machine.loop, supervisor, services, new TokenFile(directory), machine.units);

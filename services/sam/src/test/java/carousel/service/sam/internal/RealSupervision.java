@@ -69,6 +69,7 @@ final class RealSupervision {
                 () -> highestToken,
                 () -> CompletableFuture.completedFuture(balancer),
                 () -> null,
+                () -> {},
                 () -> {});
         Supervision opened = new Supervision(directory.resolve("sam"), directory.resolve("run"), on, services);
         on.execute(() -> {

@@ -125,6 +125,11 @@ public final class MaglevService extends AbstractClusterService implements Local
         return requirements;
     }
 
+    /** Sets an action for each change of this node's floating addresses. It must not block. */
+    public void onFloatingChange(Runnable listener) {
+        keeper.onChange(listener);
+    }
+
     public void bindSam(Sam sam) {
         requirements.bind(sam);
     }

@@ -81,12 +81,16 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
     private @Nullable Thread thread;
 
     private volatile Runnable takeoverListener = () -> {};
+    private volatile Runnable changeListener = () -> {};
 
     /** The sets of the last pass. Confined to the keeper's thread. */
     private Set<String> owned = Set.of();
 
     /** Whether an address of the last pass needs polls between the passes. Confined to the keeper's thread. */
     private boolean needsPolls;
+
+    /** The quorum of the last pass. Confined to the keeper's thread. */
+    private boolean hadQuorum;
 
     /** When the last pass began. Confined to the keeper's thread. */
     private long passedNanos = System.nanoTime();
@@ -123,6 +127,11 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
         takeoverListener = listener;
     }
 
+    /** Sets an action for each change of what this node serves or could serve. It must not block. */
+    public void onChange(Runnable listener) {
+        changeListener = listener;
+    }
+
     /** Sets the map in which the node publishes the addresses that it serves. */
     public void bindMap(Icmap map) {
         servedKeys.bind(map);
@@ -139,9 +148,9 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
 
     /** Sets the node's quorum lease, whose times decide the lifetime of the addresses. It does not block. */
     public void setLease(Lease next) {
-        boolean hasNewTimes = !next.times().equals(lease.times());
+        boolean isRenewal = next.times().equals(lease.times()) && next.endNanos() - lease.endNanos() >= 0;
         lease = next;
-        if (hasNewTimes) {
+        if (!isRenewal) {
             wakeups.release();
         }
     }
@@ -156,6 +165,7 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
         if (!next.equals(assignment)) {
             assignment = next;
             wakeups.release();
+            changeListener.run();
         }
     }
 
@@ -180,13 +190,22 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
                 long intervalMillis =
                         Math.max(MIN_INTERVAL_MILLIS, memory.leases.millisUntilRenewal(System.nanoTime(), passMillis));
                 if (!isStopped) {
-                    timer.await(TimeUnit.MILLISECONDS.toNanos(intervalMillis), needsPolls, wasQuorate);
+                    long intervalNanos = TimeUnit.MILLISECONDS.toNanos(intervalMillis);
+                    timer.await(wasQuorate ? limitedToLease(intervalNanos) : intervalNanos, needsPolls, wasQuorate);
                 }
             }
         } catch (InterruptedException e) {
             LOG.debug("The service is stopping", e);
         }
         pass(isQuorate.getAsBoolean());
+    }
+
+    /** The end of the lease ends the quorum and the singletons without an event, so a pass must follow it. */
+    private long limitedToLease(long intervalNanos) {
+        Lease current = lease;
+        long leftNanos =
+                Math.max(TimeUnit.MILLISECONDS.toNanos(MIN_INTERVAL_MILLIS), current.endNanos() - System.nanoTime());
+        return current.isRequired() && !owned.isEmpty() ? Math.min(intervalNanos, leftNanos) : intervalNanos;
     }
 
     /** Runs a pass, and returns the milliseconds until the next one is needed. */
@@ -202,10 +221,17 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
         List<FloatingSettings> obtainable = wanted.stream()
                 .filter(floating -> !requirements.runsElsewhere(floating.application()))
                 .toList();
-        needsPolls = hasApplication(obtainable);
+        needsPolls = hasApplication(wanted.stream()
+                .filter(floating -> !requirements.isSingleton(floating.application()))
+                .toList());
         if (hasApplication(wanted)) {
-            requirements.poll();
+            if (needsPolls || hasQuorum != hadQuorum) {
+                requirements.poll();
+            } else {
+                requirements.refresh(System.nanoTime());
+            }
         }
+        hadQuorum = hasQuorum;
         Assignment valid = validAssignment(wanted, hasQuorum);
         try (FloatingNetwork network = FloatingNetwork.open()) {
             FloatingPass pass = new FloatingPass(nodeId, names, memory, network, now, valid);
@@ -305,10 +331,12 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
         if (!newAbility.equals(ability)) {
             ability = newAbility;
             abilityChanged.accept(newAbility);
+            changeListener.run();
         }
         if (!newProblems.equals(problems)) {
             problems = newProblems;
             problemsChanged.run();
+            changeListener.run();
         }
     }
 

@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +45,14 @@ public final class OwnerRequirements {
         }
     }
 
+    private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final AtomicBoolean isPolling = new AtomicBoolean();
+
+    /** Whether the supervisor may have changed since the last poll began. */
+    private volatile boolean isStale = true;
+
+    private volatile long refreshedNanos;
     private volatile Runnable changed = () -> {};
     private volatile @Nullable Sam sam;
 
@@ -109,6 +117,7 @@ public final class OwnerRequirements {
 
     public synchronized void bind(Sam newSam) {
         sam = newSam;
+        applicationsChanged();
     }
 
     /** Removes the service, unless it has already been replaced. */
@@ -127,12 +136,37 @@ public final class OwnerRequirements {
     void poll() {
         Sam current = sam;
         if (current != null && isPolling.compareAndSet(false, true)) {
+            isStale = false;
             var unused = current.applications().whenComplete((statuses, failure) -> {
-                isPolling.set(false);
-                if (statuses != null) {
-                    polled(current, statuses);
+                try {
+                    if (statuses != null) {
+                        polled(current, statuses);
+                    }
+                } finally {
+                    isPolling.set(false);
+                }
+                if (isStale) {
+                    poll();
                 }
             });
+        }
+    }
+
+    /** Handles the supervisor's notification of a change. It does not block. */
+    public void applicationsChanged() {
+        isStale = true;
+        if (applications != null) {
+            poll();
+        } else {
+            changed.run(); // no address has needed the states yet
+        }
+    }
+
+    /** Polls if no notification has kept the states up to date, and every few seconds in case one is missing. */
+    void refresh(long nowNanos) {
+        if (isStale || applications == null || nowNanos - refreshedNanos >= REFRESH_NANOS) {
+            refreshedNanos = nowNanos;
+            poll();
         }
     }
 

@@ -6,8 +6,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Waits for the next {@link FloatingPass}. It polls meanwhile, because the end of a lease changes a singleton's state and
- * the quorum without an event.
+ * Waits for the next {@link FloatingPass}. It polls meanwhile if an address follows an application that is no singleton,
+ * because the exit of a main process causes no event while other processes of the application remain.
  *
  * @param wakeups ends the wait with a permit, which {@code requirements} must also release when it changes
  */
@@ -18,7 +18,7 @@ record PassTimer(
     /**
      * Returns after the interval, or earlier if something has changed.
      *
-     * @param needsPolls whether the application of an address can change its state soon. Otherwise nothing is polled
+     * @param needsPolls whether an address follows such an application. Otherwise nothing is polled
      * @param wasQuorate the quorum on which the last pass has acted
      */
     void await(long intervalNanos, boolean needsPolls, boolean wasQuorate) throws InterruptedException {

@@ -50,6 +50,7 @@ class PassTimerTest {
                     polls++;
                     return CompletableFuture.completedFuture(applications());
                 }));
+        polls = 0;
     }
 
     private List<ApplicationStatus> applications() {
@@ -107,6 +108,19 @@ class PassTimerTest {
     private void setSingleton(State state, Phase phase) {
         requirements.setApplications(
                 List.of(new ApplicationStatus("db", state, 0, 0, 0, 0, "", "", new SingletonStatus(2, 7, "", phase))));
+    }
+
+    @Test
+    void notificationReplacesThePolls() throws InterruptedException {
+        requirements.refresh(TimeUnit.SECONDS.toNanos(10));
+        polls = 0;
+        requirements.refresh(TimeUnit.SECONDS.toNanos(14));
+        assertEquals(0, polls);
+        requirements.refresh(TimeUnit.SECONDS.toNanos(15));
+        assertEquals(1, polls);
+        stopMillis = 0;
+        requirements.applicationsChanged();
+        assertEquals(0, nextPassMillis(false));
     }
 
     @Test

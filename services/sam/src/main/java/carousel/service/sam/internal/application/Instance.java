@@ -137,7 +137,7 @@ public final class Instance {
                 ? settings.stopTimeoutMillis()
                 : Math.max(0, TimeUnit.NANOSECONDS.toMillis(killNanos - loop.nanoTime()));
         long graceMillis = guard.process().isAlive() && !settings.unit().isEmpty() ? leftMillis : 0;
-        isStopping = true;
+        beginStop();
         killNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(graceMillis);
         deadline.cancel();
         checks.stop();
@@ -471,14 +471,21 @@ public final class Instance {
             LOG.debug("Sending the warning signal to {}", settings.name());
             guard.signal(settings.warningSignal(), process);
         }
-        isStopping = true;
+        beginStop();
         checks.stop();
         killNanos = untilNanos;
         deadline.start(TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
     }
 
+    private void beginStop() {
+        if (!isStopping) {
+            isStopping = true;
+            context.stateChanged().run();
+        }
+    }
+
     void kill() {
-        isStopping = true;
+        beginStop();
         checks.stop();
         killNanos = loop.nanoTime();
         if (cleanup == null) {

@@ -39,9 +39,6 @@ import org.slf4j.LoggerFactory;
 public final class UnitWatch {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
-    /** A check reads a few files, and starts a process only after a change. */
-    private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
-
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** The state of one application. Its settings are null if they are invalid or removed. */
@@ -171,7 +168,8 @@ public final class UnitWatch {
                 current.rejected().keySet());
         publish();
         if (!entries.isEmpty() && !timer.isRunning()) {
-            timer.start(CHECK_INTERVAL_NANOS);
+            // A check reads a few files, and starts a process only after a change.
+            timer.start(Ticks.nanosUntilNext(loop));
         }
     }
 

@@ -70,6 +70,7 @@ public final class NodeLease {
         long nowNanos = clockNanos.getAsLong();
         return previous.hasEnded(nowNanos)
                 || next.hasEnded(nowNanos)
+                || next.suspendedNanos() != previous.suspendedNanos()
                 || InstanceLease.hasGap(previous, next)
                 || !next.times().equals(previous.times());
     }
