@@ -44,7 +44,7 @@ final class MemberFollower {
     private boolean isPollScheduled;
     private boolean isCallScheduled;
     private @Nullable String lastContradiction;
-    private int ticks;
+    private long ticks;
 
     MemberFollower(
             RingMembers members,

@@ -115,6 +115,7 @@ public final class SimulatedNode implements TotemListener {
         poweredOff = false;
         leaving = false;
         loop = new SimulatedLoop(time, clock, id);
+        loop.stepClock(simulation.clockOriginNanos(id));
         log = checker.started(id, storeLost, settings.maxMessages(), settings.windowSize());
         storeLost = false;
         LinkLayer layer = simulation.linkLayer();
@@ -136,7 +137,9 @@ public final class SimulatedNode implements TotemListener {
     }
 
     private void startWithLinks(LinkLayer layer) {
-        loop.stepClock(id % 2 == 0 ? CLOCK_SPREAD_NANOS / id : -CLOCK_SPREAD_NANOS / id);
+        if (loop.nanoTime() == clock.nowNanos()) {
+            loop.stepClock(id % 2 == 0 ? CLOCK_SPREAD_NANOS / id : -CLOCK_SPREAD_NANOS / id);
+        }
         NodeLinks opened = new NodeLinks(simulation, this, loop, layer);
         TotemFactory version = layer.olderNodes().contains(id) ? OlderRelease.totem() : factory;
         Totem made = version.open(settings, loop, new NodeNetwork(simulation, this, opened.knet), new Disk(), this);

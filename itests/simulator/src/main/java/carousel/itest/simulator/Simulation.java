@@ -6,6 +6,7 @@ import carousel.api.totem.ConfigurationChange;
 import carousel.api.totem.RingState;
 import carousel.api.totem.TotemFactory;
 import carousel.api.totem.TotemSettings;
+import carousel.itest.doubles.ClockOrigins;
 import carousel.itest.simulator.check.Checker;
 import carousel.itest.simulator.check.Misses;
 import carousel.itest.simulator.check.Violation;
@@ -156,6 +157,10 @@ public final class Simulation {
     void sent(SimulatedNode from, byte[] datagram) {
         checker.sent(from.log(), SimulatedNetwork.littleEndian(datagram));
         notifyObservers(from.id(), datagram);
+    }
+
+    long clockOriginNanos(int nodeId) {
+        return ClockOrigins.nanos(31 * seed + nodeId);
     }
 
     private void notifyObservers(int from, byte[] datagram) {

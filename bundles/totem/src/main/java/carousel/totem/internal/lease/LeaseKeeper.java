@@ -60,7 +60,7 @@ public final class LeaseKeeper implements HeartbeatUser {
 
     private final LoopTimer earlyRenewal;
     private long renewedEarlyNanos;
-    private int idleHeartbeats;
+    private long idleHeartbeats;
 
     private Lease lease = Lease.NOT_REQUIRED;
 

@@ -46,7 +46,10 @@ final class ParentLink {
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
     private final Map<Integer, CompletableFuture<Result>> requests = new HashMap<>();
-    private int lastRequest;
+
+    /** It may wrap around, because a request ends within seconds, and numbers are only compared for equality. */
+    int lastRequest;
+
     private @Nullable SatelliteRing ring;
     private @Nullable LinkChannel channel;
     private boolean quorate;

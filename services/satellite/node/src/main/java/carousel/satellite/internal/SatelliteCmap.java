@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -179,7 +180,7 @@ public final class SatelliteCmap implements Cmap, ParentLink.Listener {
                     "This satellite may not read \"" + key + "\": add a prefix to cmap_read in the satellite's section"
                             + " of the parent's corosync.conf.");
         }
-        int number = lastTrack.incrementAndGet();
+        int number = unusedTrackNumber();
         int bits = kinds.stream().mapToInt(CmapEvent.Kind::number).sum();
         OrderedListeners<CmapListener> listeners = new OrderedListeners<>(ThreadPools.shared(), LOG);
         listeners.add(listener, first -> {});
@@ -194,6 +195,14 @@ public final class SatelliteCmap implements Cmap, ParentLink.Listener {
             Futures.logFailureAtDebug(
                     requests.request(new Call.Untrack(number)), LOG, "Closing a tracker on the parent");
         };
+    }
+
+    /** After the numbers have wrapped around, a tracker from the start of the node may still have one. */
+    private int unusedTrackNumber() {
+        return IntStream.generate(lastTrack::incrementAndGet)
+                .filter(number -> !tracks.containsKey(number))
+                .findFirst()
+                .orElseThrow();
     }
 
     private void register(Tracked tracked) {

@@ -19,6 +19,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A request to the parent always ends. */
 class ParentRequestsTest {
@@ -66,6 +68,18 @@ class ParentRequestsTest {
         parent.received(new Frame.Response(1, new Result.Done()));
         assertEquals("answer", answer.join());
         assertEquals(0, loop.runningTimers());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Integer.MAX_VALUE - 1, -2})
+    void matchesResponsesAcrossTheWrapOfTheNumbers(int lastRequest) {
+        parent.lastRequest = lastRequest;
+        List<CompletableFuture<String>> answers = List.of(query(), query(), query());
+        for (int index = 2; index >= 0; index--) {
+            assertFalse(answers.get(index).isDone());
+            parent.received(new Frame.Response(lastRequest + 1 + index, new Result.Done()));
+            assertEquals("answer", answers.get(index).join());
+        }
     }
 
     @Test

@@ -72,7 +72,7 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
     private boolean isTickScheduled;
     private int ticksSinceMembershipChange;
     private int ticksSinceReport;
-    private int ticks;
+    private long ticks;
 
     /** @param onClosed runs when the member has stopped and has closed its store */
     Engine(ReplicaSettings settings, Machine machine, Environment environment, ReplicaHost host, Runnable onClosed) {

@@ -7,8 +7,10 @@ import carousel.api.maglev.Backend.State;
 import carousel.api.maglev.SharedFlows.Phase;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** Sweeps the XDP program's connection entries with a later clock. */
@@ -47,6 +49,21 @@ class ConnectionTableTest {
         int row = kernel.state.members().keySet().iterator().next();
         assertEquals(1, kernel.connections.sweep(used -> true, System.nanoTime()));
         assertEquals(0, kernel.connections.sweep(used -> used != row, System.nanoTime()));
+    }
+
+    @Test
+    void entriesExpireOnTimeAcrossTheWrapsOfTheirClocks() {
+        List<Function<ByteBuffer, BucketTable>> kinds = List.of(ConnectionTable::new, AffinityTable::new);
+        for (Function<ByteBuffer, BucketTable> kind : kinds) {
+            // A connection has 9 bits of 2^32 ns, and an affinity 20 bits of 2^30 ns. Both wrap at 2^50 ns.
+            long beginNanos = (1L << 50) - TimeUnit.SECONDS.toNanos(100);
+            BucketTable table = kind.apply(ByteBuffer.allocateDirect(128 * BucketTable.BUCKET_BYTES));
+            table.put(new Random(1).nextLong(), 1, Phase.OPEN, 900, beginNanos);
+            for (int seconds = 0; seconds < 3000; seconds += 20) {
+                int live = table.sweep(row -> true, beginNanos + TimeUnit.SECONDS.toNanos(seconds));
+                assertEquals(seconds <= 900 ? 1 : 0, live, table.getClass() + " after " + seconds + " s");
+            }
+        }
     }
 
     @Test

@@ -112,7 +112,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     private SortedMap<String, String> written = new TreeMap<>();
     private long writtenVersion;
     private String problem = "";
-    private int pollCount;
+    private long pollCount;
 
     /**
      * Creates a balancer, and joins the group if the map has keys.

@@ -122,6 +122,11 @@ public final class SupervisedApplication implements Instance.Owner {
         return instance == null ? List.of() : instance.problems();
     }
 
+    /** The numbers begin again at 1 after the highest, because 0 stands for no instance. */
+    private int nextNumber() {
+        return lastNumber % Integer.MAX_VALUE + 1;
+    }
+
     boolean hasInstance() {
         return instance != null;
     }
@@ -464,11 +469,11 @@ public final class SupervisedApplication implements Instance.Owner {
             }
             context.endpoints().open(settings);
             context.beforeStart().run();
-            Process process = spare.startInstance(lastNumber + 1, guard.pid(), permit);
+            Process process = spare.startInstance(nextNumber(), guard.pid(), permit);
             if (permit != null) {
                 permit.onExpiry(() -> guard.killAll(process));
             }
-            lastNumber++;
+            lastNumber = nextNumber();
             statusPublisher.setState(State.STARTING);
             Instance next = new Instance(settings, context, process, lastNumber, guard, this);
             instance = next;
@@ -594,7 +599,7 @@ public final class SupervisedApplication implements Instance.Owner {
             probation.begin();
         }
         if (settings.hasSpare() && stateAfter == null) {
-            spare.prepare(lastNumber + 1, guards.pid());
+            spare.prepare(nextNumber(), guards.pid());
         }
     }
 

@@ -17,6 +17,7 @@ import carousel.api.totem.FailoverTimes;
 import carousel.api.totem.FailoverTimes.Guarantee;
 import carousel.api.totem.Lease;
 import carousel.api.totem.RingId;
+import carousel.itest.doubles.ClockOrigins;
 import carousel.itest.doubles.ManualLoop;
 import carousel.itest.doubles.SimulatedGroup;
 import java.lang.reflect.Proxy;
@@ -97,7 +98,9 @@ final class SimulatedCluster {
     SimulatedCluster(int size, Random random) {
         this.random = random;
         oracle.isEnabled = size != 2;
-        group = new SimulatedGroup(random.nextLong(), size);
+        long seed = random.nextLong();
+        loop.advanceNanos(ClockOrigins.nanos(seed));
+        group = new SimulatedGroup(seed, size);
         group.runOn(step -> {
             if (isCongested) {
                 groupSteps.add(step);
