@@ -1,20 +1,19 @@
 #!/bin/sh
 # Runs a command of an application in its cgroup, and without the privileged limits that the node needs.
-#   start.sh ORIGIN CGROUP COMMAND...     ORIGIN is the cgroup that the node has left; both may be empty
-# The variables have a prefix, because an assignment would change an inherited variable of the same name.
+#   start.sh ORIGIN CGROUP UNLIMITED [OPTION] -- COMMAND...
+# ORIGIN is the cgroup that the node has left. UNLIMITED is "yes" if the node may lock any amount of memory. These three
+# may be empty. OPTION is for env. Each health check runs this script, so it reads little and starts no process.
 [ -z "$1" ] || echo $$ > "$1/cgroup.procs"
 [ -z "$2" ] || echo $$ > "$2/cgroup.procs" || exit 126
-shift 2
+# shellcheck disable=SC3045 # dash, bash and BusyBox all have these options
+{
+    [ -z "$3" ] || ulimit -l 8192
+    ulimit -r 0
+}
+shift 3
 
+# The variable has a prefix, because an assignment would change an inherited variable of the same name.
 read -r carousel_score < /proc/self/oom_score_adj
 [ "${carousel_score:-0}" -ge 0 ] || echo 0 > /proc/self/oom_score_adj
 
-# shellcheck disable=SC3045 # dash, bash and BusyBox all have these options
-while read -r carousel_limit; do
-    case $carousel_limit in
-        "Max locked memory"*unlimited*) ulimit -l 8192 ;;
-        "Max realtime priority"*) ulimit -r 0 ;;
-    esac
-done < /proc/self/limits
-
-exec env -u PWD -u SHLVL -u _ -- "$@"
+exec env -u PWD -u SHLVL -u _ "$@"

@@ -16,6 +16,7 @@ import carousel.service.sam.internal.application.DeferredApplication;
 import carousel.service.sam.internal.application.Instance;
 import carousel.service.sam.internal.application.SupervisedApplication;
 import carousel.service.sam.internal.application.SupervisorContext;
+import carousel.service.sam.internal.application.Ticks;
 import carousel.service.sam.internal.config.ApplicationKeys;
 import carousel.service.sam.internal.config.SamConfiguration;
 import carousel.service.sam.internal.io.Child;
@@ -34,7 +35,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,9 +42,6 @@ import org.slf4j.LoggerFactory;
 /** Manages all supervised applications, whether from corosync.conf or added by clients. Use only on its event loop. */
 final class Supervisor implements ChildAcceptor {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
-
-    /** The interval at which output files and processes are checked. */
-    private static final long POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final SingletonStatus UNPLACED = new SingletonStatus(0, 0, "The supervisor is starting.");
 
@@ -81,9 +78,10 @@ final class Supervisor implements ChildAcceptor {
         this.pollTimer = context.loop().newTimer(this::poll);
     }
 
+    /** Checks the output files and the processes, once per second. */
     private void poll() {
         if (!applications.isEmpty()) {
-            pollTimer.start(POLL_INTERVAL_NANOS);
+            pollTimer.start(Ticks.nanosUntilNext(context.loop()));
         }
         applications.keySet().forEach(context.host()::trimOutput);
         applications().forEach(SupervisedApplication::poll);
@@ -119,6 +117,13 @@ final class Supervisor implements ChildAcceptor {
                 replace(name, Optional.empty());
             }
         }
+        deleteUnusedFiles();
+    }
+
+    private void deleteUnusedFiles() {
+        Set<String> names = new HashSet<>(applications.keySet());
+        names.addAll(rejected.keySet());
+        context.host().deleteFilesExcept(names);
     }
 
     private void reject(String name, String reason) {
@@ -213,6 +218,8 @@ final class Supervisor implements ChildAcceptor {
             Optional<Application> next = successors.remove(name);
             if (next != null && next.isPresent()) {
                 start(next.get(), snapshot);
+            } else if (!isStoppingAll) {
+                deleteUnusedFiles();
             }
         });
         // The future fails if this supervisor stops meanwhile. The next supervisor then completes the replacement.
@@ -225,7 +232,7 @@ final class Supervisor implements ChildAcceptor {
         if (!held.remove(application.name())) {
             added.start();
         }
-        pollTimer.start(POLL_INTERVAL_NANOS);
+        pollTimer.start(Ticks.nanosUntilNext(context.loop()));
     }
 
     // ---- requests from clients and commands
@@ -483,7 +490,7 @@ final class Supervisor implements ChildAcceptor {
     void resume(List<Handover> handovers) {
         handovers.forEach(this::takeOver);
         context.host().killOrphans(applications.keySet());
-        pollTimer.start(POLL_INTERVAL_NANOS);
+        pollTimer.start(Ticks.nanosUntilNext(context.loop()));
     }
 
     private void takeOver(Handover handover) {

@@ -185,6 +185,9 @@ final class FakeMachine implements ProcessHost, HealthProbes, ChildEndpoints {
     }
 
     @Override
+    public void deleteFilesExcept(Set<String> names) {}
+
+    @Override
     public void trimOutput(String name) {
         // there is none
     }

@@ -26,6 +26,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,6 +45,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -211,6 +215,46 @@ class RealProcessesTest {
         Path before = directory.resolve("sam/app/output.log.1");
         await("app", status -> Files.exists(before) && output("app").length() <= 1 << 20);
         assertEquals(1 << 20, Files.size(before));
+    }
+
+    @Test
+    void removalDeletesTheFilesApartFromTheLastOutputAndTheData() throws Exception {
+        Path sam = directory.resolve("sam");
+        Map<String, String> scripts = Map.of(
+                "silent",
+                "",
+                "rotated",
+                "echo last > output.log.1;",
+                "loud",
+                "echo old > output.log.1; echo last;",
+                "owner",
+                "echo kept > data;");
+        for (Map.Entry<String, String> script : scripts.entrySet()) {
+            String name = script.getKey();
+            Path ready = directory.resolve(name + ".ready");
+            add(Application.of(name, List.of("sh", "-c", script.getValue() + "touch " + ready + "; exec sleep 600")));
+            await(name, status -> Files.exists(ready));
+            onLoop(() -> fixture.supervisor.remove(name));
+        }
+        onLoop(() -> CompletableFuture.completedFuture(null)); // the last removal has ended
+        try (Stream<Path> files = Files.walk(sam)) {
+            assertEquals(
+                    List.of("loud", "loud/output.log", "owner", "owner/data", "rotated", "rotated/output.log"),
+                    files.skip(1)
+                            .map(file -> sam.relativize(file).toString())
+                            .filter(name -> !name.startsWith("."))
+                            .sorted()
+                            .toList());
+        }
+        assertEquals("last\n", Files.readString(sam.resolve("loud/output.log")));
+        assertEquals("last\n", Files.readString(sam.resolve("rotated/output.log")));
+    }
+
+    @Test
+    void closesAConnectionThatSendsNothing() throws Exception {
+        try (SocketChannel silent = SocketChannel.open(UnixDomainSocketAddress.of(directory.resolve("sam/.socket")))) {
+            assertEquals(-1, silent.read(ByteBuffer.allocate(1)));
+        }
     }
 
     @Test

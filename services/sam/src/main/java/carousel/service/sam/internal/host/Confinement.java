@@ -1,9 +1,13 @@
 package carousel.service.sam.internal.host;
 
+import carousel.api.process.ChildProcesses;
 import carousel.api.sam.Application;
 import carousel.api.sam.ResourceLimits;
 import carousel.common.process.Program;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -155,7 +159,7 @@ final class Confinement {
         checkLimit(application, limits.memoryBytes() > 0, "memory_max", cgroup != null && cgroup.has("memory.max"));
         checkLimit(application, limits.tasks() > 0, "tasks_max", cgroup != null && cgroup.has("pids.max"));
         List<String> prefix = new ArrayList<>(hasReaper() ? reaperCommand() : List.of());
-        prefix.addAll(startCommand(cgroup));
+        prefix.addAll(startCommand(cgroup, List.of()));
         return prefix;
     }
 
@@ -169,13 +173,15 @@ final class Confinement {
         }
     }
 
-    /** Returns the prefix for a health command. */
+    /** Returns the prefix for a health command. Unless it is empty, it also resets the signals. */
     List<String> checkPrefix(Application application, long guardId) throws IOException {
         ApplicationCgroups tree = cgroupsInUse();
-        return startCommand(tree == null ? null : tree.createForChecks(application.name(), guardId));
+        return startCommand(
+                tree == null ? null : tree.createForChecks(application.name(), guardId),
+                ChildProcesses.canResetSignals() ? List.of("--default-signal") : List.of());
     }
 
-    private List<String> startCommand(@Nullable Cgroup cgroup) throws IOException {
+    private List<String> startCommand(@Nullable Cgroup cgroup, List<String> envOptions) throws IOException {
         if (means() == Means.NONE) {
             return List.of();
         }
@@ -184,11 +190,24 @@ final class Confinement {
                 .filter(path -> cgroup == null || !new Cgroup(path).has("cgroup.controllers"))
                 .map(Path::toString)
                 .orElse("");
-        return List.of(
+        List<String> command = new ArrayList<>(List.of(
                 "sh",
                 startScript.toString(),
                 origin,
-                cgroup == null ? "" : cgroup.directory().toString());
+                cgroup == null ? "" : cgroup.directory().toString(),
+                canLockAllMemory() ? "yes" : ""));
+        command.addAll(envOptions);
+        command.add("--");
+        return command;
+    }
+
+    /** A shell would read this file with one system call per byte. */
+    private static boolean canLockAllMemory() throws IOException {
+        try (InputStream limits = new FileInputStream("/proc/self/limits")) {
+            return new String(limits.readAllBytes(), StandardCharsets.US_ASCII)
+                    .lines()
+                    .anyMatch(line -> line.startsWith("Max locked memory") && line.contains("unlimited"));
+        }
     }
 
     /** Records the process that was started with {@link #instancePrefix}. */
@@ -226,6 +245,11 @@ final class Confinement {
         if (cgroups != null) {
             cgroups.kill(names, null);
         }
+    }
+
+    /** Forgets all other applications. */
+    void retain(Set<String> names) {
+        latest.keySet().retainAll(names);
     }
 
     /** Removes the cgroups that have no processes. */

@@ -15,6 +15,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +23,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.FrameworkUtil;
@@ -37,7 +37,6 @@ public final class LocalHost implements ProcessHost {
     private static final String TOKEN_VARIABLE = "CAROUSEL_SAM_FENCING_TOKEN";
 
     private static final String GUARD_VARIABLE = LeftoverProcesses.GUARD_VARIABLE;
-    private static final String OUTPUT = "output.log";
 
     /** These file names start with a dot, so they cannot collide with an application's directory. */
     private static final String GUARD_PROGRAM = ".guard.sh";
@@ -67,11 +66,10 @@ public final class LocalHost implements ProcessHost {
     /** The offset in each application's output file at which the output of its latest instance begins. */
     private final Map<String, Long> outputOffsets = new ConcurrentHashMap<>();
 
-    /** Applications whose output file is being trimmed. */
-    private final Set<String> trimming = ConcurrentHashMap.newKeySet();
-
-    /** Trims output files on its own thread, so that a stalled disk cannot delay heartbeats. It exits when idle. */
-    private final Executor trimmer = ThreadPools.upTo(1, "carousel-sam-output", Duration.ofSeconds(10));
+    private final OutputTrimmer trimmer = new OutputTrimmer(
+            ThreadPools.upTo(1, "carousel-sam-output", Duration.ofSeconds(10)),
+            this::output,
+            name -> outputOffsets.put(name, 0L));
 
     /** Creates the directory, accessible only to the node's user, and unpacks the scripts and the client library. */
     public LocalHost(Path directory, Path runtimeDirectory) throws IOException {
@@ -260,11 +258,19 @@ public final class LocalHost implements ProcessHost {
     @Override
     public void beginOutput(String name) {
         outputOffsets.put(name, output(name).sizeBytes());
+        trimmer.forget(name);
     }
 
     /** Prepares a health command. Thread-safe. */
     ProcessBuilder checkCommand(Application application, List<String> arguments, long guardId) throws IOException {
-        return command(application, confinement.checkPrefix(application, guardId), arguments, guardId);
+        List<String> prefix = confinement.checkPrefix(application, guardId);
+        ProcessBuilder builder = command(application, prefix, arguments, guardId);
+        List<String> command = builder.command();
+        if (!prefix.isEmpty()) {
+            // The prefix resets the signals, so the program that would do so before setsid need not run.
+            command.subList(0, Collections.indexOfSubList(command, prefix) - 1).clear();
+        }
+        return builder;
     }
 
     /** Prepares a command that runs in the application's directory and is killed with the application. */
@@ -347,7 +353,7 @@ public final class LocalHost implements ProcessHost {
     }
 
     private OutputFile output(String name) {
-        return new OutputFile(directory.resolve(name).resolve(OUTPUT));
+        return new OutputFile(directory.resolve(name).resolve(OutputFile.NAME));
     }
 
     @Override
@@ -397,24 +403,20 @@ public final class LocalHost implements ProcessHost {
     }
 
     @Override
+    public void deleteFilesExcept(Set<String> names) {
+        outputOffsets.keySet().stream().filter(name -> !names.contains(name)).forEach(trimmer::forget);
+        outputOffsets.keySet().retainAll(names);
+        confinement.retain(names);
+        new RemovedApplications(directory, units).deleteFilesExcept(names);
+    }
+
+    @Override
     public List<String> lastLines(String name) {
         return output(name).lastLines(outputOffsets.getOrDefault(name, 0L));
     }
 
     @Override
     public void trimOutput(String name) {
-        if (trimming.add(name)) {
-            trimmer.execute(() -> trim(name));
-        }
-    }
-
-    private void trim(String name) {
-        try {
-            if (output(name).trim()) {
-                outputOffsets.put(name, 0L);
-            }
-        } finally {
-            trimming.remove(name);
-        }
+        trimmer.poll(name);
     }
 }

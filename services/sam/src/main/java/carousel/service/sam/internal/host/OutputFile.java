@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.slf4j.Logger;
@@ -17,6 +18,8 @@ import org.slf4j.LoggerFactory;
  */
 public record OutputFile(Path path) {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
+    static final String NAME = "output.log";
+
     private static final long MAX_BYTES = 1 << 20;
     private static final int LAST_BYTES = 4096;
     private static final int LAST_LINES = 10;
@@ -57,6 +60,21 @@ public record OutputFile(Path path) {
         }
     }
 
+    private Path rotated() {
+        return path.resolveSibling(path.getFileName() + ".1");
+    }
+
+    /** Leaves only one file with the latest output, or none if there was no output. No process may be writing. */
+    void keepOnlyLast() throws IOException {
+        if (sizeBytes() > 0) {
+            Files.deleteIfExists(rotated());
+        } else if (Files.exists(rotated())) {
+            Files.move(rotated(), path, StandardCopyOption.REPLACE_EXISTING);
+        } else {
+            Files.deleteIfExists(path);
+        }
+    }
+
     /**
      * Rotates the file if it is too large, by copying its tail and truncating it. The application writes in append
      * mode, so its next output goes to the start of the emptied file.
@@ -68,7 +86,7 @@ public record OutputFile(Path path) {
             if (sizeBytes() <= MAX_BYTES) {
                 return false;
             }
-            Files.write(path.resolveSibling(path.getFileName() + ".1"), tail(0, MAX_BYTES));
+            Files.write(rotated(), tail(0, MAX_BYTES));
             try (FileChannel file = FileChannel.open(path, StandardOpenOption.WRITE)) {
                 file.truncate(0);
             }

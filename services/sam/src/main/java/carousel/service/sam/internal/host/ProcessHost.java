@@ -57,4 +57,7 @@ public interface ProcessHost {
 
     /** Returns the last lines of output of the application's most recent run. */
     List<String> lastLines(String name);
+
+    /** Deletes the files of all other applications, which have no processes any more, apart from their last output. */
+    void deleteFilesExcept(Set<String> names);
 }

@@ -164,6 +164,18 @@ final class SystemdUnits implements Units {
         return true;
     }
 
+    /** Deletes the records of a removed application. Returns false if its units are not released or still restricted. */
+    boolean forget(String name) throws IOException {
+        if (!isUsable) {
+            return true;
+        }
+        if (script.unreleased().contains(name)) {
+            return false;
+        }
+        script.deleteRecords(name);
+        return !dropIns.applications().containsValue(name);
+    }
+
     private void giveBack(String unit) throws IOException {
         dropIns.delete(unit);
         LOG.info("systemd can start {} again without the cluster.", unit);

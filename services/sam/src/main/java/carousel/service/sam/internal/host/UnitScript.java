@@ -39,6 +39,14 @@ record UnitScript(Path script, Path directory) {
         return directory.resolve(name).toString();
     }
 
+    /** Deletes the files that remain after the release of an application. */
+    void deleteRecords(String name) throws IOException {
+        for (String suffix :
+                List.of(".check", ".earlier", ".excluded", ".lock", ".unenforced", ".unreserved", ".unused")) {
+            Files.deleteIfExists(Path.of(record(name) + suffix));
+        }
+    }
+
     private List<String> command(String action, String name) throws IOException {
         createDirectory();
         return new ArrayList<>(List.of("sh", script.toString(), action, record(name)));
