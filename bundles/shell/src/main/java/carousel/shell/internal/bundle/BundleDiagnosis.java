@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.osgi.framework.Bundle;
@@ -33,6 +34,29 @@ record BundleDiagnosis(Bundles bundles, Services services) {
             case Bundle.STARTING -> List.of("Its activator has not returned yet, or it waits for lazy activation.");
             default -> List.of("It is stopping, and its activator or a component has not returned yet.");
         };
+    }
+
+    /**
+     * Returns why a bundle that should be running has failed, or nothing. Unlike {@link #problems}, it accepts a
+     * component that waits for something.
+     *
+     * @param startError describes the failure of the bundle's activator
+     */
+    List<String> failures(Bundle bundle, Supplier<String> startError) {
+        if (bundle.getState() == Bundle.ACTIVE) {
+            return services.find(ServiceComponentRuntime.class)
+                    .map(runtime -> new ComponentDiagnosis(bundles, runtime).failures(bundle))
+                    .orElse(List.of());
+        }
+        boolean isWanted = (bundle.getState() == Bundle.INSTALLED || bundle.getState() == Bundle.RESOLVED)
+                && !Bundles.isFragment(bundle)
+                && bundle.adapt(BundleStartLevel.class).isPersistentlyStarted()
+                && Bundles.level(bundle) <= bundles.levels().getStartLevel();
+        if (!isWanted) {
+            return List.of();
+        }
+        List<String> missing = missingRequirements(bundle);
+        return missing.isEmpty() ? List.of(startError.get()) : missing;
     }
 
     private List<String> whyInactive(Bundle bundle) {
@@ -67,7 +91,7 @@ record BundleDiagnosis(Bundles bundles, Services services) {
         return ON_DEMAND;
     }
 
-    private Optional<String> lastError(Bundle bundle) {
+    Optional<String> lastError(Bundle bundle) {
         Pattern name = Pattern.compile("(?<![\\w.])" + Pattern.quote(Bundles.name(bundle)) + "(?!\\.?\\w)");
         return services.find(RecentLog.class).stream()
                 .flatMap(log -> log.lines(0, Integer.MAX_VALUE).stream())

@@ -26,6 +26,16 @@ record ComponentDiagnosis(Bundles bundles, ServiceComponentRuntime runtime) {
                 .toList();
     }
 
+    /** Returns one message for each component whose activation has failed. */
+    List<String> failures(Bundle bundle) {
+        return runtime.getComponentDescriptionDTOs(bundle).stream()
+                .flatMap(component -> runtime.getComponentConfigurationDTOs(component).stream())
+                .filter(instance -> instance.state == ComponentConfigurationDTO.FAILED_ACTIVATION)
+                .map(instance -> "Component " + Printable.of(instance.description.name) + " failed to activate: "
+                        + withoutFrames(instance.failure))
+                .toList();
+    }
+
     private List<String> reasons(ComponentDescriptionDTO component) {
         if (!runtime.isComponentEnabled(component)) {
             return List.of(

@@ -1,0 +1,73 @@
+package carousel.shell.internal.bundle;
+
+import carousel.api.diagnosis.Problem;
+import carousel.api.diagnosis.ProblemSource;
+import carousel.shell.internal.command.Services;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+
+/** Reports the deployed bundles that have failed to start. A bundle that an administrator has stopped is in order. */
+@Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = ProblemSource.class, immediate = true)
+public final class BundleProblems implements ProblemSource {
+    /** An update stops the bundle and those that use it for a moment. */
+    private static final long UPDATE_MILLIS = 3000;
+
+    private record Revision(long bundleId, long modifiedMillis) {}
+
+    private final Bundles bundles;
+    private final BundleDiagnosis diagnosis;
+
+    /** The errors with which bundles have failed, because the log keeps them only for a while. Guarded by this. */
+    private Map<Revision, String> errors = Map.of();
+
+    @Activate
+    public BundleProblems(BundleContext context) {
+        bundles = new Bundles(context);
+        diagnosis = new BundleDiagnosis(bundles, Services.of(context));
+    }
+
+    @Override
+    public synchronized CompletionStage<List<Problem>> problems() {
+        List<Bundle> deployed = bundles.all().stream()
+                .filter(bundle -> bundle.getLocation().matches("(file|jardir|cluster):.*"))
+                .toList();
+        long nowMillis = System.currentTimeMillis();
+        List<Problem> problems = new ArrayList<>();
+        if (deployed.stream().noneMatch(bundle -> Math.abs(nowMillis - bundle.getLastModified()) < UPDATE_MILLIS)) {
+            Map<Revision, String> current = new HashMap<>();
+            for (Bundle bundle : deployed) {
+                List<String> reasons = diagnosis.failures(bundle, () -> error(bundle, current));
+                if (!reasons.isEmpty()) {
+                    problems.add(new Problem(
+                            Problem.Severity.WARNING,
+                            "bundle_failed",
+                            Bundles.name(bundle),
+                            "The deployed bundle " + Bundles.name(bundle) + " has failed to start. " + reasons.get(0),
+                            "Replace or remove it. \"carousel bundle:diag " + Bundles.name(bundle)
+                                    + "\" there shows the details."));
+                }
+            }
+            errors = current;
+        }
+        return CompletableFuture.completedFuture(problems);
+    }
+
+    private String error(Bundle bundle, Map<Revision, String> current) {
+        Revision revision = new Revision(bundle.getBundleId(), bundle.getLastModified());
+        String error = diagnosis
+                .lastError(bundle)
+                .map(line -> "Last error in the log: " + line)
+                .orElse(errors.getOrDefault(revision, "Its start failed, or it was stopped transiently."));
+        current.put(revision, error);
+        return error;
+    }
+}
