@@ -80,9 +80,13 @@ class Hosts:
 
     def enter_client_network(self) -> None:
         """Moves the calling thread to the switch, from where it reaches every host that has power."""
-        with open(f"/run/netns/{self._switch}") as namespace:
+        self.enter_network(self._switch)
+
+    def enter_network(self, name: str) -> None:
+        """Moves the calling thread to a network namespace that the command "network" has named."""
+        with open(f"/run/netns/{name}") as namespace:
             if ctypes.CDLL(None, use_errno=True).setns(namespace.fileno(), CLONE_NEWNET) != 0:
-                raise OSError(ctypes.get_errno(), "cannot enter the network of the switch")
+                raise OSError(ctypes.get_errno(), f"cannot enter the network {name}")
 
     def _call(self, *arguments: str) -> Result:
         self.tasks.sleep(0)
