@@ -3,6 +3,7 @@ package carousel.launcher;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.CodeSigner;
 import java.security.GeneralSecurityException;
@@ -11,17 +12,30 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BinaryOperator;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
 
 /**
  * Verifies bundle signatures made with jarsigner. A signer is trusted if a keystore contains its certificate or that of
@@ -38,9 +52,13 @@ final class Signatures {
     static final String SCOPE = "carousel.signers.of";
 
     private static final int BUFFER_BYTES = 1 << 16;
+    private static final Comparator<X509Certificate> BY_EXPIRY = Comparator.comparing(X509Certificate::getNotAfter);
 
     private final Set<X509Certificate> trusted;
     private final boolean all;
+
+    /** For each accepted jar that depends on a certificate outside the keystore, the one that expires first. */
+    private final Map<Path, X509Certificate> dependencies = new ConcurrentHashMap<>();
 
     private Signatures(Set<X509Certificate> trusted, boolean all) {
         this.trusted = trusted;
@@ -87,6 +105,27 @@ final class Signatures {
         }
     }
 
+    /**
+     * Registers the check for hot deployment, which returns why a jar is rejected or an empty string, and the source
+     * of the signers' expiry times.
+     */
+    static void register(BundleContext context, @Nullable Signatures signatures) {
+        UnaryOperator<String> check = file -> {
+            String problem = signatures == null ? null : signatures.problem(Path.of(file));
+            return problem == null ? "" : problem;
+        };
+        context.registerService(
+                UnaryOperator.class, check, FrameworkUtil.asDictionary(Map.of("carousel.check", "signature")));
+        if (signatures != null) {
+            Supplier<CompletionStage<Map<String, Instant>>> source =
+                    () -> CompletableFuture.completedFuture(signatures.expiries());
+            String advice = "The node rejects such a bundle at its next start after that time. Sign the bundle again,"
+                    + " or add that certificate to the keystore of " + SIGNERS + ".";
+            context.registerService(
+                    Supplier.class, source, FrameworkUtil.asDictionary(Map.of("carousel.certificates", advice)));
+        }
+    }
+
     /** Returns whether the distribution's own bundles must also be signed. */
     boolean all() {
         return all;
@@ -95,6 +134,8 @@ final class Signatures {
     /** Returns why a jar is rejected, as a clause for an error message, or null if it is accepted. */
     @Nullable
     String problem(Path jar) {
+        dependencies.keySet().removeIf(known -> known.equals(jar) || !Files.exists(known));
+        List<X509Certificate> needed = new ArrayList<>();
         try (JarFile opened = new JarFile(jar.toFile(), true)) {
             boolean hasSignedEntry = false;
             byte[] buffer = new byte[BUFFER_BYTES];
@@ -111,13 +152,42 @@ final class Signatures {
                     return "it is signed by " + name(signed[0]) + ", " + distrust(signed[0]);
                 }
                 hasSignedEntry = true;
+                firstToExpire(signed).ifPresent(needed::add);
             }
+            needed.stream().min(BY_EXPIRY).ifPresent(certificate -> dependencies.put(jar, certificate));
             return hasSignedEntry ? null : "it is empty";
         } catch (SecurityException e) {
             return "its signature is invalid (" + e.getMessage() + ")";
         } catch (IOException e) {
             return "it cannot be read (" + NodeFailure.reason(e) + ")";
         }
+    }
+
+    /** Returns the certificate with whose expiry the last of these signers loses its trust, if that can happen. */
+    private Optional<X509Certificate> firstToExpire(CodeSigner[] signers) {
+        List<Optional<X509Certificate>> limits = Stream.of(signers)
+                .filter(signer -> distrust(signer) == null)
+                .map(signer ->
+                        certificatesOutsideKeystore(signer.getSignerCertPath().getCertificates()))
+                .map(outside -> Objects.requireNonNull(outside).stream().min(BY_EXPIRY))
+                .toList();
+        return limits.contains(Optional.<X509Certificate>empty())
+                ? Optional.empty()
+                : limits.stream().flatMap(Optional::stream).max(BY_EXPIRY);
+    }
+
+    /** Returns when the certificates expire without which an accepted jar would be rejected, by description. */
+    Map<String, Instant> expiries() {
+        Map<String, Instant> expiries = new HashMap<>();
+        dependencies.forEach((jar, certificate) -> {
+            if (Files.exists(jar)) {
+                expiries.merge(
+                        "\"" + certificate.getSubjectX500Principal().getName() + "\" of a bundle's signer",
+                        certificate.getNotAfter().toInstant(),
+                        BinaryOperator.minBy(Comparator.naturalOrder()));
+            }
+        });
+        return expiries;
     }
 
     private static void readFully(JarFile jar, JarEntry entry, byte[] buffer) throws IOException {

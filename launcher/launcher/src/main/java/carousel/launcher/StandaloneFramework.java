@@ -18,8 +18,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
-import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
@@ -119,7 +117,7 @@ final class StandaloneFramework {
                     IntSupplier.class,
                     node.exitStatus::get,
                     FrameworkUtil.asDictionary(Map.of("carousel.exit.status", true)));
-            registerCheck(context, signatures);
+            Signatures.register(context, signatures);
             InstalledFiles.register(context, settings.home());
             CompilerAdvice.register(context, settings);
             BundleInstaller bundles = new BundleInstaller(
@@ -292,16 +290,6 @@ final class StandaloneFramework {
                         .map(user -> user.adapt(BundleWiring.class))
                         .anyMatch(wiring -> wiring != null
                                 && !wiring.getCapabilities("carousel.engine").isEmpty());
-    }
-
-    /** Registers the signature check for hot deployment. It returns why a jar is rejected, or an empty string. */
-    private static void registerCheck(BundleContext context, @Nullable Signatures signatures) {
-        UnaryOperator<String> check = file -> {
-            String problem = signatures == null ? null : signatures.problem(Path.of(file));
-            return problem == null ? "" : problem;
-        };
-        context.registerService(
-                UnaryOperator.class, check, FrameworkUtil.asDictionary(Map.of("carousel.check", "signature")));
     }
 
     /** Requests the exit. It cannot fail or block. */

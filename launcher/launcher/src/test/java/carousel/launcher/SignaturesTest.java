@@ -12,6 +12,8 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -100,6 +102,28 @@ class SignaturesTest {
         String problem =
                 String.valueOf(Objects.requireNonNull(Signatures.of(settings)).problem(jar));
         assertTrue(problem.startsWith("it is signed by CN=team, whose certificate CN=team expired at "), problem);
+    }
+
+    @Test
+    void reportsTheExpiryOfACertificateOnlyWhileAJarDependsOnIt() throws Exception {
+        Path store = directory.resolve("own.p12");
+        String keytool = "keytool -keystore " + store + " -storepass " + PASSWORD + " -genkeypair -keyalg EC -alias ";
+        run((keytool + "authority -dname CN=authority -ext bc:c").split(" "));
+        run((keytool + "team -dname CN=team -signer authority -validity 10").split(" "));
+        Path jar = jar(Map.of("a/A.class", "code"));
+        run("jarsigner", "-keystore", store.toString(), "-storepass", PASSWORD, jar.toString(), "team");
+        Map<String, String> settings = Map.of(Signatures.SIGNERS, store.toString(), Signatures.PASSWORD, PASSWORD);
+        Signatures direct = Objects.requireNonNull(Signatures.of(settings));
+        assertNull(direct.problem(jar));
+        assertEquals(Map.of(), direct.expiries());
+
+        run("keytool", "-keystore", store.toString(), "-storepass", PASSWORD, "-delete", "-alias", "team");
+        Signatures issued = Objects.requireNonNull(Signatures.of(settings));
+        assertNull(issued.problem(jar));
+        Instant expiry = issued.expiries().get("\"CN=team\" of a bundle's signer");
+        assertEquals(10, Math.round(Duration.between(Instant.now(), expiry).toHours() / 24.0));
+        Files.delete(jar);
+        assertEquals(Map.of(), issued.expiries());
     }
 
     @Test

@@ -13,14 +13,19 @@ import carousel.text.Json.JsonObject;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.felix.service.command.Descriptor;
 import org.osgi.annotation.bundle.Requirement;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.cm.ManagedServiceFactory;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -61,7 +66,7 @@ public final class WebConsole {
               console user guest viewer""";
     private static final List<String> ROLES = List.of("viewer", "operator");
 
-    private record Serving(WebServer server, Logins logins) {}
+    private record Serving(WebServer server, Logins logins, ServiceRegistration<?> certificate) {}
 
     private final CertificateWatch certificateWatch = new CertificateWatch();
     private final ClusterConsole console;
@@ -102,7 +107,7 @@ public final class WebConsole {
             if (names.hasTls()) {
                 certificateWatch.start(names.expiry(), InstantSource.system());
             }
-            return new Serving(server, logins);
+            return new Serving(server, logins, registerCertificate(context, names));
         } catch (RuntimeException e) {
             String message = WebServer.unavailable(e);
             LOG.atLevel(level).log("{}", message);
@@ -110,11 +115,22 @@ public final class WebConsole {
         }
     }
 
+    private static ServiceRegistration<?> registerCertificate(BundleContext context, ServerNames names) {
+        Map<String, Instant> expiries = names.hasTls() ? Map.of("of the console", names.expiry()) : Map.of();
+        Supplier<CompletionStage<Map<String, Instant>>> source = () -> CompletableFuture.completedFuture(expiries);
+        return context.registerService(
+                Supplier.class,
+                source,
+                FrameworkUtil.asDictionary(Map.of(
+                        "carousel.certificates", "Replace tls.keystore and restart the bundle carousel.console.")));
+    }
+
     @Deactivate
     void deactivate() {
         Serving started = serving.exceptionally(failure -> null).join();
         certificateWatch.close();
         if (started != null) {
+            started.certificate().unregister();
             console.closeStreams();
             started.server().close();
         }

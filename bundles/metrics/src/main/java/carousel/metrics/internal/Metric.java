@@ -29,6 +29,7 @@ record Metric(MetricRule.Kind kind, String name, String help, List<String> label
                         DiagnosisCollector.METRICS,
                         MetricTable.ALL.stream().map(MetricRule::metric).toList(),
                         SatelliteCollector.METRICS,
+                        CertificateCollector.METRICS,
                         ProcessCollector.METRICS,
                         HaClusterCollector.METRICS)
                 .flatMap(List::stream)

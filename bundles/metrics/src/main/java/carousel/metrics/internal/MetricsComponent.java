@@ -10,9 +10,11 @@ import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.Satellites;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import java.lang.management.ManagementFactory;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +46,9 @@ public final class MetricsComponent {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Satellites satellites;
 
+    @Reference(service = Supplier.class, target = "(carousel.certificates=*)", policy = ReferencePolicy.DYNAMIC)
+    volatile List<Supplier<CompletionStage<Map<String, Instant>>>> certificates = List.of();
+
     private final List<HttpExporter> exporters;
     private final @Nullable StatisticsBeans beans;
 
@@ -56,8 +62,8 @@ public final class MetricsComponent {
             @Reference ClusterHealth health) {
         MetricsSettings settings =
                 MetricsSettings.of(properties, problem -> LOG.error("etc/carousel.metrics.cfg: {}.", problem));
-        Supplier<List<MultiCollector>> collectors =
-                () -> collectors(node, health, cmap, () -> quorum, () -> votequorum, this::satelliteOverview);
+        Supplier<List<MultiCollector>> collectors = () -> collectors(
+                node, health, cmap, () -> quorum, () -> votequorum, this::satelliteOverview, () -> certificates);
         String name = bundle.getProperty("carousel.node");
         beans = settings.isJmxEnabled()
                 ? new StatisticsBeans(
@@ -86,13 +92,15 @@ public final class MetricsComponent {
             Cmap cmap,
             Supplier<@Nullable Quorum> quorum,
             Supplier<@Nullable Votequorum> votequorum,
-            Supplier<@Nullable SatelliteOverview> satellites) {
+            Supplier<@Nullable SatelliteOverview> satellites,
+            Supplier<List<Supplier<CompletionStage<Map<String, Instant>>>>> certificates) {
         return List.of(
                 new MapCollector(cmap),
                 new DiagnosisCollector(node),
                 new ProblemCollector(health),
                 new QuorumCollector(quorum, votequorum),
                 new SatelliteCollector(satellites),
+                new CertificateCollector(certificates),
                 new ProcessCollector(),
                 new HaClusterCollector(cmap, quorum, votequorum));
     }

@@ -14,11 +14,13 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -79,6 +81,7 @@ class MonitoringFilesTest {
                 cmap,
                 () -> quorum,
                 () -> quorum,
-                () -> SatelliteCollectorTest.OVERVIEW);
+                () -> SatelliteCollectorTest.OVERVIEW,
+                () -> List.of(() -> CompletableFuture.completedFuture(Map.of("of the console", Instant.EPOCH))));
     }
 }

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -28,7 +29,7 @@ import java.util.regex.Pattern;
  * The names under which the console is served.
  *
  * @param certified the host names and IP addresses in the server's certificate, in lower case; empty without TLS
- * @param expiry when that certificate expires; {@link Instant#MAX} without TLS
+ * @param expiry when the first certificate of its chain expires; {@link Instant#MAX} without TLS
  */
 public record ServerNames(boolean hasTls, List<String> certified, Instant expiry) {
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|\\[[0:]+1]");
@@ -51,7 +52,9 @@ public record ServerNames(boolean hasTls, List<String> certified, Instant expiry
             store.load(file, settings.keystorePassword().toCharArray());
             for (String alias : Collections.list(store.aliases())) {
                 if (store.isKeyEntry(alias) && store.getCertificate(alias) instanceof X509Certificate certificate) {
-                    expiries.add(certificate.getNotAfter().toInstant());
+                    for (Certificate each : store.getCertificateChain(alias)) {
+                        expiries.add(((X509Certificate) each).getNotAfter().toInstant());
+                    }
                     names.addAll(namesIn(certificate));
                 }
             }

@@ -9,10 +9,19 @@ import carousel.api.service.ClusterService;
 import carousel.api.service.LocalService;
 import carousel.api.service.ServiceContext;
 import carousel.loop.NettyEventLoop;
+import carousel.satellite.link.CertificateExpiry;
 import carousel.satellite.link.LinkCredentials;
 import carousel.satellite.link.LinkSecurity;
 import carousel.satellite.link.LinkSockets;
 import java.net.InetSocketAddress;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BinaryOperator;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -26,9 +35,11 @@ import org.osgi.service.component.annotations.Reference;
 @Component(
         name = "carousel.satellite.internal.Door",
         configurationPolicy = ConfigurationPolicy.IGNORE,
-        service = ClusterService.class,
+        service = {ClusterService.class, Supplier.class},
+        property = "carousel.certificates=Replace it, and reload the configuration.",
         immediate = true)
-public final class ParentAcceptorService extends AbstractClusterService implements LocalService {
+public final class ParentAcceptorService extends AbstractClusterService
+        implements LocalService, Supplier<CompletionStage<Map<String, Instant>>> {
     /** Reuses cmap's service id, which is free: a satellite does not run cmap, and third parties cannot use it. */
     private static final int SERVICE_ID = 0;
 
@@ -37,6 +48,7 @@ public final class ParentAcceptorService extends AbstractClusterService implemen
 
     private @Nullable LinkCredentials credentials;
     private @Nullable ParentAcceptor acceptor;
+    private volatile Map<String, Instant> expiries = Map.of();
 
     @Activate
     public ParentAcceptorService(@Reference NettyEventLoop loop, @Reference SatelliteRingFactory satellite) {
@@ -71,7 +83,18 @@ public final class ParentAcceptorService extends AbstractClusterService implemen
         acceptor = null;
     }
 
+    /** Returns when this satellite's certificates expire. Thread-safe. */
+    @Override
+    public CompletionStage<Map<String, Instant>> get() {
+        return CompletableFuture.completedFuture(expiries);
+    }
+
     private void use(LinkSecurity security, ClusterConfiguration configuration) {
+        expiries = security.expiries().stream()
+                .collect(Collectors.toMap(
+                        CertificateExpiry::certificate,
+                        CertificateExpiry::notAfter,
+                        BinaryOperator.minBy(Comparator.naturalOrder())));
         if (acceptor != null) {
             acceptor.replaceSecurity(security);
             return;

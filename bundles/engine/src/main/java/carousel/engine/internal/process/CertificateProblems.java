@@ -1,0 +1,62 @@
+package carousel.engine.internal.process;
+
+import carousel.api.diagnosis.Problem;
+import carousel.api.diagnosis.ProblemSource;
+import carousel.api.satellite.SatelliteOverview;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferencePolicy;
+
+/**
+ * Reports the certificates that expire soon or have expired.
+ *
+ * <p>A part of the node that depends on certificates registers a {@link Supplier} of their expiry times, by description.
+ * Its property {@code carousel.certificates} holds the advice for their renewal. The metrics read the same services.
+ * These use only the JDK's types, because the launcher has one.
+ */
+@Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = ProblemSource.class, immediate = true)
+public final class CertificateProblems implements ProblemSource {
+    private static final String ADVICE = "carousel.certificates";
+
+    @Reference(service = Supplier.class, target = "(" + ADVICE + "=*)", policy = ReferencePolicy.DYNAMIC)
+    private volatile List<Map.Entry<Map<String, Object>, Supplier<CompletionStage<Map<String, Instant>>>>> sources =
+            List.of();
+
+    @Override
+    public CompletionStage<List<Problem>> problems() {
+        CompletionStage<List<Problem>> all = CompletableFuture.completedFuture(new ArrayList<>());
+        for (var source : sources) {
+            String advice = String.valueOf(source.getKey().get(ADVICE));
+            all = all.thenCombine(source.getValue().get(), (problems, expiries) -> {
+                problems.addAll(of(expiries, advice, Instant.now()));
+                return problems;
+            });
+        }
+        return all;
+    }
+
+    static List<Problem> of(Map<String, Instant> expiries, String advice, Instant now) {
+        Instant horizon = now.plus(SatelliteOverview.CERTIFICATE_WARNING_PERIOD);
+        return new TreeMap<>(expiries)
+                .entrySet().stream()
+                        .filter(expiry -> expiry.getValue().isBefore(horizon))
+                        .map(expiry -> new Problem(
+                                Problem.Severity.WARNING,
+                                "certificate_expiring",
+                                expiry.getKey(),
+                                "The certificate " + expiry.getKey()
+                                        + (expiry.getValue().isBefore(now) ? " expired at " : " expires at ")
+                                        + expiry.getValue() + ".",
+                                advice))
+                        .toList();
+    }
+}

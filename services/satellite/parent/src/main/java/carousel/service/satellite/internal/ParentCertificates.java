@@ -1,0 +1,55 @@
+package carousel.service.satellite.internal;
+
+import carousel.api.satellite.SatelliteOverview;
+import carousel.api.satellite.Satellites;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BinaryOperator;
+import java.util.function.Supplier;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Reference;
+
+/** Supplies the expiry times of this parent's certificates, and of the satellites' that expire first. */
+@Component(
+        configurationPolicy = ConfigurationPolicy.IGNORE,
+        service = Supplier.class,
+        property = "carousel.certificates=Replace it, and reload the configuration of the node that has it.")
+public final class ParentCertificates implements Supplier<CompletionStage<Map<String, Instant>>> {
+    /** Thousands of satellites can expire on one day. The command and the metrics of the satellites show them all. */
+    private static final int MAX_SATELLITES = 5;
+
+    private final Satellites satellites;
+
+    @Activate
+    public ParentCertificates(@Reference Satellites satellites) {
+        this.satellites = satellites;
+    }
+
+    @Override
+    public CompletionStage<Map<String, Instant>> get() {
+        // The query fails on a node that is no parent.
+        return satellites.overview().handle((overview, failure) -> overview == null ? Map.of() : expiries(overview));
+    }
+
+    static Map<String, Instant> expiries(SatelliteOverview overview) {
+        Map<String, Instant> expiries = new HashMap<>();
+        overview.certificates()
+                .forEach(own -> expiries.merge(
+                        own.description(), own.expiry(), BinaryOperator.minBy(Comparator.naturalOrder())));
+        overview.satellites().stream()
+                .filter(satellite -> satellite.certificateExpiry() != null)
+                .map(satellite -> Map.entry(
+                        "of satellite " + Integer.toUnsignedString(satellite.nodeId()),
+                        Objects.requireNonNull(satellite.certificateExpiry())))
+                .sorted(Map.Entry.comparingByValue())
+                .limit(MAX_SATELLITES)
+                .forEach(expiry -> expiries.put(expiry.getKey(), expiry.getValue()));
+        return expiries;
+    }
+}
