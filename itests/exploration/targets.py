@@ -125,7 +125,7 @@ SIMULATORS: tuple[Simulator, ...] = (
     ),
     SeededTests(
         "members", "the member lists of embedded nodes", 1, 50,
-        "launcher/embedded", "carousel.embedded",
+        "launcher/embedded", "carousel.embedded.internal.members",
         ("MemberSimulationTest#eachClusterKeepsOneServingStateAndItsOwnMembers",),
     ),
     SeededTests(

@@ -4,6 +4,8 @@ import carousel.api.node.NodeStatus;
 import carousel.blocks.internal.host.HostedCoordinator;
 import carousel.blocks.internal.replication.Replica;
 import carousel.embedded.internal.Deadline;
+import carousel.embedded.internal.Interrupts;
+import carousel.embedded.internal.members.RingMembers;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -49,7 +51,7 @@ final class Availability {
                 String reasons = replica.status().reason() + " " + String.join(" ", ring.conflicts());
                 throw new IllegalStateException(reasons.strip(), e.getCause());
             } catch (InterruptedException e) {
-                throw ClusterNode.interrupted(e);
+                throw Interrupts.whileWaiting(e);
             }
             long waitedNanos = System.nanoTime() - startNanos;
             if (deadline.hasPassed()) {

@@ -27,9 +27,12 @@ import carousel.blocks.admin.Administration;
 import carousel.blocks.internal.host.HostedCoordinator;
 import carousel.embedded.internal.ClassPathBundles;
 import carousel.embedded.internal.Deadline;
+import carousel.embedded.internal.Interrupts;
 import carousel.embedded.internal.JdkCrypto;
 import carousel.embedded.internal.OptionalProviders;
 import carousel.embedded.internal.OsgiLog;
+import carousel.embedded.internal.members.MemberChanges;
+import carousel.embedded.internal.members.RingMembers;
 import carousel.framework.NodeFramework;
 import carousel.framework.NodeServices;
 import java.nio.file.Path;
@@ -103,7 +106,7 @@ public final class ClusterNode implements AutoCloseable {
             ready = true;
             return node;
         } catch (InterruptedException e) {
-            throw interrupted(e);
+            throw Interrupts.whileWaiting(e);
         } finally {
             if (!ready) {
                 node.close();
@@ -137,7 +140,7 @@ public final class ClusterNode implements AutoCloseable {
             started = true;
             return framework;
         } catch (InterruptedException e) {
-            throw interrupted(e);
+            throw Interrupts.whileWaiting(e);
         } finally {
             if (!started) {
                 home.close();
@@ -184,11 +187,6 @@ public final class ClusterNode implements AutoCloseable {
         if (framework.exitStatus().isPresent()) {
             throw unavailable("has stopped");
         }
-    }
-
-    static IllegalStateException interrupted(InterruptedException cause) {
-        Thread.currentThread().interrupt();
-        return new IllegalStateException("Interrupted while waiting for the node.", cause);
     }
 
     private static void awaitReady(BundleContext context, CountDownLatch ready) {
@@ -276,7 +274,7 @@ public final class ClusterNode implements AutoCloseable {
         } catch (CorosyncException e) {
             throw new IllegalStateException(e.getMessage(), e);
         } catch (InterruptedException e) {
-            throw interrupted(e);
+            throw Interrupts.whileWaiting(e);
         }
     }
 
@@ -378,7 +376,7 @@ public final class ClusterNode implements AutoCloseable {
             }
             return status;
         } catch (InterruptedException e) {
-            throw interrupted(e);
+            throw Interrupts.whileWaiting(e);
         }
     }
 
@@ -427,7 +425,7 @@ public final class ClusterNode implements AutoCloseable {
                 Thread.sleep(POLL_MILLIS);
             }
         } catch (InterruptedException e) {
-            throw interrupted(e);
+            throw Interrupts.whileWaiting(e);
         }
     }
 
@@ -522,7 +520,7 @@ public final class ClusterNode implements AutoCloseable {
                 home.members().ifPresent(RingMembers::leave);
             }
         } catch (InterruptedException e) {
-            throw interrupted(e);
+            throw Interrupts.whileWaiting(e);
         } finally {
             home.close();
             if (wasInterrupted) {

@@ -6,6 +6,9 @@ import carousel.blocks.Coordinator;
 import carousel.blocks.internal.host.HostedCoordinator;
 import carousel.blocks.internal.replication.NodeAddresses;
 import carousel.blocks.internal.replication.Replica;
+import carousel.embedded.internal.StateOptions;
+import carousel.embedded.internal.members.NodeFiles;
+import carousel.embedded.internal.members.RingMembers;
 import carousel.text.Printable;
 import java.util.Collection;
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,8 +17,6 @@ import org.slf4j.LoggerFactory;
 
 /** Derives the settings of a node's {@link Coordinator} from those of the node. */
 final class NodeCoordination {
-    static final String DIRECTORY = "coordinator";
-
     private static final Logger LOG = LoggerFactory.getLogger(Carousel.class);
 
     private NodeCoordination() {}
@@ -30,7 +31,9 @@ final class NodeCoordination {
                 .voters(founders.stream().mapToInt(Integer::intValue).toArray())
                 .revocationTimeout(options.revocationTimeout());
         String owner = "node " + Integer.toUnsignedString(node.nodeId()) + " of cluster \"" + node.clusterName() + "\"";
-        home.dataDirectory().ifPresent(directory -> builder.dataDirectory(directory.resolve(DIRECTORY), owner));
+        home.dataDirectory()
+                .ifPresent(
+                        directory -> builder.dataDirectory(directory.resolve(NodeFiles.COORDINATOR_DIRECTORY), owner));
         options.executor().ifPresent(builder::executor);
         options.operationTimeout().ifPresent(builder::operationTimeout);
         options.maxStateBytes().ifPresent(builder::maxStateBytes);

@@ -1,5 +1,8 @@
 package carousel.embedded;
 
+import carousel.embedded.internal.StateOptions;
+import carousel.embedded.internal.members.LocalMember;
+import carousel.embedded.internal.members.RingMembers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

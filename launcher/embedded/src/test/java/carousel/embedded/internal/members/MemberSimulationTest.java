@@ -1,13 +1,13 @@
-package carousel.embedded;
+package carousel.embedded.internal.members;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.embedded.Announcement.Contact;
-import carousel.embedded.SimulatedPods.History;
-import carousel.embedded.SimulatedPods.Pod;
+import carousel.embedded.internal.members.Announcement.Contact;
+import carousel.embedded.internal.members.SimulatedPods.History;
+import carousel.embedded.internal.members.SimulatedPods.Pod;
 import carousel.itest.doubles.Seeds;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,4 +1,4 @@
-package carousel.embedded;
+package carousel.embedded.internal.members;
 
 import carousel.common.crypto.AesGcm;
 import java.io.EOFException;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The frames of {@link ListExchange}: a 32-bit length and the content. If the cluster has a key, the content is a nonce
  * followed by AES-GCM ciphertext. Thread-safe.
  */
-final class ListFrames {
+public final class ListFrames {
     /** The time that a peer has to send a whole frame. */
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -22,7 +22,7 @@ final class ListFrames {
     private final @Nullable AesGcm cipher;
 
     /** @param clusterKey null if the ring is unencrypted */
-    ListFrames(byte @Nullable [] clusterKey) {
+    public ListFrames(byte @Nullable [] clusterKey) {
         cipher = clusterKey == null ? null : new AesGcm(clusterKey, "carousel member list");
     }
 

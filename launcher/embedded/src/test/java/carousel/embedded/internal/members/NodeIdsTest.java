@@ -1,11 +1,11 @@
-package carousel.embedded;
+package carousel.embedded.internal.members;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.embedded.NodeIds.Assignment;
+import carousel.embedded.internal.members.NodeIds.Assignment;
 import carousel.framework.ConfigurationText;
 import carousel.framework.ConfigurationText.Member;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package carousel.embedded;
+package carousel.embedded.internal.members;
 
 import carousel.framework.ConfigurationText.Member;
 import java.io.IOException;
@@ -17,14 +17,14 @@ import java.util.regex.Pattern;
  * @param service the DNS name of the service
  * @param initialSize the number of pods that form the cluster at its first start
  */
-record Discovery(String service, int initialSize) {
+public record Discovery(String service, int initialSize) {
     static final int MAX_PODS = 128;
-    static final Path RESOLVER_FILE = Path.of("/etc/resolv.conf");
+    public static final Path RESOLVER_FILE = Path.of("/etc/resolv.conf");
     private static final Pattern NAMESPACE_DOMAIN =
             Pattern.compile("(?m)^[ \\t]*search[ \\t]+([a-z0-9-]{1,63}\\.svc)\\.");
     private static final Pattern POD = Pattern.compile("([^.]+)-(0|[1-9][0-9]{0,3})(\\..*)?");
 
-    Discovery {
+    public Discovery {
         if (!service.matches("[\\w-]+(\\.[\\w-]+)*\\.?") || !LocalMember.isHostName(service)) {
             throw new IllegalArgumentException("The service \"" + service + "\" is not a DNS name.");
         }
@@ -38,7 +38,7 @@ record Discovery(String service, int initialSize) {
      * Returns the domain of the pod's namespace, such as {@code shop.svc}, if the service's name has none. Kubernetes
      * writes it to the start of the resolver's search list. The result is empty if the domain is unknown or not needed.
      */
-    String domain(Path resolverFile) {
+    public String domain(Path resolverFile) {
         if (service.contains(".")) {
             return "";
         }
@@ -52,13 +52,13 @@ record Discovery(String service, int initialSize) {
     }
 
     /** Returns the pod with this host name. */
-    Member self(String hostName) {
+    public Member self(String hostName) {
         Matcher pod = parse(hostName);
         return pod(pod.group(1), Integer.parseInt(pod.group(2)));
     }
 
     /** Returns the first pods of the StatefulSet to which the pod with this host name belongs. */
-    MemberList initialMembers(String cluster, String hostName) {
+    public MemberList initialMembers(String cluster, String hostName) {
         String statefulSet = parse(hostName).group(1);
         MemberList list = MemberList.empty(cluster);
         for (int ordinal = 0; ordinal < initialSize; ordinal++) {

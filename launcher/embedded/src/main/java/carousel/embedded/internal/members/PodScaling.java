@@ -1,7 +1,7 @@
-package carousel.embedded;
+package carousel.embedded.internal.members;
 
-import carousel.embedded.Announcement.Contact;
-import carousel.embedded.Announcement.Flag;
+import carousel.embedded.internal.members.Announcement.Contact;
+import carousel.embedded.internal.members.Announcement.Flag;
 import carousel.framework.ConfigurationText.Member;
 import java.util.ArrayList;
 import java.util.Collection;

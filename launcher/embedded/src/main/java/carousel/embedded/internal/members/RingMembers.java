@@ -1,4 +1,4 @@
-package carousel.embedded;
+package carousel.embedded.internal.members;
 
 import carousel.api.cpg.GroupMember;
 import carousel.api.node.Node;
@@ -11,10 +11,12 @@ import carousel.blocks.internal.replication.Restriction;
 import carousel.blocks.internal.replication.Voters;
 import carousel.blocks.internal.replication.log.Lineage;
 import carousel.common.log.Futures;
-import carousel.embedded.Announcement.Contact;
-import carousel.embedded.NodeIds.Assignment;
 import carousel.embedded.internal.Deadline;
+import carousel.embedded.internal.LibraryLog;
 import carousel.embedded.internal.OwnName;
+import carousel.embedded.internal.StateOptions;
+import carousel.embedded.internal.members.Announcement.Contact;
+import carousel.embedded.internal.members.NodeIds.Assignment;
 import carousel.framework.ConfigurationText.Member;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -37,7 +39,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the member list of a node that a builder has started, on a thread of its own. Thread-safe.
@@ -46,8 +47,8 @@ import org.slf4j.LoggerFactory;
  * kept in a file and offered through {@link ListExchange}. {@link ClusterView} chooses among these sources, and this class
  * and {@link MemberFollower} carry out its decisions.
  */
-final class RingMembers implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Carousel.class);
+public final class RingMembers implements AutoCloseable {
+    private static final Logger LOG = LibraryLog.LOGGER;
 
     /** How long a node waits for the others' lists. A starting node keeps asking after it has started. */
     private static final long FETCH_MILLIS = 1500;
@@ -91,7 +92,7 @@ final class RingMembers implements AutoCloseable {
     private @Nullable Restriction givenRestriction;
 
     /** Reads the data directory. Blocks. */
-    RingMembers(
+    public RingMembers(
             NodeIds ids,
             StateOptions options,
             ClusterView.Settings settings,
@@ -118,7 +119,7 @@ final class RingMembers implements AutoCloseable {
      * @param server the socket on which to serve the list, or null if there is none
      * @throws IllegalStateException if the node id cannot be determined, or the node's name belongs to a service
      */
-    void prepare(@Nullable ServerSocket server) throws IOException {
+    public void prepare(@Nullable ServerSocket server) throws IOException {
         if (server != null) {
             exchange.serve(server);
         }
@@ -170,7 +171,7 @@ final class RingMembers implements AutoCloseable {
      * written. Otherwise it could create or serve a second state (Z-9, Z-12). Callers of a release before 0.5.0 do not
      * announce themselves, so a node without data calls back. Blocks.
      */
-    void awaitCallers() {
+    public void awaitCallers() {
         Set<String> callers = exchange.awaitCallers();
         if (!ids.isConfirmed() && !view.list().isChanged()) {
             call(callers);
@@ -178,7 +179,7 @@ final class RingMembers implements AutoCloseable {
     }
 
     /** Begins to follow the changes of the list, once the node runs. */
-    void attach(Node node, HostedCoordinator coordinator) {
+    public void attach(Node node, HostedCoordinator coordinator) {
         MemberList running = Objects.requireNonNull(initial);
         MemberFollower started = new MemberFollower(
                 this,
@@ -195,7 +196,7 @@ final class RingMembers implements AutoCloseable {
     }
 
     /** Asks the voters to remove this node, if it is a pod without a vote. Blocks briefly. */
-    void leave() {
+    public void leave() {
         Set<String> voters = new HashSet<>(view.leave());
         // A call that is already in flight has the previous announcement, and keeps a new one from starting.
         for (int attempt = 0; attempt < 2 && !voters.isEmpty() && !isClosed(); attempt++) {
@@ -203,12 +204,12 @@ final class RingMembers implements AutoCloseable {
         }
     }
 
-    Member self() {
+    public Member self() {
         return view.own().self();
     }
 
     /** Returns the newest list that this node knows. */
-    MemberList list() {
+    public MemberList list() {
         return view.list();
     }
 
@@ -229,11 +230,11 @@ final class RingMembers implements AutoCloseable {
     }
 
     /** Returns the voters with which this node may create a new state (Z-9). */
-    SortedSet<Integer> founders() {
+    public SortedSet<Integer> founders() {
         return wrongIds == null ? view.founders() : Collections.emptySortedSet();
     }
 
-    Restriction restriction() {
+    public Restriction restriction() {
         String name = ownName.problem(hasOnlyOwnName());
         Restriction rivals = name != null ? Restriction.yielding(name) : view.restriction();
         return rivals.delay() != null ? rivals : new Restriction(rivals.conflict(), rivals.mustYield(), linkWait);
@@ -362,18 +363,18 @@ final class RingMembers implements AutoCloseable {
     }
 
     /** Returns whether the node had to guess the node ids, and has since learned that others are in use. */
-    boolean hasWrongIds() {
+    public boolean hasWrongIds() {
         return wrongIds != null;
     }
 
     /** Records the node ids and reports contradicting voters, before the start of an available node returns. */
-    void started() {
+    public void started() {
         confirmIds();
         warn("the voters", contradiction(following().replica().status()));
     }
 
     /** Returns all known reasons why this node's list could keep it from becoming available. */
-    List<String> conflicts() {
+    public List<String> conflicts() {
         ReplicaStatus status = following().replica().status();
         MemberList known = view.list();
         List<@Nullable String> reasons = new ArrayList<>();

@@ -1,10 +1,11 @@
-package carousel.embedded;
+package carousel.embedded.internal.members;
 
 import carousel.blocks.internal.replication.Replica;
 import carousel.blocks.internal.replication.ReplicaStatus;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.common.log.Futures;
-import carousel.embedded.Announcement.Flag;
+import carousel.embedded.internal.LibraryLog;
+import carousel.embedded.internal.members.Announcement.Flag;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Objects;
@@ -14,14 +15,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Brings the list, the file, the links and Raft into line. Runs on the worker of {@link RingMembers}; the next tick repeats
  * a failed step.
  */
 final class MemberFollower {
-    private static final Logger LOG = LoggerFactory.getLogger(Carousel.class);
+    private static final Logger LOG = LibraryLog.LOGGER;
 
     /** The leader calls all pods this often, to find a state that has no member in common with its own. */
     private static final int SERVICE_CALL_TICKS = 15;

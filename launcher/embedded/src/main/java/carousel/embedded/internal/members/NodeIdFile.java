@@ -1,9 +1,10 @@
-package carousel.embedded;
+package carousel.embedded.internal.members;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import carousel.common.file.AtomicFiles;
-import carousel.embedded.NodeIds.Assignment;
+import carousel.embedded.internal.LibraryLog;
+import carousel.embedded.internal.members.NodeIds.Assignment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,14 +16,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The file {@code node-ids} of a data directory. Its first line has this node's id, and says whether the node has been
  * available with it ("confirmed") or not ("provisional"). A {@link MemberList} follows. All methods block on the disk.
  */
-final class NodeIdFile {
-    private static final Logger LOG = LoggerFactory.getLogger(Carousel.class);
+public final class NodeIdFile {
+    private static final Logger LOG = LibraryLog.LOGGER;
     private static final String NAME = "node-ids";
     private static final String CONFIRMED = "confirmed";
     private static final String PROVISIONAL = "provisional";
@@ -43,7 +43,7 @@ final class NodeIdFile {
     private int provisionalId;
 
     /** @param directory null if the node has no data directory; nothing is stored then */
-    NodeIdFile(@Nullable Path directory) {
+    public NodeIdFile(@Nullable Path directory) {
         this.directory = directory;
     }
 
@@ -88,7 +88,7 @@ final class NodeIdFile {
     /** Takes the ids of release 0.3.0 from the configuration of its last start, before that file is overwritten. */
     private Optional<Stored> migrate(Path data, String cluster, String ownAddress) throws IOException {
         Path configuration = data.resolve(NodeFiles.CONFIGURATION);
-        if (!Files.exists(configuration) || !Files.exists(data.resolve(NodeCoordination.DIRECTORY))) {
+        if (!Files.exists(configuration) || !Files.exists(data.resolve(NodeFiles.COORDINATOR_DIRECTORY))) {
             return Optional.empty();
         }
         String text = new String(Files.readAllBytes(configuration), UTF_8);
@@ -115,7 +115,7 @@ final class NodeIdFile {
         if (directory == null || id == provisionalId) {
             return;
         }
-        Path state = directory.resolve(NodeCoordination.DIRECTORY);
+        Path state = directory.resolve(NodeFiles.COORDINATOR_DIRECTORY);
         if (provisionalId != 0 && Files.exists(state)) {
             // The store accepts only the id that created it. Without it, the node is a new member (Z-1).
             Path unused = Files.createTempDirectory(directory, "unused-node-" + provisionalId + "-");

@@ -1,11 +1,12 @@
-package carousel.embedded;
+package carousel.embedded.internal.members;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import carousel.api.internal.LoopbackAddresses;
 import carousel.api.os.JvmResolver;
 import carousel.api.process.ThreadPools;
-import carousel.embedded.Announcement.Contact;
+import carousel.embedded.internal.LibraryLog;
+import carousel.embedded.internal.members.Announcement.Contact;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -31,7 +32,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Exchanges {@link Announcement}s with other nodes over TCP. Thread-safe.
@@ -45,7 +45,7 @@ final class ListExchange implements AutoCloseable {
     static final long CALL_MILLIS = 200;
 
     private static final long LISTEN_NANOS = TimeUnit.MILLISECONDS.toNanos(3 * CALL_MILLIS);
-    private static final Logger LOG = LoggerFactory.getLogger(Carousel.class);
+    private static final Logger LOG = LibraryLog.LOGGER;
     private static final int CONNECT_TIMEOUT_MILLIS = 1000;
     private static final int MAX_REQUEST_BYTES = 1024;
     private static final int MAX_CONCURRENT_REQUESTS = 32;

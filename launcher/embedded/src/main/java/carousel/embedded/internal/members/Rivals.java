@@ -1,9 +1,9 @@
-package carousel.embedded;
+package carousel.embedded.internal.members;
 
 import carousel.blocks.internal.replication.Restriction;
 import carousel.blocks.internal.replication.log.Lineage;
-import carousel.embedded.Announcement.Contact;
-import carousel.embedded.Announcement.Flag;
+import carousel.embedded.internal.members.Announcement.Contact;
+import carousel.embedded.internal.members.Announcement.Flag;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

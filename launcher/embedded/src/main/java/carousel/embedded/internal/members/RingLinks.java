@@ -1,4 +1,4 @@
-package carousel.embedded;
+package carousel.embedded.internal.members;
 
 import carousel.api.knet.LinkStatus;
 import carousel.api.node.Node;
@@ -7,6 +7,7 @@ import carousel.api.totem.RingState;
 import carousel.api.totem.RingStatus;
 import carousel.blocks.internal.host.HostedCoordinator;
 import carousel.common.log.Futures;
+import carousel.embedded.internal.LibraryLog;
 import carousel.framework.ConfigurationText.Member;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,7 +22,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Makes a running node's links follow the member list. Only one thread may call {@link #advance}.
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * session would end by its lease, and the next holders could start while its callbacks still run.
  */
 final class RingLinks {
-    private static final Logger LOG = LoggerFactory.getLogger(Carousel.class);
+    private static final Logger LOG = LibraryLog.LOGGER;
     private static final long TIMEOUT_SECONDS = 60;
 
     /** The time that a removed node gets to learn of its removal and to leave, in addition to its revocations. */

@@ -1,6 +1,6 @@
-package carousel.embedded;
+package carousel.embedded.internal.members;
 
-import carousel.embedded.NodeIdFile.Stored;
+import carousel.embedded.internal.members.NodeIdFile.Stored;
 import carousel.framework.ConfigurationText.Member;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * a reference <i>guesses</i> that the ids follow the sorted addresses, as they do at the first start. A list in any other
  * order cannot be a guess, so it overrules one.
  */
-final class NodeIds {
+public final class NodeIds {
     /** A builder's list with its final ids, and this node's entry. */
     record Assignment(MemberList members, Member self) {}
 
@@ -36,7 +36,7 @@ final class NodeIds {
      *
      * @param isAutomatic false if the application has chosen the ids, which are then used as they are
      */
-    NodeIds(MemberList builder, Member local, boolean isAutomatic, NodeIdFile file) throws IOException {
+    public NodeIds(MemberList builder, Member local, boolean isAutomatic, NodeIdFile file) throws IOException {
         this.builder = builder;
         this.local = local;
         this.isAutomatic = isAutomatic;

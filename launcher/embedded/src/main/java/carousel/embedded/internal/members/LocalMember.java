@@ -1,6 +1,7 @@
-package carousel.embedded;
+package carousel.embedded.internal.members;
 
 import carousel.api.internal.LoopbackAddresses;
+import carousel.embedded.internal.LibraryLog;
 import carousel.embedded.internal.NameAddresses;
 import carousel.framework.ConfigurationText.Member;
 import java.io.IOException;
@@ -19,7 +20,6 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Determines which member this application is. If a machine has the addresses of several members, each application
@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
  *
  * @param server the bound socket, or null if it could not be bound
  */
-record LocalMember(Member member, @Nullable ServerSocket server) {
-    private static final Logger LOG = LoggerFactory.getLogger(Carousel.class);
+public record LocalMember(Member member, @Nullable ServerSocket server) {
+    private static final Logger LOG = LibraryLog.LOGGER;
     private static final long RETRY_MILLIS = 500;
 
     /**
@@ -39,7 +39,8 @@ record LocalMember(Member member, @Nullable ServerSocket server) {
      * @param listPort the TCP port on which the node serves its member list
      * @throws IllegalStateException if no member matches, or all matching addresses are in use
      */
-    static LocalMember find(List<Member> members, @Nullable String wanted, int port, int listPort, Duration timeout) {
+    public static LocalMember find(
+            List<Member> members, @Nullable String wanted, int port, int listPort, Duration timeout) {
         List<Member> candidates = members.stream()
                 .filter(member -> wanted == null || member.name().equals(wanted))
                 .toList();
@@ -152,7 +153,7 @@ record LocalMember(Member member, @Nullable ServerSocket server) {
     }
 
     /** Returns this machine's host name without asking DNS, or an empty string if it is unknown. */
-    static String hostName() {
+    public static String hostName() {
         try {
             return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
         } catch (IOException e) {
@@ -173,7 +174,7 @@ record LocalMember(Member member, @Nullable ServerSocket server) {
     }
 
     /** Closes the TCP socket that reserves the address, so that another node can use the address. */
-    void release() {
+    public void release() {
         try {
             if (server != null) {
                 server.close();

@@ -1,4 +1,4 @@
-package carousel.embedded;
+package carousel.embedded.internal.members;
 
 import carousel.blocks.internal.replication.log.Lineage;
 import java.io.ByteArrayInputStream;

@@ -1,4 +1,4 @@
-package carousel.embedded;
+package carousel.embedded.internal;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -7,7 +7,7 @@ import java.util.SortedSet;
 import java.util.concurrent.Executor;
 
 /** The builder's options for locks, maps and counters. An empty value selects the default. */
-record StateOptions(
+public record StateOptions(
         Optional<Executor> executor,
         Optional<SortedSet<Integer>> voters,
         Optional<Duration> operationTimeout,
@@ -15,9 +15,9 @@ record StateOptions(
         OptionalLong maxStateBytes,
         boolean awaitsMajority,
         boolean continuesAfterLoss) {
-    static final Duration DEFAULT_REVOCATION_TIMEOUT = Duration.ofSeconds(10);
+    public static final Duration DEFAULT_REVOCATION_TIMEOUT = Duration.ofSeconds(10);
 
-    static final StateOptions DEFAULTS = new StateOptions(
+    public static final StateOptions DEFAULTS = new StateOptions(
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),

@@ -1,10 +1,10 @@
-package carousel.embedded;
+package carousel.embedded.internal.members;
 
 import carousel.blocks.internal.replication.NodeAddresses;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.Restriction;
 import carousel.blocks.internal.replication.log.Lineage;
-import carousel.embedded.NodeIds.Assignment;
+import carousel.embedded.internal.members.NodeIds.Assignment;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

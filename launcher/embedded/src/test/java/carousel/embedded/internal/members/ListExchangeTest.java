@@ -1,10 +1,10 @@
-package carousel.embedded;
+package carousel.embedded.internal.members;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.blocks.internal.replication.log.Lineage;
-import carousel.embedded.Announcement.Contact;
-import carousel.embedded.Announcement.Flag;
+import carousel.embedded.internal.members.Announcement.Contact;
+import carousel.embedded.internal.members.Announcement.Flag;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,12 +1,12 @@
-package carousel.embedded;
+package carousel.embedded.internal.members;
 
 import carousel.blocks.internal.replication.NodeAddresses;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.Restriction;
 import carousel.blocks.internal.replication.log.Lineage;
-import carousel.embedded.Announcement.Contact;
-import carousel.embedded.Announcement.Flag;
-import carousel.embedded.NodeIds.Assignment;
+import carousel.embedded.internal.members.Announcement.Contact;
+import carousel.embedded.internal.members.Announcement.Flag;
+import carousel.embedded.internal.members.NodeIds.Assignment;
 import carousel.framework.ConfigurationText.Member;
 import java.util.Collection;
 import java.util.Collections;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A list belongs to the lineage that has decided it. A node with a state uses only the lists of that lineage. A node
  * without one has to trust a list to reach the others, but neither stores nor proposes it until its state confirms it.
  */
-final class ClusterView {
+public final class ClusterView {
     /** How long an announcement counts. Nodes that need each other call several times within this period. */
     static final long CONTACT_MILLIS = 10_000;
 
@@ -39,7 +39,7 @@ final class ClusterView {
      * @param domain see {@link Discovery#domain}
      * @param voters see {@link NodeBuilder#voters}
      */
-    record Settings(
+    public record Settings(
             boolean hasKey, @Nullable Discovery discovery, String domain, Optional<SortedSet<Integer>> voters) {}
 
     /**

@@ -1,4 +1,4 @@
-package carousel.embedded;
+package carousel.embedded.internal.members;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  *     0.3.0 treats an odd version as a change that it must still confirm
  * @param addresses each node's addresses in link order, by node id
  */
-record MemberList(String cluster, long version, NavigableMap<Integer, List<String>> addresses) {
+public record MemberList(String cluster, long version, NavigableMap<Integer, List<String>> addresses) {
     /** The limit on an encoded list, which bounds what a node reads from a peer. */
     static final int MAX_BYTES = 256 << 10;
 
@@ -35,12 +35,12 @@ record MemberList(String cluster, long version, NavigableMap<Integer, List<Strin
     private static final String END = "end";
     private static final Pattern ADDRESS = Pattern.compile("[\\w.:%-]{1,253}");
 
-    MemberList {
+    public MemberList {
         addresses = Collections.unmodifiableNavigableMap(new TreeMap<>(addresses));
     }
 
     /** Returns a list without members. */
-    static MemberList empty(String cluster) {
+    public static MemberList empty(String cluster) {
         return new MemberList(cluster, 0, Collections.emptyNavigableMap());
     }
 
@@ -100,7 +100,7 @@ record MemberList(String cluster, long version, NavigableMap<Integer, List<Strin
      *
      * @throws IllegalArgumentException if the id or an address is invalid or belongs to another member
      */
-    MemberList with(int id, List<String> added) {
+    public MemberList with(int id, List<String> added) {
         if (id < 1 || id > MAX_NODE_ID || addresses.containsKey(id)) {
             throw new IllegalArgumentException(
                     "The node id " + id + " is invalid. Ids must be unique and between 1 and " + MAX_NODE_ID + ".");
@@ -222,7 +222,7 @@ record MemberList(String cluster, long version, NavigableMap<Integer, List<Strin
         return version > 0;
     }
 
-    SortedSet<Integer> ids() {
+    public SortedSet<Integer> ids() {
         return addresses.navigableKeySet();
     }
 
@@ -244,7 +244,7 @@ record MemberList(String cluster, long version, NavigableMap<Integer, List<Strin
         return member.addresses().equals(addresses.get(member.id()));
     }
 
-    List<Member> members() {
+    public List<Member> members() {
         return addresses.entrySet().stream()
                 .map(entry -> new Member(entry.getKey(), entry.getValue().get(0), entry.getValue()))
                 .toList();

@@ -1,6 +1,6 @@
-package carousel.embedded;
+package carousel.embedded.internal.members;
 
-import carousel.embedded.NodeIds.Assignment;
+import carousel.embedded.internal.members.NodeIds.Assignment;
 import carousel.framework.ConfigurationText.Member;
 import java.util.Collection;
 import java.util.List;

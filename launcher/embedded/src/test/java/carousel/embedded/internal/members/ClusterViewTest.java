@@ -1,4 +1,4 @@
-package carousel.embedded;
+package carousel.embedded.internal.members;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.Restriction;
 import carousel.blocks.internal.replication.log.Lineage;
-import carousel.embedded.Announcement.Contact;
-import carousel.embedded.Announcement.Flag;
-import carousel.embedded.NodeIds.Assignment;
+import carousel.embedded.internal.members.Announcement.Contact;
+import carousel.embedded.internal.members.Announcement.Flag;
+import carousel.embedded.internal.members.NodeIds.Assignment;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,4 +1,4 @@
-package carousel.embedded;
+package carousel.embedded.internal.members;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
@@ -31,7 +31,7 @@ import java.util.function.UnaryOperator;
  * <p>A node gets its address before its vote and loses its vote before its address. A change that stops halfway therefore
  * leaves a non-voting member, which no majority depends on. The caller can repeat the change or undo it.
  */
-final class MemberChanges implements NodeList {
+public final class MemberChanges implements NodeList {
     private static final long RETRY_DELAY_MILLIS = 100;
     private static final long POLL_MILLIS = 10;
 
@@ -42,7 +42,7 @@ final class MemberChanges implements NodeList {
     private final Replica replica;
     private final Duration timeout;
 
-    MemberChanges(RingMembers ring, Replica replica, Duration timeout) {
+    public MemberChanges(RingMembers ring, Replica replica, Duration timeout) {
         this.ring = ring;
         this.replica = replica;
         this.timeout = timeout;
@@ -69,12 +69,12 @@ final class MemberChanges implements NodeList {
         });
     }
 
-    void addNonVotingMember(int nodeId, List<String> addresses) {
+    public void addNonVotingMember(int nodeId, List<String> addresses) {
         MemberList.checkReachable(nodeId, addresses);
         new Change(nodeId).editList(list -> list.add(nodeId, addresses));
     }
 
-    void changeAddress(int nodeId, List<String> addresses) {
+    public void changeAddress(int nodeId, List<String> addresses) {
         MemberList.checkReachable(nodeId, addresses);
         new Change(nodeId).editList(list -> list.move(nodeId, addresses));
     }

@@ -1,4 +1,4 @@
-package carousel.embedded;
+package carousel.embedded.internal.members;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -6,6 +6,8 @@ import carousel.blocks.internal.replication.log.Lineage;
 import carousel.blocks.internal.replication.raft.GroupReplica;
 import carousel.common.file.AtomicFiles;
 import carousel.embedded.internal.Deadline;
+import carousel.embedded.internal.Interrupts;
+import carousel.embedded.internal.LibraryLog;
 import carousel.framework.ConfigurationText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,20 +16,22 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Writes the files of a node that a builder has configured. All methods block on the disk. */
-final class NodeFiles {
-    static final String CONFIGURATION = "corosync.conf";
+public final class NodeFiles {
+    public static final String CONFIGURATION = "corosync.conf";
 
-    private static final Logger LOG = LoggerFactory.getLogger(Carousel.class);
+    /** The subdirectory of the data directory that holds the locks, maps and counters. */
+    public static final String COORDINATOR_DIRECTORY = "coordinator";
+
+    private static final Logger LOG = LibraryLog.LOGGER;
     private static final long POLL_MILLIS = 100;
 
     private final Path directory;
     private final ConfigurationText settings;
     private final Map<String, String> linkKeys;
 
-    NodeFiles(Path directory, ConfigurationText settings, Map<String, String> linkKeys) {
+    public NodeFiles(Path directory, ConfigurationText settings, Map<String, String> linkKeys) {
         this.directory = directory;
         this.settings = settings;
         this.linkKeys = linkKeys;
@@ -39,7 +43,7 @@ final class NodeFiles {
      *
      * @throws IllegalStateException if the deadline passes or the thread is interrupted
      */
-    static void awaitUnused(Path directory, Deadline deadline) {
+    public static void awaitUnused(Path directory, Deadline deadline) {
         if (!isInUse(directory)) {
             return;
         }
@@ -52,21 +56,21 @@ final class NodeFiles {
             try {
                 Thread.sleep(POLL_MILLIS);
             } catch (InterruptedException e) {
-                throw ClusterNode.interrupted(e);
+                throw Interrupts.whileWaiting(e);
             }
         } while (isInUse(directory));
     }
 
     private static boolean isInUse(Path directory) {
         try {
-            return GroupReplica.isInUse(directory.resolve(NodeCoordination.DIRECTORY));
+            return GroupReplica.isInUse(directory.resolve(COORDINATOR_DIRECTORY));
         } catch (IOException e) {
             return false; // The replica reports the failure when it opens the directory.
         }
     }
 
     /** Writes the cluster key, readable only by its owner, and refers to it in the configuration. */
-    void writeKey(byte[] key) throws IOException {
+    public void writeKey(byte[] key) throws IOException {
         Path file = directory.resolve("authkey");
         AtomicFiles.writePrivate(file, key);
         settings.set("totem.keyfile", file.toString());
@@ -91,7 +95,7 @@ final class NodeFiles {
     /** Returns the lineage of the stored state. The replica reports a damaged directory when it opens it. */
     Lineage lineage() {
         try {
-            return GroupReplica.storedLineage(directory.resolve(NodeCoordination.DIRECTORY));
+            return GroupReplica.storedLineage(directory.resolve(COORDINATOR_DIRECTORY));
         } catch (IOException e) {
             return Lineage.NONE;
         }

@@ -1,0 +1,5 @@
+/** The member list of embedded nodes, as docs/protocol/embedded-member-list.md specifies it. Not API. */
+@NullMarked
+package carousel.embedded.internal.members;
+
+import org.jspecify.annotations.NullMarked;
