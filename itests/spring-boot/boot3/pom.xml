@@ -8,7 +8,7 @@
   <artifactId>carousel.itest.boot3</artifactId>
   <version>0.6.0</version>
   <properties>
-    <netty.version>4.2.21.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
     <!-- tests only: there is no jar to install -->
     <maven.install.skip>true</maven.install.skip>

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 /** Detects a Netty that is too old, typically because a parent POM or BOM of the application selects it. */
 final class NettyVersion {
     /** The version that Carousel is built and tested with. */
-    static final String RECOMMENDED = "4.2.21.Final";
+    static final String RECOMMENDED = "4.2.22.Final";
 
     private static final String VERSIONS = "META-INF/io.netty.versions.properties";
     private static final String CLASS_ADDED_IN_4_2 = "io/netty/channel/IoHandler.class";
