@@ -142,7 +142,7 @@ public final class NativeSocket implements AutoCloseable {
     /** Blocks until the socket has data or an error, or until {@link #stopWaiting} has been called. */
     public void await() {
         int signal = stopSignal();
-        ByteBuffer entries = structure(2 * POLL_ENTRY_BYTES);
+        ByteBuffer entries = ByteBuffer.allocate(2 * POLL_ENTRY_BYTES).order(ByteOrder.nativeOrder());
         entries.putInt(descriptor).putShort(READABLE).putShort((short) 0);
         entries.putInt(signal).putShort(READABLE).putShort((short) 0);
         if (!isWaitStopped) {
