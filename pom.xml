@@ -111,6 +111,8 @@
     <carousel.optimising>-XX:CompileThresholdScaling=3 -XX:MaxInlineLevel=6 -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000</carousel.optimising>
     <!-- With only C1, the default code cache would be a fifth of this. Large pages save a virtual machine many page faults. -->
     <argLine>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages ${carousel.test.compilers} -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xshare:auto</argLine>
+    <!-- The tag of the unit tests that only the profile "all" runs. No test has the tag "nothing". -->
+    <carousel.unit.excluded>long</carousel.unit.excluded>
     <!-- The limit for a unit test that has no @Timeout. -->
     <carousel.test.timeout>5m</carousel.test.timeout>
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -225,6 +227,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
           <configuration>
+            <excludedGroups>${carousel.unit.excluded}</excludedGroups>
             <properties>
               <!-- An endless loop ignores an interrupt, so the test must run on a thread that JUnit can abandon. -->
               <configurationParameters>
@@ -400,6 +403,12 @@
           <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId></plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- Adds the long simulations. Naming a test activates it too. The module itests has a profile of the same name. -->
+      <id>all</id>
+      <activation><property><name>test</name></property></activation>
+      <properties><carousel.unit.excluded>nothing</carousel.unit.excluded></properties>
     </profile>
     <profile>
       <!-- "./carousel test MODULE" names one test source of that module. The modules that lack it skip their tests. -->

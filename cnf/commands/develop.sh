@@ -6,12 +6,12 @@ help_test() {
 ./carousel test [--all | --slice N | --soak]
 ./carousel test MODULE [CLASS[#METHOD]]
 ./carousel test --mutations [AREA...]
-Builds everything and runs the unit tests and the essential integration tests.
+Builds everything and runs the unit tests, without the long simulations, and the essential integration tests.
 
 MODULE is a directory such as bundles/totem, or its last part. The command then builds only that module and its
-dependencies, and runs only that module's tests. CLASS selects among them, and may contain the wildcard *.
+dependencies, and runs all tests of that module. CLASS selects among them, and may contain the wildcard *.
 
-  --all      also the other integration tests, such as mixed rings and packages on hosts with systemd
+  --all      also the long simulations and the other integration tests, such as packages on hosts with systemd
   --slice N  as --all, and also slice N (1 to 17) of the long tests
   --soak     as --all, and also all long tests: 1,000 satellites, 100 bundle swaps, and further variants of the
              tests of rings, reloads, links and load balancers; then the release criterion and "./carousel explore"
