@@ -66,7 +66,6 @@ class Commit(NamedTuple):
 class Client:
     def __init__(self, hosts: Hosts, address: str) -> None:
         self.commits: list[Commit] = []
-        self.is_paused = False
         self._hosts = hosts
         self._tasks = hosts.tasks
         self._address = address
@@ -82,8 +81,6 @@ class Client:
             with contextlib.suppress(OSError), self._connect() as connected:
                 connection = Connection(connected)
                 for row in rows:
-                    while self.is_paused:
-                        self._tasks.sleep(ROW_INTERVAL_SECONDS)
                     sent = time.monotonic()
                     insert = f"INSERT INTO numbers VALUES ({row}) RETURNING current_setting('cluster_name')"
                     server = connection.query(insert, COMMIT_TIMEOUT_SECONDS)

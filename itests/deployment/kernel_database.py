@@ -43,7 +43,6 @@ class KernelDeployment:
         elif self._system == FENCE_SCSI:
             self._manager.configure(SCSI_FENCING)
         self._await_service()
-        self._database.client.is_paused = True
 
     def _await_service(self) -> None:
         if isinstance(self._manager, Pacemaker):
@@ -53,11 +52,9 @@ class KernelDeployment:
         self._database.client.await_commit("the database works")
 
     def power_loss_seconds(self, settle_seconds: float) -> float:
-        """Returns the outage, when the server has rejoined. The client works only meanwhile, to spare the CPUs."""
+        """Returns the outage. The server stays off."""
         assert self._storage
         client = self._database.client
-        client.is_paused = False
-        self._await_service()
         self._hosts.tasks.sleep(settle_seconds)
         owner = client.await_commit("the database works").server
         first_commit = len(client.commits) - 1
@@ -65,9 +62,6 @@ class KernelDeployment:
         client.await_commit(f"the database has left {owner}", other_than=owner)
         seconds = client.longest_outage_seconds(first_commit)
         client.check_rows()
-        self._storage.boot(owner, self._start)
-        self._await_service()
-        client.is_paused = True
         return seconds
 
     def close(self) -> None:
