@@ -58,6 +58,7 @@ nav:
       - operating/configuration.md
       - operating/automation.md
       - operating/guarantees.md
+      - operating/acceptance.md
       - operating/quorum.md
       - operating/failure-detection.md
       - operating/networks.md
