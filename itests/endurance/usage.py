@@ -7,8 +7,9 @@ from hosts import Hosts
 from tasks import Failed
 
 KIB = 1024
-# The log is left out, because it grows until the host rotates it. So is the flight recorder, which grows up to 8 MiB.
 DIRECTORIES = "/var/lib/corosync /var/lib/carousel /etc/corosync /run/carousel* /dev/shm /tmp"
+# These grow for a long time, until they reach their fixed sizes.
+WITHOUT_LOGS = "! -name 'carousel.log*' ! -name flight-recorder"
 
 
 class Resource(NamedTuple):
@@ -44,7 +45,7 @@ class Process:
             raise Failed(f"the node on {self._host} has exited")
         process = f"/proc/{self._pid}"
         counts = self._hosts.run(self._host, f"ls {process}/fd | wc -l; ls {process}/task | wc -l").split()
-        find = f"find {DIRECTORIES} ! -name flight-recorder -printf '%s\\n' 2> /dev/null || true"
+        find = f"find {DIRECTORIES} {WITHOUT_LOGS} -printf '%s\\n' 2> /dev/null || true"
         sizes = self._hosts.run(self._host, f'nsenter -t {self._pid} -m sh -c "{find}"').split()
         # The histogram follows a full collection.
         total = re.findall(r"^Total +\d+ +(\d+)$", self.histogram(), re.MULTILINE)
