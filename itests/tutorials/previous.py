@@ -4,8 +4,8 @@ from pathlib import Path
 
 from shell import Shell
 
-PREVIOUS_VERSION = "0.4.0"
-COMMIT = "8cd4b17b"
+PREVIOUS_VERSION = "0.5.0"
+COMMIT = "37df601d"
 
 # The programs, bundles and maintainer scripts are the release's own. The third-party libraries and the files outside
 # /usr/share/carousel come from the current package, as in EarlierDistribution.java.
@@ -13,7 +13,7 @@ ASSEMBLE = """
 dpkg-deb --extract "$(./carousel dist full --deb | tail -n 1)" "$TREE"
 cd "$TREE/usr/share/carousel"
 rm -r bin defaults package-scripts templates bundles/carousel.* lib/carousel.*
-tar -xzf "$RESOURCES/full-$COMMIT.tar.gz" bin bundles defaults lib
+tar -xzf "$RESOURCES/full-$COMMIT.tar.gz" bin bundles defaults lib package-scripts
 for jars in bundles lib; do
     (cd $jars && ls -- *.jar > LIST)
 done

@@ -23,7 +23,7 @@ import org.osgi.framework.FrameworkUtil;
 
 /**
  * The only class of a bundle that keeps maps, a counter and locks in the directory {@code ledger} of the node's state
- * directory. It offers them as shell commands, and may use only the API of release 0.4.0.
+ * directory. It offers them as shell commands, and may use only the API of release 0.4.0, except in {@link #remember}.
  */
 public final class LedgerBundle implements BundleActivator {
     private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(30);
@@ -51,7 +51,7 @@ public final class LedgerBundle implements BundleActivator {
     @Override
     public void start(BundleContext bundle) {
         context = Optional.of(bundle);
-        String[] functions = {"open", "append", "audit", "pad", "acquire", "held", "holder"};
+        String[] functions = {"open", "append", "audit", "pad", "acquire", "held", "holder", "remember", "remembers"};
         bundle.registerService(
                 Object.class,
                 this,
@@ -100,6 +100,16 @@ public final class LedgerBundle implements BundleActivator {
                 .filter(entry -> entry.getKey().equals("entry" + entry.getValue()))
                 .count();
         return coordinator.orElseThrow().counter("next").get() + " " + intact;
+    }
+
+    /** Adds an entry with a time to live, which needs release 0.5.0. */
+    public void remember(String key, long seconds) {
+        coordinator.orElseThrow().map("expiring", Codec.LONG).put(key, seconds, Duration.ofSeconds(seconds));
+    }
+
+    public String remembers(String key) {
+        return Boolean.toString(
+                coordinator.orElseThrow().map("expiring", Codec.LONG).get(key).isPresent());
     }
 
     /** Grows the log by 2 MB. */

@@ -30,23 +30,21 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Follows docs/operating/upgrading.md with a managed, encrypted cluster that release 0.4.0 has created. The nodes have
- * a history of changes, a backup, a cluster-wide bundle and setting, applications, maintenance modes, changed backends,
- * and locks, maps and transactions in data directories.
+ * Follows docs/operating/upgrading.md with a managed, encrypted cluster that an earlier release has created. The nodes
+ * have a history of changes, a backup, a cluster-wide bundle and setting, applications, maintenance modes, changed
+ * backends, and locks, maps and transactions in data directories. From 0.5.0, they also have an entry that expires.
  */
 @Soak.Slice9
 @Timeout(600)
 class ManagedUpgradeIT {
-    private static final EarlierDistribution RELEASE = EarlierDistribution.FULL_0_4;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final List<Integer> ALL = List.of(1, 2, 3);
-    private static final Path RELEASED_BLOCKS = Path.of(System.getProperty("carousel.program"))
-            .resolveSibling("cnf/released/carousel/carousel.blocks/0.4.0/carousel.blocks-0.4.0.jar");
 
     /** Real-time scheduling would starve concurrent tests, and a loaded machine needs a longer token timeout. */
     private static final String SECTIONS = """
@@ -99,6 +97,8 @@ class ManagedUpgradeIT {
     private final AtomicLong entries = new AtomicLong();
     private final Map<Integer, Long> lockTokens = new TreeMap<>();
     private RollingCluster cluster;
+    private String releaseVersion;
+    private EarlierDistribution distribution;
     private List<String> joinCommands = List.of();
     private byte[] clusterKey = {};
     private String hashKey = "";
@@ -119,8 +119,11 @@ class ManagedUpgradeIT {
         cluster.close();
     }
 
-    @Test
-    void keepsAllStateThroughAnUpgradeAndARollback() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"0.4.0", "0.5.0"})
+    void keepsAllStateThroughAnUpgradeAndARollback(String version) throws Exception {
+        releaseVersion = version;
+        distribution = version.equals("0.4.0") ? EarlierDistribution.FULL_0_4 : EarlierDistribution.FULL_0_5;
         startRelease();
         createState();
         assertState();
@@ -132,16 +135,20 @@ class ManagedUpgradeIT {
                 .toURI());
         for (int id : ALL) {
             checkWithNewRelease(id);
-            cluster.upgrade(id, RELEASE, home -> installBlocks(blocks, home));
+            cluster.upgrade(id, distribution, home -> installBlocks(blocks, home));
             assertReturned(id, false);
         }
 
         // The older release must read the files that the newer one writes.
         rotateKey(2);
         deployOrders(3);
-        cluster.rollBack(1, RELEASE, home -> installBlocks(RELEASED_BLOCKS, home));
+        cluster.rollBack(1, distribution, home -> installBlocks(releasedBlocks(), home));
         assertReturned(1, true);
         rotateKey(1);
+        if (hasExpiry()) {
+            cluster.node(2).shell("ledger:remember brief 1");
+            awaitMatch(1, "ledger:remembers brief", "(false)");
+        }
         moveSingletonToNodeOne();
         assertState();
 
@@ -149,13 +156,23 @@ class ManagedUpgradeIT {
         restoreBackupOfRelease();
     }
 
+    private Path releasedBlocks() {
+        return Path.of(System.getProperty("carousel.program"))
+                .resolveSibling("cnf/released/carousel/carousel.blocks")
+                .resolve(releaseVersion + "/carousel.blocks-" + releaseVersion + ".jar");
+    }
+
+    private boolean hasExpiry() {
+        return !releaseVersion.equals("0.4.0");
+    }
+
     private void startRelease() throws Exception {
         Path release = directory.resolve("release");
-        RELEASE.unpack(release);
+        distribution.unpack(release);
         Path key = Files.writeString(release.resolve("etc/administration.key"), "a key for this test\n".repeat(16));
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("r--------"));
         Files.writeString(release.resolve("etc/carousel.administration.cfg"), "key=administration.key\n");
-        installBlocks(RELEASED_BLOCKS, release);
+        installBlocks(releasedBlocks(), release);
         LedgerBundle.write(release.resolve("deploy/ledger.jar"));
         Files.writeString(directory.resolve("single.sh"), SINGLETON);
         cluster.start((id, home) -> setUp(release, id, home));
@@ -213,6 +230,9 @@ class ManagedUpgradeIT {
             cluster.node(id).shell("ledger:append");
             entries.incrementAndGet();
         }
+        if (hasExpiry()) {
+            first.shell("ledger:remember lasting 86400");
+        }
         first.await("each data directory has a snapshot", () -> {
             first.shell("ledger:pad");
             return hasSnapshot(1) && hasSnapshot(2) && hasSnapshot(3);
@@ -249,7 +269,7 @@ class ManagedUpgradeIT {
         openLedgers(List.of(id));
         for (String bundle : List.of("engine", "blocks")) {
             String version = awaitMatch(id, "lb -s", "\\|carousel\\." + bundle + " \\((\\S+)\\)");
-            assertEquals(runsRelease, version.equals("0.4.0"), bundle + " " + version);
+            assertEquals(runsRelease, version.equals(releaseVersion), bundle + " " + version);
         }
         assertRingSequenceRose(id);
         acquireLock(id);
@@ -272,6 +292,7 @@ class ManagedUpgradeIT {
             awaitMatch(id, "sam", "(?m)^(plain) +running");
             awaitMatch(id, "maglev", "(?s)(10.77.0.1) +draining.*10.77.0.2 +up.*10.77.0.3 +up");
             assertEquals(entries + " " + entries, node.shell("ledger:audit"), "counter and entries of node " + id);
+            assertEquals(Boolean.toString(hasExpiry()), node.shell("ledger:remembers lasting"));
             assertEquals("true", node.shell("ledger:held"), "the lock of node " + id);
             for (int holder : ALL) {
                 assertEquals(holder + " " + lockTokens.get(holder), node.shell("ledger:holder lock" + holder));
@@ -346,6 +367,7 @@ class ManagedUpgradeIT {
         assertRingSequenceRose(1);
         for (int id : majority) {
             assertEquals(entries + " " + entries, cluster.node(id).shell("ledger:audit"));
+            assertEquals(Boolean.toString(hasExpiry()), cluster.node(id).shell("ledger:remembers lasting"));
             acquireLock(id);
             assertHistoryAndModes(id);
         }

@@ -90,7 +90,7 @@ class RollingUpgradeIT {
 
     @Test
     void builtInServicesOfBothVersionsCooperateDuringAnUpgrade() throws Exception {
-        EarlierDistribution release = EarlierDistribution.FULL_0_4;
+        EarlierDistribution release = EarlierDistribution.FULL_0_5;
         start(release, "maglev {\npool {\nweb {\nbackends: 10.77.0.1\n}\n}\n}\n", home -> {
             Path key = Files.writeString(home.resolve("etc/administration.key"), "a key for this test\n".repeat(16));
             Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("r--------"));
