@@ -36,6 +36,8 @@ public final class ClusterView {
     private static final long DISMISSAL_MILLIS = 60_000;
 
     /**
+     * What the node knows about its cluster when it starts.
+     *
      * @param domain see {@link Discovery#domain}
      * @param voters see {@link NodeBuilder#voters}
      */
