@@ -91,7 +91,8 @@ test_module() {
     lock_build
     tests_begin=$instances/test.begin
     echo "$root" > "$tests_begin"
-    run_maven verify -Dmaven.javadoc.skip=true "-Dcarousel.tested.source=$source" -pl "$module" -am "$@"
+    run_maven verify -Dmaven.javadoc.skip=true -Dcarousel.unit.excluded=nothing "-Dcarousel.tested.source=$source" \
+        -pl "$module" -am "$@"
     unlock_build
     echo "the tests of $module passed"
     tell_skipped "$tests_begin"

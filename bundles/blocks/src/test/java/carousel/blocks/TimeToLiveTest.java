@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -164,6 +165,7 @@ class TimeToLiveTest {
     }
 
     @Test
+    @Tag("long")
     void neverExpiresEarlyUnderPartitionsPausesAndRestarts() {
         long written = 0;
         for (long seed = 1; seed <= 20; seed++) {

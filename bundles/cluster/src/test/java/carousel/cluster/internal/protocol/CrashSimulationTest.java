@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * that no change without {@code --force} could make two partitions quorate. {@link QuorumInvariant} checks that at
  * every message and disk write.
  */
+@Tag("long")
 class CrashSimulationTest {
     private static final int SEEDS = 100;
 

@@ -7,6 +7,7 @@ import carousel.api.totem.Departure;
 import carousel.api.totem.RingState;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DepartureTest {
@@ -31,6 +32,7 @@ class DepartureTest {
     }
 
     @Test
+    @Tag("long")
     void membersThatStopDuringEachOthersRingChangesCostNoTimeout() {
         for (int spacingMillis = 0; spacingMillis <= 120; spacingMillis += 2) {
             for (TestCluster cluster : List.of(new TestCluster(5), new TestCluster(5, 1, 2, 3, 4, 5))) {

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +58,7 @@ class FaultTableTest {
     /** The script of CI adds larger rings. */
     @ParameterizedTest
     @CsvSource({"3, 1", "5, 2", "8, 4"})
+    @Tag("long")
     void tolerantNodesSurviveWhatCorosyncsTimingSurvives(int nodes, int seed) {
         String table = succeed("--tolerance-table --nodes " + nodes + " --seed " + seed)
                 .out();

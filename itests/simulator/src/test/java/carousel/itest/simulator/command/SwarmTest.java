@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Many simulations with mixed faults and fixed seeds. {@code ./carousel explore} runs new ones.
  */
+@Tag("long")
 class SwarmTest {
     @Test
     void propertiesHoldForRandomSeeds() {

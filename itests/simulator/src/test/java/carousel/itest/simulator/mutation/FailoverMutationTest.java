@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Each deliberate bug fails the release criterion, in a scenario that the real code passes. With
  * {@code -Dcarousel.release=VERSION}, the bugs that only cause misses must also fail with the link seeds alone.
  */
+@Tag("long")
 class FailoverMutationTest {
     private static final Set<String> PROPERTIES_WITH_MISSES =
             Set.of("W-1", "W-2", "W-4", "W-5", "W-6", "W-7", "W-8", "W-9");

@@ -10,12 +10,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each deliberate mistake is found, within few seeds. */
+@Tag("long")
 class MutationTest {
     private static final int MAX_SEEDS = Integer.getInteger("totem.mutation.seeds", 60);
     private static final int MILLIS = 20_000;

@@ -19,12 +19,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs one application in two namespaces that share their addresses, with scaling, crashes, lost volumes and outdated DNS
  * records. docs/protocol/embedded-member-list.md lists the invariants.
  */
+@Tag("long")
 class MemberSimulationTest {
     private final Map<String, Integer> events = new TreeMap<>();
 

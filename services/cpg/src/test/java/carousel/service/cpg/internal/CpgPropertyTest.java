@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Services reference 2.5 over random lives of up to four nodes. A failure names its seed. */
@@ -30,6 +31,7 @@ class CpgPropertyTest {
     private static final int LONG_MESSAGES_IN_ONE_RUN_OF = 50;
 
     @Test
+    @Tag("long")
     void membersInSamePartitionSeeSameEvents() {
         for (int seed : Seeds.range(1, RUNS)) {
             try {

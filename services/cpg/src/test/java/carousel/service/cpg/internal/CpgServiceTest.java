@@ -24,6 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The rules of services reference 2.2 to 2.5, on a ring that orders messages in one thread. */
@@ -442,6 +443,7 @@ class CpgServiceTest {
     }
 
     @Test
+    @Tag("long")
     void mergesNodeWithThousandsOfSessions() {
         ring.form(one);
         int count = 8000;

@@ -7,11 +7,13 @@ import carousel.itest.doubles.Seeds;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs {@link FaultSimulation}. {@code ./carousel explore raft} runs it with new seeds. */
 class FaultSimulationTest {
     @Test
+    @Tag("long")
     void keepsInvariantsUnderCombinedFaults() {
         Map<String, Integer> counts = new TreeMap<>();
         for (int seed : Seeds.range(1, 100, 1954204485, 1954204835, 1368064797, 1368068081)) {

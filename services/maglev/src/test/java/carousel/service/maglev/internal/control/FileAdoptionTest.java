@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -100,6 +101,7 @@ class FileAdoptionTest {
     }
 
     @Test
+    @Tag("long")
     void allWaysGiveTheSameResultForRandomEditsAndRunTimeChanges() {
         for (int seed : Seeds.range(0, 8)) {
             List<List<Map<String, String>>> results =

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,6 +32,7 @@ class RandomFaultsTest {
     private static final String UNDISTURBED_KEY = "check.web.timeout_ms";
 
     @Test
+    @Tag("long")
     void balancersOfEachPartitionAgreeAndRecover() {
         for (int seed : Seeds.range(0, SEEDS, 1121915052, 882478634)) {
             try {

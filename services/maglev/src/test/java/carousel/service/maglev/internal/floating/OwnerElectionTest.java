@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class OwnerElectionTest {
@@ -221,6 +222,7 @@ class OwnerElectionTest {
 
     /** Nodes learn of a new owner at different times, so the owners are compared only when nothing is in flight. */
     @Test
+    @Tag("long")
     void agreesOnOneOwnerAndAlwaysRecoversUnderRandomFaults() {
         for (int seed : Seeds.range(0, SEEDS)) {
             Random random = new Random(seed);

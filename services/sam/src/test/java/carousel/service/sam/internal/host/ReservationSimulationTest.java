@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Interleaves the commands of three servers, whose instances start at any time, whatever the placement would allow. The
  * invariant is that no write of an earlier owner completes after a later one has mounted the disks.
  */
+@Tag("long")
 class ReservationSimulationTest {
     private static final int SEEDS = Integer.getInteger("carousel.seeds", 24);
     private static final int EVENTS = 120;

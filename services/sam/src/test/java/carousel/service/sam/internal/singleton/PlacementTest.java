@@ -25,6 +25,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the placement in a {@link SimulatedCluster}. {@code ./carousel explore singletons} runs more random histories. */
@@ -79,6 +80,7 @@ class PlacementTest {
     }
 
     @Test
+    @Tag("long")
     void neverRunsTwoInstancesAndTokensRise() {
         int seeds = 100;
         simulate(seeds, each -> each.guarantee = Guarantee.LEASE);
@@ -87,6 +89,7 @@ class PlacementTest {
     }
 
     @Test
+    @Tag("long")
     void neverRunsTwoInstancesAndObeysCompletedMaintenanceRequests() {
         hasMaintenance = true;
         int seeds = 33;
