@@ -39,7 +39,7 @@ public final class ClusterView {
      * What the node knows about its cluster when it starts.
      *
      * @param domain see {@link Discovery#domain}
-     * @param voters see {@link NodeBuilder#voters}
+     * @param voters see {@link carousel.embedded.NodeBuilder#voters}
      */
     public record Settings(
             boolean hasKey, @Nullable Discovery discovery, String domain, Optional<SortedSet<Integer>> voters) {}

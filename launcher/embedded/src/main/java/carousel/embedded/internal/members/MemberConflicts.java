@@ -14,7 +14,7 @@ final class MemberConflicts {
     /**
      * Compares a list with the voters of the replicated state, which no builder can change.
      *
-     * @param declared the argument of {@link NodeBuilder#voters}
+     * @param declared the argument of {@link carousel.embedded.NodeBuilder#voters}
      */
     static Optional<String> withVoters(MemberList list, Optional<SortedSet<Integer>> declared, List<Integer> voters) {
         List<Integer> unlisted = difference(voters, list.ids());

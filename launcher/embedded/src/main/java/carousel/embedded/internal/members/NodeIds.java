@@ -12,7 +12,7 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the node ids for {@link NodeBuilder#members}, so that they survive an edit of the addresses. Thread-safe.
+ * Chooses the node ids for {@link carousel.embedded.NodeBuilder#members}, so that they survive an edit of the addresses. Thread-safe.
  *
  * <p>A node derives the ids from a <i>reference</i>, which is a list that the cluster has used. All references lead to the
  * same result, because {@link #derive} depends on nothing else and keeps the ids that it has given before. A node without

@@ -13,11 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests randomly corrupted packets. Set {@code -Dcarousel.maglev.mutations=10000000} for a longer run. */
-@Tag("long")
 class MutationTest {
     private static final int BUFFER_BYTES = 2048;
     private static final List<ByteBuffer> SEEDS = seeds();
