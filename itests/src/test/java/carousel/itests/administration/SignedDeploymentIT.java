@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProbeBundle;
-import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,7 +13,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.KeyStore;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 import jdk.security.jarsigner.JarSigner;
@@ -47,7 +45,7 @@ class SignedDeploymentIT {
                 () -> unsecured.log().contains("NoSuchFileException")
                         || unsecured.log().contains("nowhere/told"));
         assertTrue(unsecured.shell("carousel:ring").contains("Members"), "the node still runs");
-        awaitProblem(unsecured, ProbeBundle.NAME + " has failed to start.*nowhere/told");
+        unsecured.awaitProblem(ProbeBundle.NAME + " has failed to start.*nowhere/told");
         Files.delete(home.resolve("deploy/probe.jar"));
         unsecured.await("it is removed", () -> unsecured.log().contains("0.9.0 was removed"));
         ProbeBundle.drop(home.resolve("deploy/probe.jar"), ProbeBundle.HANGING, directory.resolve("told"));
@@ -57,7 +55,7 @@ class SignedDeploymentIT {
         Files.delete(home.resolve("deploy/probe.jar"));
         ProbeBundle.drop(home.resolve("deploy/next.jar"), "0.9.1", directory.resolve("next"));
         unsecured.await("the next one runs", () -> Files.exists(directory.resolve("next")));
-        assertFalse(problems(unsecured).contains(ProbeBundle.NAME), "the problem has ended");
+        assertFalse(unsecured.problems().contains(ProbeBundle.NAME), "the problem has ended");
         Files.delete(home.resolve("deploy/next.jar"));
         unsecured.await("it is removed", () -> unsecured.log().contains("0.9.1 was removed"));
         unsecured.process().destroy();
@@ -85,9 +83,9 @@ class SignedDeploymentIT {
             Path markerFile = directory.resolve("told");
             ProbeBundle.drop(home.resolve("deploy/unsigned.jar"), "1.0.0", markerFile);
             node.await("it is refused", () -> node.log().contains("unsigned.jar is not deployed: it is not signed"));
-            awaitProblem(node, "unsigned.jar is not deployed: it is not signed");
+            node.awaitProblem("unsigned.jar is not deployed: it is not signed");
             Files.delete(home.resolve("deploy/unsigned.jar"));
-            assertFalse(problems(node).contains("unsigned.jar"), "the problem has ended");
+            assertFalse(node.problems().contains("unsigned.jar"), "the problem has ended");
             Path signed = directory.resolve("signed.jar");
             ProbeBundle.drop(signed, "1.0.1", markerFile);
             run("jarsigner", "-keystore", keys.toString(), "-storepass", PASSWORD, signed.toString(), "me");
@@ -121,16 +119,6 @@ class SignedDeploymentIT {
         } finally {
             accepted.close();
         }
-    }
-
-    private static String problems(NodeProcess node) throws IOException {
-        return node.shell("carousel:doctor --json");
-    }
-
-    private static void awaitProblem(NodeProcess node, String pattern) throws InterruptedException {
-        node.await(
-                "the problems include " + pattern,
-                () -> Pattern.compile(pattern).matcher(problems(node)).find());
     }
 
     /** As jarsigner does, which would be one process a bundle. */

@@ -301,7 +301,7 @@ class ConsoleAccessIT {
                 "the node warns about the certificate",
                 NamespaceRing.TIMEOUT,
                 () -> node.log().contains("The console's certificate expires at"));
-        assertHas("The certificate of the console expires at", node.shell("carousel:doctor --json"));
+        node.awaitProblem("The certificate of the console expires at");
         assertHas("401 ", call("api/views", "", ""));
         assertHas("200 {\"bundles", call("api/details", operator(), "1"));
         for (String host : List.of("localhost", "node1", "other.example")) {

@@ -140,8 +140,8 @@ class SatelliteTrustIT {
         });
         awaitOutput(parent, "carousel:satellites", "1001 (edge) parent 1; its certificate expires at");
         awaitOutput(parent, "carousel:satellites status", "ca.pem expires at");
-        awaitOutput(parent, "carousel:doctor --json", "The certificate of satellite 1001 expires at");
-        awaitOutput(satellite, "carousel:doctor --json", "edge.pem expires at");
+        parent.awaitProblem("The certificate of satellite 1001 expires at");
+        satellite.awaitProblem("edge.pem expires at");
     }
 
     private void make(String commands) throws IOException, InterruptedException {
