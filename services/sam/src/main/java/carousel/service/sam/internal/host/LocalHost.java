@@ -3,6 +3,8 @@ package carousel.service.sam.internal.host;
 import carousel.api.process.ChildProcesses;
 import carousel.api.process.ThreadPools;
 import carousel.api.sam.Application;
+import carousel.service.sam.internal.output.OutputFile;
+import carousel.service.sam.internal.output.OutputTrimmer;
 import carousel.service.sam.internal.singleton.Permit;
 import java.io.File;
 import java.io.IOException;
@@ -229,7 +231,7 @@ public final class LocalHost implements ProcessHost {
         }
         builder.environment().put(INSTANCE_VARIABLE, Integer.toString(instance));
         if (switchesUser(application)) {
-            output(name).giveTo(account(application));
+            output(name).giveTo(account(application).userId());
         }
         if (permit != null) {
             if (permit.isExpired()) {

@@ -1,4 +1,4 @@
-package carousel.service.sam.internal.host;
+package carousel.service.sam.internal.output;
 
 import java.util.Map;
 import java.util.Set;
@@ -8,9 +8,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Trims the output files on another thread, so that a stalled disk cannot delay heartbeats. Thread-safe. */
-final class OutputTrimmer {
+public final class OutputTrimmer {
     /** A file that has not grown is checked only at every fifth poll. */
-    static final int SKIPPED_POLLS = 4;
+    private static final int SKIPPED_POLLS = 4;
 
     private record Checked(long sizeBytes, int pollsToSkip) {}
 
@@ -21,14 +21,14 @@ final class OutputTrimmer {
     private final Map<String, Checked> checked = new ConcurrentHashMap<>();
 
     /** @param truncated gets the name of an application after its file has been emptied */
-    OutputTrimmer(Executor thread, Function<String, OutputFile> files, Consumer<String> truncated) {
+    public OutputTrimmer(Executor thread, Function<String, OutputFile> files, Consumer<String> truncated) {
         this.thread = thread;
         this.files = files;
         this.truncated = truncated;
     }
 
     /** Checks the file of an application if that is due. Call it once per second. */
-    void poll(String name) {
+    public void poll(String name) {
         Checked last = checked.get(name);
         if (last != null && last.pollsToSkip() > 0) {
             checked.put(name, new Checked(last.sizeBytes(), last.pollsToSkip() - 1));
@@ -38,7 +38,7 @@ final class OutputTrimmer {
     }
 
     /** Forgets what is known about a file, so that the next poll checks it. */
-    void forget(String name) {
+    public void forget(String name) {
         checked.remove(name);
     }
 

@@ -1,4 +1,4 @@
-package carousel.service.sam.internal.host;
+package carousel.service.sam.internal.output;
 
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -18,22 +18,22 @@ import org.slf4j.LoggerFactory;
  */
 public record OutputFile(Path path) {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
-    static final String NAME = "output.log";
+    public static final String NAME = "output.log";
 
     private static final long MAX_BYTES = 1 << 20;
     private static final int LAST_BYTES = 4096;
     private static final int LAST_LINES = 10;
 
     /** Returns the size of the file, or 0 if it does not exist. */
-    long sizeBytes() {
+    public long sizeBytes() {
         return path.toFile().length();
     }
 
     /** Lets a user reopen the file as {@code /dev/stdout}. Its directory stays closed to that user. */
-    void giveTo(Account account) throws IOException {
+    public void giveTo(int userId) throws IOException {
         FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND)
                 .close();
-        Files.setAttribute(path, "unix:uid", account.userId());
+        Files.setAttribute(path, "unix:uid", userId);
     }
 
     /** Returns the last few lines after the given offset, for the log. */
@@ -65,7 +65,7 @@ public record OutputFile(Path path) {
     }
 
     /** Leaves only one file with the latest output, or none if there was no output. No process may be writing. */
-    void keepOnlyLast() throws IOException {
+    public void keepOnlyLast() throws IOException {
         if (sizeBytes() > 0) {
             Files.deleteIfExists(rotated());
         } else if (Files.exists(rotated())) {
