@@ -15,7 +15,7 @@ public final class MetricsPage {
 
     private static final List<Section> SECTIONS = List.of(
             new Section("quorum", "corosync_(quor|member|node|votequorum)"),
-            new Section("problems", "carousel_problem"),
+            new Section("problems", "carousel_(problem|certificate)"),
             new Section("faults", "carousel_(fault|link|fast|failover|token)"),
             new Section("ring", "corosync_totem"),
             new Section("links", "corosync_knet"),
