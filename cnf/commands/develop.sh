@@ -49,7 +49,12 @@ test_all() {
     lock_build
     tests_begin=$instances/test.begin
     echo "$root" > "$tests_begin"
-    run_maven verify -T 1.5C -Dmaven.javadoc.skip=true "$@"
+    (
+        # Unlike the short builds for which .mvn/jvm.config is meant, this one runs long enough for the optimising compiler.
+        export MAVEN_OPTS="-XX:TieredStopAtLevel=4 -XX:CompileThresholdScaling=3 -XX:MaxInlineLevel=6 -XX:FreqInlineSize=100 \
+            -XX:InlineSmallCode=1000 -XX:ReservedCodeCacheSize=500m ${MAVEN_OPTS:-}"
+        run_maven verify -T 1.5C -Dmaven.javadoc.skip=true "$@"
+    )
     # What the other commands need has just been built.
     for module in itests/simulator itests/verify itests/fuzz itests/reference launcher/distributor launcher/distributions/standard launcher/distributions/full launcher/distributions/satellite; do
         cp -p "$tests_begin" "$root/$module/target/built"
