@@ -43,7 +43,7 @@ class OtherUserTest {
 
     @Test
     void applicationAndHealthCommandRunAsTheUserWithoutPrivileges() throws Exception {
-        assumeTrue(Account.isNodeRoot());
+        assumeTrue(Account.isNodeRoot(), "needs root");
         node.configure(
                 "command: sh -c '(id -un; id -gn; pwd; grep CapPrm /proc/self/status) >> /dev/stdout; exec sleep 600'",
                 "health: command sh -c 'test $(id -un) = nobody'",
@@ -56,7 +56,7 @@ class OtherUserTest {
 
     @Test
     void environmentIsCleanAndKeepsConfiguredValuesLiteral() throws Exception {
-        assumeTrue(Account.isNodeRoot());
+        assumeTrue(Account.isNodeRoot(), "needs root");
         String value = "two 'words' ${HOME} \\n #";
         node.configure(
                 "command: /usr/bin/env",
@@ -79,7 +79,7 @@ class OtherUserTest {
 
     @Test
     void javaApplicationReachesItsSupervisorAlsoAfterAnUpdate() throws Exception {
-        assumeTrue(Account.isNodeRoot());
+        assumeTrue(Account.isNodeRoot(), "needs root");
         String classFile = ChildProgram.class.getName().replace('.', '/') + ".class";
         Path copy = directory.resolve("classes").resolve(classFile);
         Files.createDirectories(copy.resolveSibling(""));
@@ -121,7 +121,7 @@ class OtherUserTest {
 
     @Test
     void ordinaryNodeCannotSwitchTheUser() throws Exception {
-        assumeFalse(Account.isNodeRoot());
+        assumeFalse(Account.isNodeRoot(), "needs a user other than root");
         node.configure("command: true", "user: root");
         assertTrue(node.status().lastFailure().endsWith("requires a node that runs as root"));
     }
