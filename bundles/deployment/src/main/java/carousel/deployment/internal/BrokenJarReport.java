@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Claims the jars that cannot be deployed, and reports the reason in the log and as a problem. These are jars that fail the signature check, and jars
- * that are not bundles, which FileInstall would skip silently. FileInstall checks a file again only when it changes, so
- * each problem is logged once. A file that has been fixed is deployed as usual.
+ * Claims the jars that cannot be deployed, and reports the reason in the log and as a problem. These are jars that fail
+ * the signature check, and jars that are not bundles, which FileInstall would skip silently. FileInstall checks a file
+ * again only when it changes, so each problem is logged once. A file that has been fixed is deployed as usual.
  *
  * <p>This is not an {@code ArtifactInstaller}, because FileInstall would then take the fixed file for a removed one.
  */
