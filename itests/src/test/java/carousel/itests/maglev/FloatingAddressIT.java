@@ -185,9 +185,7 @@ class FloatingAddressIT {
         });
     }
 
-    @Test
-    @Order(1)
-    void plainAddressesFollowApplicationAndCheckAndAreRestored() throws Exception {
+    private static void givePlainAddressesToServer1() throws IOException, InterruptedException {
         set("floating.plain.addr", String.join(" ", PLAIN));
         set("floating.plain.quorum", "no");
         set("floating.plain.priority.1", "200");
@@ -197,6 +195,12 @@ class FloatingAddressIT {
         for (String address : PLAIN) {
             awaitServedBy(address, 1);
         }
+    }
+
+    @Test
+    @Order(1)
+    void plainAddressesFollowApplicationAndCheckAndAreRestored() throws Exception {
+        givePlainAddressesToServer1();
         MaglevLab.run("server1", "ip", "address", "flush", "dev", "eth0", "to", PLAIN.get(0));
         awaitServedBy(PLAIN.get(0), 1);
 
@@ -397,6 +401,7 @@ class FloatingAddressIT {
     @Test
     @Order(7)
     void cutRingKeepsOneOwnerAndTwoOwnersResolveTheirConflict() throws Exception {
+        givePlainAddressesToServer1(); // a slice runs without the first test
         filterInSwitch("udp dport 5405 drop");
         for (String address : PLAIN) {
             awaitStatus(2, address + ": This node waits, because server1");
