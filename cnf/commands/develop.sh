@@ -50,9 +50,9 @@ test_all() {
     tests_begin=$instances/test.begin
     echo "$root" > "$tests_begin"
     (
-        # Unlike the short builds for which .mvn/jvm.config is meant, this one runs long enough for the optimising compiler.
-        export MAVEN_OPTS="-XX:TieredStopAtLevel=4 -XX:CompileThresholdScaling=3 -XX:MaxInlineLevel=6 -XX:FreqInlineSize=100 \
-            -XX:InlineSmallCode=1000 -XX:ReservedCodeCacheSize=500m ${MAVEN_OPTS:-}"
+        # .mvn/jvm.config suits short builds. This one runs long enough for the optimising compiler.
+        export MAVEN_OPTS="-XX:TieredStopAtLevel=4 -XX:CompileThresholdScaling=3 -XX:MaxInlineLevel=6 \
+            -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 -XX:ReservedCodeCacheSize=500m ${MAVEN_OPTS:-}"
         run_maven verify -T 1.5C -Dmaven.javadoc.skip=true "$@"
     )
     # What the other commands need has just been built.
