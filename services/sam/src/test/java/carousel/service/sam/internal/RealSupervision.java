@@ -143,14 +143,15 @@ final class RealSupervision {
 
     /** Makes the floating section www follow the application. */
     void configureAddress() {
-        submit(supervisor -> supervision
-                        .singletons()
-                        .configureKeys(new TreeMap<>(Map.of("maglev.floating.www.application", "app"))))
-                .join();
+        configureKeys(Map.of("maglev.floating.www.application", "app"));
     }
 
-    void configureRestored(Map<String, String> keys) {
-        submit(supervisor -> supervision.singletons().configureKeys(new TreeMap<>(keys)))
+    /** Applies keys outside the application's section. As in a reload, the placement is notified afterwards. */
+    void configureKeys(Map<String, String> keys) {
+        submit(supervisor -> {
+                    supervision.singletons().configureKeys(new TreeMap<>(keys));
+                    supervision.singletons().applicationsChanged();
+                })
                 .join();
     }
 

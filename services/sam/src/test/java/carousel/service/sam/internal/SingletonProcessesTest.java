@@ -172,7 +172,7 @@ class SingletonProcessesTest {
         long lost = tokenOf(1);
 
         node.restartNode(4);
-        node.configureRestored(Map.of("restored.time", "1", "restored.disabled_0", "app"));
+        node.configureKeys(Map.of("restored.time", "1", "restored.disabled_0", "app"));
         node.await(() -> node.confirmedModes().isPresent());
         node.configure(PRINTS_TOKEN, "singleton: yes");
         node.await(() -> String.valueOf(node.status().singleton()).contains("It is disabled"));
