@@ -221,6 +221,7 @@ class ShellIT {
         bundle("library", "Export-Package: library", "");
         prints("update library library.jar; start user; diag user", "No problem found.");
         fails("uninstall library; refresh", "Not running after the refresh: user");
+        output("uninstall user broken"); // The other tests share the node, and "doctor" warns about failed bundles.
     }
 
     @Test
@@ -245,6 +246,7 @@ class ShellIT {
         prints("diag parts", "bare waits for the configuration bare");
         prints("diag parts", "failing failed to activate");
         prints("scr:disable lonely; diag parts", "lonely is disabled");
+        output("uninstall parts");
     }
 
     @Test
