@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.configuration.ReloadRing;
+import carousel.itests.fixture.Alone;
 import carousel.itests.fixture.BundleVariant;
 import carousel.itests.fixture.NamespaceRing;
 import java.nio.file.Path;
@@ -11,7 +12,11 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Updates the transport that carries a ring's only link. Node 1 is a Corosync daemon. */
+/**
+ * Updates the transport that carries a ring's only link. Node 1 is a Corosync daemon, which takes its link down when
+ * the port closes, and needs up to 3 s to bring it up. That leaves little of the token timeout for the update itself.
+ */
+@Alone
 class TransportUpdateIT {
     private static final String BUNDLE = "carousel.transport.udp";
 
