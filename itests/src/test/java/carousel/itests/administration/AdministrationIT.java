@@ -15,7 +15,6 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three nodes of the distribution full are administered as one. Node 3 takes signed bundles only, and is in the group web. */
 @Timeout(240)
 class AdministrationIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String PASSWORD = "changeit";
     private static final String CLUSTER = """
             system {
@@ -78,8 +76,7 @@ class AdministrationIT {
     }
 
     private void onlyNodesWithTheKeyTakePart() throws Exception {
-        Await.untilAsserted(
-                "the commands are there", TIMEOUT, () -> assertFails("on all ring", "is disabled on this node"));
+        Await.untilAsserted("the commands are there", () -> assertFails("on all ring", "is disabled on this node"));
         assertFalse(node(1).shell("cpg groups").contains("carousel.administration"));
         node(1).shell("keygen -k " + directory.resolve("key"));
         giveKey(1, "");
@@ -164,7 +161,7 @@ class AdministrationIT {
         awaitOrders("1 -", "1 -", "");
         assertContains(node(1).log(), "bundle orders 3.0.0 runs");
 
-        node(1).awaitMembers(TIMEOUT, 1, 2);
+        node(1).awaitMembers(1, 2);
         assertContains(
                 node(1).shell("deploy --json " + signed("4", Map.of())),
                 "{\"node_id\": 3, \"name\": \"node3\", \"in_ring\": false}");
@@ -212,7 +209,7 @@ class AdministrationIT {
                     name));
         }
         for (NodeProcess node : nodes) {
-            node.awaitMembers(TIMEOUT, 1, 2, 3);
+            node.awaitMembers(1, 2, 3);
         }
     }
 
@@ -249,7 +246,6 @@ class AdministrationIT {
     private void awaitPeers(int id, int count) throws InterruptedException {
         Await.until(
                 count + " nodes take part",
-                TIMEOUT,
                 () -> node(id).shell("on all 'cmapctl -g totem.token'").lines().count() == count);
     }
 
@@ -263,7 +259,7 @@ class AdministrationIT {
     }
 
     private void awaitOrders(String... expected) throws InterruptedException {
-        Await.untilAsserted("versions and settings", TIMEOUT, () -> assertEquals(List.of(expected), orders()));
+        Await.untilAsserted("versions and settings", () -> assertEquals(List.of(expected), orders()));
     }
 
     /** Runs a line on node 1, and returns its output. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.itests.fixture.Await;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProbeBundle;
 import java.io.OutputStream;
@@ -33,31 +34,30 @@ class SignedDeploymentIT {
         Path home = Files.createDirectory(directory.resolve("home"));
         Path keys = home.resolve("etc/signers.p12");
         NodeProcess unsecured = NodeProcess.startUnpacked(Path.of(System.getProperty("minimal.archive")), home);
-        unsecured.await(
-                "the node is ready", () -> Files.exists(unsecured.state().resolve("ready")));
+        Await.until("the node is ready", () -> Files.exists(unsecured.state().resolve("ready")));
         // it throws in its start: the directory of its file is not there
         ProbeBundle.drop(
                 home.resolve("deploy/probe.jar"),
                 "0.9.0",
                 directory.resolve("nowhere").resolve("told"));
-        unsecured.await(
+        Await.until(
                 "the failure is reported",
                 () -> unsecured.log().contains("NoSuchFileException")
                         || unsecured.log().contains("nowhere/told"));
         assertTrue(unsecured.shell("carousel:ring").contains("Members"), "the node still runs");
         unsecured.awaitProblem(ProbeBundle.NAME + " has failed to start.*nowhere/told");
         Files.delete(home.resolve("deploy/probe.jar"));
-        unsecured.await("it is removed", () -> unsecured.log().contains("0.9.0 was removed"));
+        Await.until("it is removed", () -> unsecured.log().contains("0.9.0 was removed"));
         ProbeBundle.drop(home.resolve("deploy/probe.jar"), ProbeBundle.HANGING, directory.resolve("told"));
-        unsecured.await(
+        Await.until(
                 "the one that hangs is interrupted",
                 () -> unsecured.log().contains("bundle " + ProbeBundle.NAME + " 0.0.9 did not start within"));
         Files.delete(home.resolve("deploy/probe.jar"));
         ProbeBundle.drop(home.resolve("deploy/next.jar"), "0.9.1", directory.resolve("next"));
-        unsecured.await("the next one runs", () -> Files.exists(directory.resolve("next")));
+        Await.until("the next one runs", () -> Files.exists(directory.resolve("next")));
         assertFalse(unsecured.problems().contains(ProbeBundle.NAME), "the problem has ended");
         Files.delete(home.resolve("deploy/next.jar"));
-        unsecured.await("it is removed", () -> unsecured.log().contains("0.9.1 was removed"));
+        Await.until("it is removed", () -> unsecured.log().contains("0.9.1 was removed"));
         unsecured.process().destroy();
         assertEquals(0, unsecured.awaitExit(), unsecured::log);
 
@@ -79,10 +79,10 @@ class SignedDeploymentIT {
                 "carousel.signers=${carousel.etc}/signers.p12\ncarousel.signers.password=" + PASSWORD + "\n");
         NodeProcess node = unsecured.startAnother();
         try {
-            node.await("the node is ready", () -> Files.exists(node.state().resolve("ready")));
+            Await.until("the node is ready", () -> Files.exists(node.state().resolve("ready")));
             Path markerFile = directory.resolve("told");
             ProbeBundle.drop(home.resolve("deploy/unsigned.jar"), "1.0.0", markerFile);
-            node.await("it is refused", () -> node.log().contains("unsigned.jar is not deployed: it is not signed"));
+            Await.until("it is refused", () -> node.log().contains("unsigned.jar is not deployed: it is not signed"));
             node.awaitProblem("unsigned.jar is not deployed: it is not signed");
             Files.delete(home.resolve("deploy/unsigned.jar"));
             assertFalse(node.problems().contains("unsigned.jar"), "the problem has ended");
@@ -91,11 +91,11 @@ class SignedDeploymentIT {
             run("jarsigner", "-keystore", keys.toString(), "-storepass", PASSWORD, signed.toString(), "me");
             assertFalse(Files.exists(markerFile), "the unsigned one did not run");
             Files.move(signed, home.resolve("deploy/signed.jar"));
-            node.await(
+            Await.until(
                     "the signed one runs",
                     () -> Files.exists(markerFile)
                             && Files.readString(markerFile).equals("1.0.1"));
-            node.await(
+            Await.until(
                     "it is in the log",
                     () -> node.log().contains("bundle " + ProbeBundle.NAME + " 1.0.1 was deployed from file:"));
             String providers = node.shell("carousel:providers");
@@ -114,8 +114,7 @@ class SignedDeploymentIT {
         signAll(home.resolve("bundles"), keys);
         NodeProcess accepted = unsecured.startAnother();
         try {
-            accepted.await(
-                    "the node is ready", () -> Files.exists(accepted.state().resolve("ready")));
+            Await.until("the node is ready", () -> Files.exists(accepted.state().resolve("ready")));
         } finally {
             accepted.close();
         }

@@ -98,7 +98,7 @@ class AccessIT {
     void deniesAndLogsUnlistedUsers() throws Exception {
         assertRefused("without any rule");
         for (int node : new int[] {DAEMON, NODE}) {
-            Await.until("node " + node + " logs it", NamespaceRing.TIMEOUT, () -> denials(node) > 0);
+            Await.until("node " + node + " logs it", () -> denials(node) > 0);
         }
     }
 
@@ -139,13 +139,12 @@ class AccessIT {
                                 + "\\n}\\n' > /etc/corosync/uidgid.d/stranger");
             }
             administer(DAEMON, "corosync-cfgtool", "-R");
-            Await.untilAsserted("both have followed the reload", NamespaceRing.TIMEOUT, () -> assertAdmitted(rule));
+            Await.untilAsserted("both have followed the reload", () -> assertAdmitted(rule));
             for (int node : new int[] {DAEMON, NODE}) {
                 administer(node, "rm", "/etc/corosync/uidgid.d/stranger");
             }
             administer(NODE, "corosync-cfgtool", "-R");
-            Await.untilAsserted(
-                    "both have followed the reload", NamespaceRing.TIMEOUT, () -> assertRefused("without " + rule));
+            Await.untilAsserted("both have followed the reload", () -> assertRefused("without " + rule));
         }
     }
 
@@ -185,7 +184,6 @@ class AccessIT {
         try {
             Await.until(
                     "the program is connected",
-                    NamespaceRing.TIMEOUT,
                     () -> run(NODE, "ls", "/dev/shm").output().contains(left));
         } finally {
             suspend(ring.node(NODE).pid()); // otherwise the node might notice the client's exit and clean up
@@ -202,8 +200,6 @@ class AccessIT {
         administer(NODE, "kill", "-STOP", Long.toString(pid));
         Path stat = Path.of("/proc", Long.toString(pid), "stat");
         Await.until(
-                "process " + pid + " is stopped",
-                NamespaceRing.TIMEOUT,
-                () -> Files.readString(stat).matches("(?s).*\\) T .*"));
+                "process " + pid + " is stopped", () -> Files.readString(stat).matches("(?s).*\\) T .*"));
     }
 }

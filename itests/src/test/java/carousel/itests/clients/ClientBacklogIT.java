@@ -59,7 +59,6 @@ class ClientBacklogIT {
                 assertEquals(complete, withoutRetryNotices(sender.end("read")));
                 Await.until(
                         "the node has returned the memory",
-                        NamespaceRing.TIMEOUT,
                         () -> fullKilobytes - NodeMemory.anonymousKilobytes(senderNode) > 80 << 10);
             }
             assertEquals(complete, receiver.end("read"));

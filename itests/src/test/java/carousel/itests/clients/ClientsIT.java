@@ -20,14 +20,12 @@ import carousel.itests.fixture.traffic.Traffic;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -44,7 +42,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClientsIT {
-    private static final Duration TIMEOUT = NamespaceRing.TIMEOUT;
     private static final int DAEMON = 1;
     private static final int NODE = 3;
     private static final String GROUP = "clients";
@@ -121,7 +118,7 @@ class ClientsIT {
 
         /** Waits until the node has removed the files of earlier clients, which it does after they have exited. */
         static ClientResources withoutClients() throws IOException, InterruptedException {
-            Await.until("the files of earlier clients are removed", TIMEOUT, () -> {
+            Await.until("the files of earlier clients are removed", () -> {
                 ClientResources now = now();
                 return now.files == 0 && now.mappings == 0;
             });
@@ -170,7 +167,7 @@ class ClientsIT {
     }
 
     private static void awaitNothingLeft(ClientResources before) throws InterruptedException {
-        Await.until("nothing is left of the clients", TIMEOUT, () -> {
+        Await.until("nothing is left of the clients", () -> {
             ClientResources now = ClientResources.now();
             if (now.isNoMoreThan(before)) {
                 return true;
@@ -213,23 +210,23 @@ class ClientsIT {
             }
             peers.add(LoadPeer.join(ring.node(NODE), GROUP, directory.resolve("java.log")));
             for (GroupPeer peer : peers) {
-                peer.awaitMembers(4, TIMEOUT);
+                peer.awaitMembers(4);
             }
             List<java.util.concurrent.CompletableFuture<Void>> senders = new ArrayList<>();
             for (int i = 0; i < peers.size(); i++) {
                 senders.add(peers.get(i).sendInBackground(500, 10 + i, "64,1500,30000"));
             }
             for (var sender : senders) {
-                sender.get(120, TimeUnit.SECONDS);
+                Await.result("the sender has finished", sender);
             }
             for (GroupPeer peer : peers) {
-                peer.awaitCount(2000, TIMEOUT);
+                peer.awaitCount(2000);
             }
             for (GroupPeer peer : peers) {
                 peer.send(4, 20 + peers.indexOf(peer), "=3000000"); // longer than one message may be
             }
             for (GroupPeer peer : peers) {
-                peer.awaitCount(2016, TIMEOUT);
+                peer.awaitCount(2016);
             }
             MessageLog first = MessageLog.events(peers.get(0).log(), 4);
             for (GroupPeer peer : peers) {
@@ -253,10 +250,10 @@ class ClientsIT {
         try {
             ProgramRun storm = misuse(NODE, "storm", "1000", "7");
             assertEquals(new ProgramRun(0, "storm 1000\n", ""), storm);
-            witness.awaitMembers(1, TIMEOUT);
+            witness.awaitMembers(1);
             long count = witness.count();
             witness.send(100, 1, "=1500");
-            witness.awaitCount(count + 100, TIMEOUT);
+            witness.awaitCount(count + 100);
             assertEquals(
                     Set.of("64", "1000000", Integer.toString(3 << 20), "1500"),
                     witness.messages().messages().stream()
@@ -278,10 +275,10 @@ class ClientsIT {
             crowd.awaitText("together 200\n");
             assertTrue(Long.parseLong(clients.value(NODE, "stats", "stats.ipcs.global.active")) > 200);
             witness.send(100, 1, "1500");
-            witness.awaitCount(100, TIMEOUT);
+            witness.awaitCount(100);
             crowd.writeLine("go");
             witness.send(100, 2, "1500");
-            witness.awaitCount(200, TIMEOUT);
+            witness.awaitCount(200);
             assertEquals(new ProgramRun(0, "together 200\ncrowd 200\n", ""), crowd.end());
         } finally {
             witness.close();
@@ -307,10 +304,10 @@ class ClientsIT {
                     garbage 600
                     """, ""), raw(NODE, "garbage", "600", "3"));
             long sent = traffic.stop();
-            witness.awaitCount(sent, TIMEOUT);
+            witness.awaitCount(sent);
             assertTrue(sent > 100, "only " + sent + " messages meanwhile");
             witness.send(100, 1, "1500");
-            witness.awaitCount(sent + 100, TIMEOUT);
+            witness.awaitCount(sent + 100);
         } finally {
             traffic.stop();
             witness.close();
@@ -334,15 +331,15 @@ class ClientsIT {
                 assertTrue(sent < 4000, "it still has its connection behind " + sent + " messages");
                 sender.send(50, sent, "=100000");
                 sent += 50;
-                sender.awaitCount(sent, TIMEOUT);
-                witness.awaitCount(sent, TIMEOUT);
+                sender.awaitCount(sent);
+                witness.awaitCount(sent);
             }
             assertEquals("joined 0\nlost 0\n", lazy.output());
             assertTrue(ring.log(NODE).contains("its unread events exceed 64 MiB"), "the node says why");
-            sender.awaitMembers(2, TIMEOUT);
+            sender.awaitMembers(2);
             witness.send(100, sent, "1500");
-            witness.awaitCount(sent + 100, TIMEOUT);
-            sender.awaitCount(sent + 100, TIMEOUT);
+            witness.awaitCount(sent + 100);
+            sender.awaitCount(sent + 100);
             witness.messages().assertSameAs(sender.messages());
         } finally {
             sender.close();
@@ -360,7 +357,7 @@ class ClientsIT {
         try (BackgroundRun deaf = beginMisuse(NODE, "deaf", "300")) {
             deaf.awaitText("got all 1\n");
             witness.send(100, 1, "1500");
-            witness.awaitCount(100, TIMEOUT);
+            witness.awaitCount(100);
             deaf.awaitText("lost 1\n");
             assertEquals(new ProgramRun(0, "sent 1\ngot all 1\nlost 1\n", ""), deaf.end());
         } finally {
@@ -440,7 +437,7 @@ class ClientsIT {
         try {
             ConnectionKeys first = ConnectionKeys.of(clients, node, "cpgpeer");
             member.send(50, 1, "=100");
-            member.awaitCount(50, TIMEOUT);
+            member.awaitCount(50);
             ConnectionKeys then = ConnectionKeys.of(clients, node, "cpgpeer");
             printed.add("keys " + then.names());
             printed.add("requests " + (then.number("requests") - first.number("requests")));
@@ -462,7 +459,6 @@ class ClientsIT {
         }
         Await.until(
                 "its keys are gone",
-                TIMEOUT,
                 () -> !run(node, "corosync-cmapctl", "-m", "stats", "stats.ipcs.")
                         .output()
                         .contains("= cpgpeer\n"));

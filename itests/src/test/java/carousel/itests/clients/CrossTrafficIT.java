@@ -2,6 +2,7 @@ package carousel.itests.clients;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import carousel.itests.fixture.Await;
 import carousel.itests.fixture.CorosyncCluster;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.traffic.CpgPeer;
@@ -12,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,26 +41,26 @@ class CrossTrafficIT {
             }
             int all = peers.size();
             for (GroupPeer peer : peers) {
-                peer.awaitMembers(all, NamespaceRing.TIMEOUT);
+                peer.awaitMembers(all);
             }
             List<CompletableFuture<Void>> senders = new ArrayList<>();
             for (GroupPeer peer : peers) {
                 senders.add(peer.sendInBackground(MESSAGES, senders.size(), "64,1500,30000,=300000"));
             }
             for (CompletableFuture<Void> sender : senders) {
-                sender.get(120, TimeUnit.SECONDS);
+                Await.result("the sender has finished", sender);
             }
             for (GroupPeer peer : peers) {
-                peer.awaitCount((long) all * MESSAGES, NamespaceRing.TIMEOUT);
+                peer.awaitCount((long) all * MESSAGES);
             }
             ring.kill(3);
             List<GroupPeer> left = peers.subList(0, 2 * MEMBERS_PER_NODE);
             for (GroupPeer peer : left) {
-                peer.awaitMembers(left.size(), NamespaceRing.TIMEOUT);
+                peer.awaitMembers(left.size());
                 peer.send(MESSAGES, 100 + peers.indexOf(peer), "64,1500");
             }
             for (GroupPeer peer : left) {
-                peer.awaitCount((long) (all + left.size()) * MESSAGES, NamespaceRing.TIMEOUT);
+                peer.awaitCount((long) (all + left.size()) * MESSAGES);
             }
             MessageLog first = MessageLog.events(left.get(0).log(), all);
             for (GroupPeer peer : left) {

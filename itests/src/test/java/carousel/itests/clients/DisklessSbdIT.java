@@ -12,7 +12,6 @@ import carousel.itests.fixture.RejectingFirewall;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,8 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
  * quorum in time.
  */
 class DisklessSbdIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
-
     /** Longer than the watchdog timeout, so that Pacemaker's margin cannot hide an overlap of one token timeout. */
     private static final String TOKEN_MILLIS = "10000";
 
@@ -66,15 +63,12 @@ class DisklessSbdIT {
         // A negative timeout selects twice the watchdog timeout.
         hosts.get(1).run("crm_attribute", "--name=stonith-watchdog-timeout", "--update=-1");
         hosts.get(1).run("cibadmin", "--scope=resources", "--create", "--xml-text", DUMMY);
-        Await.until("the resource runs", TIMEOUT, () -> !owners().isEmpty());
+        Await.until("the resource runs", () -> !owners().isEmpty());
         int victim = owners().get(0);
         assertEquals(List.of(1, 2, 3), hostsThatAreUp());
 
         RejectingFirewall.enable(cluster, victim);
-        Await.until(
-                "another host runs the resource",
-                TIMEOUT,
-                () -> owners().stream().anyMatch(owner -> owner != victim));
+        Await.until("another host runs the resource", () -> owners().stream().anyMatch(owner -> owner != victim));
 
         // A resource can take any time to stop, so only the reset shows that it cannot run twice.
         assertFalse(hosts.get(victim).isUp(), "the resource was started while its previous host was still up");
@@ -92,12 +86,12 @@ class DisklessSbdIT {
             nodes.add(host.startNode());
         }
         for (NodeProcess node : nodes) {
-            node.awaitMembers(TIMEOUT, 1, 2, 3);
+            node.awaitMembers(1, 2, 3);
         }
         for (SbdHost host : hosts.values()) {
             host.startSbdAndPacemaker();
         }
-        Await.untilAsserted("Pacemaker is online on all hosts", TIMEOUT, () -> {
+        Await.untilAsserted("Pacemaker is online on all hosts", () -> {
             String status = hosts.get(1).run("crm_mon", "-1");
             assertTrue(status.contains("Online: [ node1 node2 node3 ]"), status);
         });

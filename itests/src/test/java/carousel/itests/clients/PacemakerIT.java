@@ -9,18 +9,17 @@ import carousel.itests.fixture.Await;
 import carousel.itests.fixture.Essential;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.ProgramRun;
+import carousel.itests.fixture.TestLogs;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs Debian's Pacemaker on three Carousel nodes, from the election of a DC to a clean shutdown. */
 @Essential
 public class PacemakerIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     /** The children of pacemakerd: based, fenced, execd, attrd, schedulerd and controld. */
     private static final int CHILDREN = 6;
 
@@ -92,13 +90,15 @@ public class PacemakerIT {
         done(node, "sh", "-ec", PREPARE);
         List<String> command = new ArrayList<>(ring.cluster().inside(node));
         command.addAll(List.of(
-                "env", "PCMK_logfile=" + directory.resolve("pacemaker" + node + ".log"), "/usr/sbin/pacemakerd"));
+                "env",
+                "PCMK_logfile=" + TestLogs.add(directory.resolve("pacemaker" + node + ".log")),
+                "/usr/sbin/pacemakerd"));
         daemons.put(
                 node,
                 new ProcessBuilder(command)
                         .redirectInput(new File("/dev/null"))
                         .redirectErrorStream(true)
-                        .redirectOutput(directory.resolve("pacemakerd" + node).toFile())
+                        .redirectOutput(TestLogs.add(directory.resolve("pacemakerd" + node)))
                         .start());
     }
 
@@ -110,9 +110,8 @@ public class PacemakerIT {
         assertTrue(isInGroups(node), "Pacemaker of node " + node + " is in no group");
         Process daemon = daemons.get(node);
         daemon.destroy();
-        boolean ended = daemon.waitFor(60, TimeUnit.SECONDS);
+        Await.exit("Pacemaker of node " + node, daemon);
         String log = Files.readString(directory.resolve("pacemaker" + node + ".log"));
-        assertTrue(ended, () -> "Pacemaker of node " + node + " does not end: " + log);
         assertEquals(0, daemon.exitValue(), log);
         assertTrue(log.contains("Shutdown complete"), log);
         List<String> ends = log.lines()
@@ -120,7 +119,7 @@ public class PacemakerIT {
                 .map(line -> line.substring(line.lastIndexOf("] ") + 2))
                 .toList();
         assertEquals(Collections.nCopies(CHILDREN, "exited with status 0 (OK)"), ends, log);
-        Await.until("its groups are empty", TIMEOUT, () -> !isInGroups(node));
+        Await.until("its groups are empty", () -> !isInGroups(node));
     }
 
     private boolean isInGroups(int node) throws IOException, InterruptedException {
@@ -128,7 +127,7 @@ public class PacemakerIT {
     }
 
     private void await(int node, String description, String... wanted) throws InterruptedException {
-        Await.until(description, TIMEOUT, () -> {
+        Await.until(description, () -> {
             String status = run(node, "crm_mon", "-1").output();
             for (String one : wanted) {
                 if (!status.contains(one)) {

@@ -67,7 +67,6 @@ class TrackingClientsIT {
         for (int node : new int[] {DAEMON, NODE}) {
             Await.until(
                     "the votes are known",
-                    NamespaceRing.TIMEOUT,
                     () -> clients.run(node, "corosync-quorumtool", "-s")
                             .output()
                             .contains("\nTotal votes:      5\n"));
@@ -155,9 +154,7 @@ class TrackingClientsIT {
         assertEquals(0, killed.status(), killed::toString);
         ring.awaitRing(DAEMON, NODE);
         Await.until(
-                "the daemon logs which node killed it",
-                NamespaceRing.TIMEOUT,
-                () -> ring.log(OTHER).contains("Killed by node " + NODE));
+                "the daemon logs which node killed it", () -> ring.log(OTHER).contains("Killed by node " + NODE));
         awaitNotices("has lost quorum", 2);
         assertFalse(
                 clients.run(NODE, "corosync-cfgtool", "-n").output().contains("nodeid: " + OTHER + " "),
@@ -191,24 +188,18 @@ class TrackingClientsIT {
 
     private static void awaitNotices(String reported, long times) throws InterruptedException {
         for (int node : new int[] {DAEMON, NODE}) {
-            Await.until(
-                    "notifyd at " + node + " reports " + times + " times or more " + reported,
-                    NamespaceRing.TIMEOUT,
-                    () -> {
-                        List<String> notices = allNotices(node);
-                        if (notices.stream()
-                                        .filter(line -> line.endsWith(reported))
-                                        .count()
-                                >= times) {
-                            return true;
-                        }
-                        throw new IllegalStateException(notices.toString());
-                    });
+            Await.until("notifyd at " + node + " reports " + times + " times or more " + reported, () -> {
+                List<String> notices = allNotices(node);
+                if (notices.stream().filter(line -> line.endsWith(reported)).count() >= times) {
+                    return true;
+                }
+                throw new IllegalStateException(notices.toString());
+            });
         }
     }
 
     private static void awaitAfter(BackgroundRun run, String first, String then) throws InterruptedException {
-        Await.until(then + " after " + first, NamespaceRing.TIMEOUT, () -> {
+        Await.until(then + " after " + first, () -> {
             String output = run.output();
             if (output.indexOf(then, output.indexOf(first)) < 0) {
                 throw new IllegalStateException(output);
@@ -271,14 +262,7 @@ class TrackingClientsIT {
     }
 
     private static void assertSame(NoticeSource reported) throws Exception {
-        try {
-            Await.until(
-                    "both report the same events",
-                    NamespaceRing.TIMEOUT,
-                    () -> reported.at(DAEMON).equals(reported.at(NODE)));
-        } catch (AssertionError e) {
-            assertEquals(reported.at(DAEMON), reported.at(NODE));
-        }
+        Await.untilAsserted("both report the same events", () -> assertEquals(reported.at(DAEMON), reported.at(NODE)));
     }
 
     private static void assertSameNotices() throws Exception {

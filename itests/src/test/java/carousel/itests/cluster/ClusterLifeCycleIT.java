@@ -139,10 +139,7 @@ class ClusterLifeCycleIT {
         cluster.run(2, "rotate-key");
         assertNotEquals(-1, Files.mismatch(oldKey, cluster.key(3)));
         cluster.run(1, "add-link 'node1=127.0.1.1' 'node2=127.0.1.2' '3=127.0.1.3'");
-        Await.untilAsserted(
-                "link 1 connects, so that link 0 may go",
-                ManagedCluster.TIMEOUT,
-                () -> cluster.run(3, "remove-link 0"));
+        Await.untilAsserted("link 1 connects, so that link 0 may go", () -> cluster.run(3, "remove-link 0"));
         assertFalse(cluster.sharedText(2).contains("ring0_addr"));
         cluster.run(1, "add-link '1=127.0.0.1' '2=127.0.0.2' '3=127.0.0.3'");
         cluster.awaitAgreement(1, 2, 3);
@@ -159,7 +156,7 @@ class ClusterLifeCycleIT {
             Deployment.awaitProvider(cluster.node(id), "transport", "tcp");
         }
         cluster.run(1, command);
-        Await.untilAsserted("link 2 connects over tcp", ManagedCluster.TIMEOUT, () -> {
+        Await.untilAsserted("link 2 connects over tcp", () -> {
             String links = cluster.node(3).shell("links");
             assertEquals(
                     2,
@@ -199,7 +196,7 @@ class ClusterLifeCycleIT {
         cluster.node(3).stop();
         String script =
                 "hostname node3 && mount -t tmpfs none /var/lib/corosync && exec /usr/sbin/corosync -f -c \"$0\"";
-        cluster.node(1).awaitMembers(ManagedCluster.TIMEOUT, 1, 2);
+        cluster.node(1).awaitMembers(1, 2);
         try (BackgroundRun daemon = new BackgroundRun(
                 directory,
                 List.of(
@@ -210,11 +207,11 @@ class ClusterLifeCycleIT {
                         "-c",
                         script,
                         cluster.configuration(3).toString()))) {
-            cluster.node(1).awaitMembers(ManagedCluster.TIMEOUT, 1, 2, 3);
+            cluster.node(1).awaitMembers(1, 2, 3);
             cluster.assertFails(1, "rotate-key", "To make the change by hand");
             assertTrue(daemon.isAlive());
         }
-        cluster.node(1).awaitMembers(ManagedCluster.TIMEOUT, 1, 2);
+        cluster.node(1).awaitMembers(1, 2);
         assertContains(cluster.run(1, "apply " + copy), "+ totem.token: 6000");
 
         // The node returns without its state, as if it had never been managed.
@@ -238,7 +235,7 @@ class ClusterLifeCycleIT {
         cluster.awaitAgreement(1, 2);
         assertFalse(cluster.node(1).log().substring(logLength).contains("non-primary"), "node 1 lost quorum");
         cluster.node(2).kill();
-        cluster.node(1).awaitMembers(ManagedCluster.TIMEOUT, 1);
+        cluster.node(1).awaitMembers(1);
         cluster.assertFails(1, "rollback", "no quorum");
         cluster.assertFails(1, "history", "add --force");
         cluster.assertFails(1, "remove node2", "remove --force node2");

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.itests.fixture.Await;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProgramRun;
 import carousel.itests.fixture.Soak;
@@ -118,7 +119,7 @@ class ClusterRecoveryIT {
         String join = ManagedCluster.printedCommands(cluster.run(1, "token --replace"))
                 .get(0);
         lose(2);
-        cluster.node(1).awaitMembers(ManagedCluster.TIMEOUT, 1);
+        cluster.node(1).awaitMembers(1);
         assertContains(cluster.setUp(2, join).errors(), "add --replace");
         cluster.join(2, join + " --replace");
         cluster.start(2);
@@ -165,7 +166,7 @@ class ClusterRecoveryIT {
         cluster.run(2, "enable web");
         NodeProcess node = cluster.node(2);
         Pattern token = Pattern.compile("fencing_token\": ?\"?([1-9][0-9]*)");
-        node.await(
+        Await.until(
                 "the singleton has a token",
                 () -> token.matcher(node.shell("sam --json")).find());
         return Long.parseLong(token.matcher(node.shell("sam --json"))
@@ -180,8 +181,8 @@ class ClusterRecoveryIT {
         cluster.node(1).restart();
         for (int id = 1; id <= 2; id++) {
             NodeProcess node = cluster.node(id);
-            node.await("it rejects the other's packets", () -> node.log().contains("Cannot decrypt or authenticate"));
-            node.awaitMembers(ManagedCluster.TIMEOUT, id);
+            Await.until("it rejects the other's packets", () -> node.log().contains("Cannot decrypt or authenticate"));
+            node.awaitMembers(id);
             assertContains(cluster.run(id, "status"), "NOT QUORATE");
         }
         assertEquals(-1, Files.mismatch(oldKey, cluster.key(1)));
@@ -191,7 +192,7 @@ class ClusterRecoveryIT {
     /** The status has one problem for the stopped node, which does not blame the network. */
     private void reportsACleanStop() throws Exception {
         cluster.node(2).stop();
-        cluster.node(1).awaitMembers(ManagedCluster.TIMEOUT, 1);
+        cluster.node(1).awaitMembers(1);
         String status = cluster.run(1, "status");
         assertContains(status, "no, stopped");
         assertContains(status, "node2 (id 2) stopped cleanly");

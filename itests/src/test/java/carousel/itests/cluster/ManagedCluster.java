@@ -8,13 +8,13 @@ import carousel.itests.fixture.Await;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProgramRun;
 import carousel.itests.fixture.RingOutput;
+import carousel.itests.fixture.WaitReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardWatchEventKinds;
 import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +27,6 @@ import java.util.stream.Collectors;
 
 /** Nodes on loopback addresses that are set up with {@code carousel cluster}, each in its own directory. */
 final class ManagedCluster {
-    static final Duration TIMEOUT = Duration.ofMinutes(2);
-
     private static final Path DISTRIBUTION = Path.of(System.getProperty("standard.dir"));
 
     private final Path directory;
@@ -128,7 +126,7 @@ final class ManagedCluster {
 
     /** Waits until these nodes form a quorate ring, have the same files and run with them. */
     void awaitAgreement(Integer... ids) throws InterruptedException {
-        Await.untilAsserted("the nodes " + List.of(ids) + " agree", TIMEOUT, () -> {
+        Await.untilAsserted("the nodes " + List.of(ids) + " agree", () -> {
             run(ids[0], "status --wait");
             for (int id : ids) {
                 assertEquals(List.of(ids), RingOutput.members(node(id).shell("carousel:ring")));
@@ -153,9 +151,11 @@ final class ManagedCluster {
             FutureTask<String> command = new FutureTask<>(() -> run(1, arguments));
             new Thread(command).start();
             for (long seen = 0; seen < replacedFiles; ) {
-                WatchKey events = watcher.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                WaitReport report = new WaitReport();
+                WatchKey events = watcher.poll(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                 if (events == null) {
-                    throw new AssertionError("Only " + seen + " files were replaced: " + command.get());
+                    throw new AssertionError(
+                            report.timedOut("node 2 replaces more than " + seen + " files") + "\n" + command.get());
                 }
                 seen += events.pollEvents().stream()
                         .filter(event -> !String.valueOf(event.context()).endsWith(".tmp"))

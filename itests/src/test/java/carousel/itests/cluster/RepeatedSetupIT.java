@@ -106,7 +106,6 @@ class RepeatedSetupIT {
         cluster.node(3).restart();
         Await.untilAsserted(
                 "the clone names its directory",
-                ManagedCluster.TIMEOUT,
                 () -> cluster.assertFails(3, "rotate-key", "etc3/carousel-cluster belongs to node2"));
     }
 }

@@ -13,7 +13,6 @@ import carousel.itests.fixture.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(900)
 class FileIsTheTruthIT {
     private static final List<Integer> IDS = List.of(1, 2, 3);
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final String DRAINED = "10.77.0.51";
 
     /** The values that an edit changes. An application sleeps for as many seconds as its number. */
@@ -112,8 +110,7 @@ class FileIsTheTruthIT {
                 },
                 "--token",
                 "5000");
-        Await.untilAsserted(
-                "the backend drains", TIMEOUT, () -> ring.node(1).shell("carousel:maglev drain " + DRAINED));
+        Await.untilAsserted("the backend drains", () -> ring.node(1).shell("carousel:maglev drain " + DRAINED));
         awaitRunning(edit, "the start");
     }
 
@@ -175,7 +172,7 @@ class FileIsTheTruthIT {
         awaitStatus("differs in the section maglev. One version is on node1. Another is on node2, node3.");
         awaitStatus("node2, node3: The load balancer does not run the values");
         ring.node(1).shell("cluster standby");
-        Await.untilAsserted("another node serves the old address", TIMEOUT, () -> {
+        Await.untilAsserted("another node serves the old address", () -> {
             assertEquals(List.of(), addresses(1));
             assertEquals(before.expected(), observe());
         });
@@ -196,14 +193,14 @@ class FileIsTheTruthIT {
     }
 
     private void awaitStatus(String text) throws InterruptedException {
-        Await.untilAsserted("the status has " + text, TIMEOUT, () -> {
+        Await.untilAsserted("the status has " + text, () -> {
             String status = ring.node(1).shell("cluster status --json");
             assertTrue(status.contains(text), status);
         });
     }
 
     private void awaitRunning(Edit edit, String way) throws InterruptedException {
-        Await.untilAsserted(edit + " runs after " + way, TIMEOUT, () -> {
+        Await.untilAsserted(edit + " runs after " + way, () -> {
             assertEquals(edit.expected(), observe());
             String status = ring.node(1).shell("cluster status --json");
             assertEquals(List.of(), find("(files_differ|file_not_\\w+|keys_not_in_file)", status), status);

@@ -10,7 +10,6 @@ import carousel.itests.fixture.ProgramRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code carousel check} and a running node report the mistakes in corosync.conf and in the settings files. */
 class MisconfigurationIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String ZLIB = "knet_compression_model: zlib";
     private static final String CONFIGURATION = """
             totem {
@@ -192,7 +190,7 @@ class MisconfigurationIT {
                 "--deploy",
                 deploy.toString());
         try {
-            node.awaitMembers(TIMEOUT, 1);
+            node.awaitMembers(1);
         } finally {
             node.close();
         }
@@ -216,11 +214,10 @@ class MisconfigurationIT {
                 "--etc",
                 etc.toString());
         try {
-            Await.until("all bundles have started", TIMEOUT, () -> node.log().contains("framework up with"));
+            Await.until("all bundles have started", () -> node.log().contains("framework up with"));
             // The factory configuration has FileInstall watch this directory, too.
             Files.writeString(node.state().resolve("more/carousel.metric.cfg"), "gr\u00fcn = hush${hush}\n");
-            Await.until(
-                    "the misspelt file is reported", TIMEOUT, () -> node.log().contains("metric.cfg has no effect"));
+            Await.until("the misspelt file is reported", () -> node.log().contains("metric.cfg has no effect"));
             assertContains(node.log(), "the section notify is unknown", "metric.cfg:1: the value of gr\u00fcn has a");
             assertFalse(node.log().matches("(?s).*(hush|metrics\\.cfg|more\\.cfg has no effect).*"), node::log);
         } finally {

@@ -51,7 +51,7 @@ class ReloadIT {
     /** Waits until these Carousel nodes have turned encryption on or off. */
     private void awaitEncryption(boolean sealed, Integer... ids) throws InterruptedException {
         for (int id : ids) {
-            Await.until("node " + id + (sealed ? " encrypts" : " sends plaintext"), NamespaceRing.TIMEOUT, () -> {
+            Await.until("node " + id + (sealed ? " encrypts" : " sends plaintext"), () -> {
                 String text = ring.node(id).shell("carousel:providers");
                 boolean inUse = text.lines().anyMatch(line -> line.startsWith("crypto") && line.endsWith("in use"));
                 if (inUse != sealed) {
@@ -85,10 +85,7 @@ class ReloadIT {
             ring.cluster().run("reload", "1");
             for (int id = 2; id <= 3; id++) {
                 int node = id;
-                Await.until(
-                        "node " + id + " has the other key",
-                        NamespaceRing.TIMEOUT,
-                        () -> reload.keysTaken(node) == keys[node - 2] + 1);
+                Await.until("node " + id + " has the other key", () -> reload.keysTaken(node) == keys[node - 2] + 1);
             }
         });
 
@@ -152,7 +149,6 @@ class ReloadIT {
             int node = id;
             Await.until(
                     "node " + node + " has no link in " + network,
-                    NamespaceRing.TIMEOUT,
                     () -> !ring.node(node).shell("carousel:links").contains(network));
         }
     }
@@ -160,7 +156,7 @@ class ReloadIT {
     private void awaitConnected(String network) throws InterruptedException {
         for (int id = 1; id <= nodes; id++) {
             int node = id;
-            Await.until("links of node " + node + " in " + network + " are up", NamespaceRing.TIMEOUT, () -> {
+            Await.until("links of node " + node + " in " + network + " are up", () -> {
                 String text = ring.node(node).shell("carousel:links");
                 long up = text.lines()
                         .filter(line -> line.contains(network) && line.contains(" connected"))

@@ -69,7 +69,6 @@ class ReloadMoreIT {
             awaitDaemonKey(3, "runtime.votequorum.ev_barrier");
             Await.until(
                     "node 2 has a link to 3 again",
-                    NamespaceRing.TIMEOUT,
                     () -> ring.node(2).shell("carousel:links").contains("10.77.0.3"));
         });
         ring.start(3);
@@ -108,7 +107,6 @@ class ReloadMoreIT {
         awaitCompression(model);
         Await.until(
                 "the daemon's model is " + model,
-                NamespaceRing.TIMEOUT,
                 () -> ring.cluster()
                         .run("exec", "1", "corosync-cmapctl", "-g", "totem.knet_compression_model")
                         .strip()
@@ -122,7 +120,6 @@ class ReloadMoreIT {
             int node = id;
             Await.until(
                     "node " + id + " compresses by '" + model + "'",
-                    NamespaceRing.TIMEOUT,
                     () -> usedCompression(node).equals(model));
         }
     }
@@ -130,15 +127,11 @@ class ReloadMoreIT {
     private void awaitGone(int id, String address) throws InterruptedException {
         Await.until(
                 "node " + id + " has no link to " + address,
-                NamespaceRing.TIMEOUT,
                 () -> !ring.node(id).shell("carousel:links").contains(address));
     }
 
     private void awaitDaemonKey(long value, String key) throws InterruptedException {
-        Await.until(
-                "the daemon's " + key + " is " + value,
-                NamespaceRing.TIMEOUT,
-                () -> reload.daemonKey("-g", key) == value);
+        Await.until("the daemon's " + key + " is " + value, () -> reload.daemonKey("-g", key) == value);
     }
 
     private void awaitTokenTimeout(int millis) throws InterruptedException {
@@ -147,7 +140,6 @@ class ReloadMoreIT {
             int node = id;
             Await.until(
                     "node " + id + " has the token timeout " + millis,
-                    NamespaceRing.TIMEOUT,
                     () -> ring.node(node)
                             .shell("carousel:cmapctl -g runtime.config.totem.token")
                             .endsWith("= " + millis));
@@ -176,11 +168,7 @@ class ReloadMoreIT {
         });
         String longTimeout = reload.ringId(3);
         ring.cluster().run("pause", "1");
-        long held = System.nanoTime();
-        Await.until(
-                "the daemon was held for 4 s",
-                Duration.ofSeconds(10),
-                () -> System.nanoTime() - held > Duration.ofSeconds(4).toNanos());
+        Thread.sleep(4000); // The fault: a pause between the old and the new token timeout.
         ring.cluster().run("resume", "1");
         reload.underLoad(2, 3, () -> {});
         assertEquals(longTimeout, reload.ringId(3), "no node is evicted within 8650 ms");
@@ -229,16 +217,16 @@ class ReloadMoreIT {
         Path key = Files.write(directory.resolve("key4"), ReloadRing.key(1));
         String text = Files.readString(ring.configuration(4)).replace("totem {", "totem {\n\tkeyfile: " + key);
         NodeProcess fourth = ring.startUnlistedNode(4, Files.writeString(directory.resolve("fourth.conf"), text));
-        fourth.awaitMembers(NamespaceRing.TIMEOUT, 4);
+        fourth.awaitMembers(4);
         reload.underLoad(3, 3, () -> {});
         ring.awaitRing(1, 2, 3);
-        fourth.awaitMembers(NamespaceRing.TIMEOUT, 4);
+        fourth.awaitMembers(4);
         assertEquals(0, fourth.stop(), fourth::log);
 
         Files.write(key, ReloadRing.key(2));
         fourth.restart();
-        fourth.awaitMembers(NamespaceRing.TIMEOUT, 1, 2, 3, 4);
-        ring.node(2).awaitMembers(NamespaceRing.TIMEOUT, 1, 2, 3, 4);
+        fourth.awaitMembers(1, 2, 3, 4);
+        ring.node(2).awaitMembers(1, 2, 3, 4);
         ring.cluster().run("wait", "-t", "40", "--members", "1,2,3,4", "1");
     }
 
@@ -305,7 +293,6 @@ class ReloadMoreIT {
             if (!ring.isReal(id)) {
                 Await.until(
                         "node " + id + " has read key " + count,
-                        NamespaceRing.TIMEOUT,
                         () -> reload.keysTaken(node) == before[node - 1] + count);
             }
         }

@@ -69,7 +69,7 @@ public final class ReloadRing {
     /** Waits until each member sees all members. */
     void awaitPeers() throws InterruptedException {
         for (GroupPeer peer : peers) {
-            peer.awaitMembers(peers.size(), NamespaceRing.TIMEOUT);
+            peer.awaitMembers(peers.size());
         }
     }
 
@@ -149,7 +149,7 @@ public final class ReloadRing {
     private static void runChange(GroupTraffic traffic, Change change) throws Exception {
         change.run();
         traffic.awaitFlow();
-        traffic.finish(NamespaceRing.TIMEOUT);
+        traffic.finish();
         traffic.assertSameEvents();
     }
 
@@ -169,13 +169,13 @@ public final class ReloadRing {
     /** Waits until the daemon counts more of these packets than now. */
     void awaitDaemonCounts(String counter) throws IOException, InterruptedException {
         long before = daemonPackets(counter);
-        Await.until("the daemon's " + counter + " grow", NamespaceRing.TIMEOUT, () -> daemonPackets(counter) > before);
+        Await.until("the daemon's " + counter + " grow", () -> daemonPackets(counter) > before);
     }
 
     /** Waits until the daemon counts no more of these packets while traffic goes on. */
     void awaitDaemonCountsNoMore(String counter) throws InterruptedException {
         long[] last = {-1};
-        Await.until("the daemon's " + counter + " stand still", NamespaceRing.TIMEOUT, () -> {
+        Await.until("the daemon's " + counter + " stand still", () -> {
             long before = last[0];
             last[0] = daemonPackets(counter);
             return last[0] == before;

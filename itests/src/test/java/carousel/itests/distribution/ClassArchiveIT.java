@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.itests.fixture.Await;
 import carousel.itests.fixture.NodeProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -66,7 +67,7 @@ class ClassArchiveIT {
 
     /** Refreshes the epoll bundle. It runs from the archive, and so do Netty's other bundles and the engine. */
     private static void replaceNetty(NodeProcess node) throws Exception {
-        node.await("the node is ready", () -> Files.exists(node.state().resolve("ready")));
+        Await.until("the node is ready", () -> Files.exists(node.state().resolve("ready")));
         String loaderOfEpoll = "((($.context getservicereference carousel.api.loop.EventLoop) bundle)"
                 + " loadClass io.netty.channel.epoll.Epoll) classLoader";
         assertTrue(node.shell("(" + loaderOfEpoll + ") toString").contains("AppClassLoader"), node::log);
@@ -75,7 +76,7 @@ class ClassArchiveIT {
         } catch (IOException e) {
             // The refresh also restarts the shell.
         }
-        node.await(
+        Await.until(
                 "a new event loop runs on epoll, and the node is synchronised again",
                 () -> node.log().split("The event loop runs on epoll", -1).length == 3
                         && node.log().split("Completed service synchronization", -1).length == 3
@@ -99,12 +100,12 @@ class ClassArchiveIT {
     /** Returns the caches that a ready node uses. Also checks that it stops cleanly and prints only log lines. */
     private UsedCaches usedByReady(NodeProcess node) throws Exception {
         try {
-            node.await("the node is ready", () -> Files.exists(node.state().resolve("ready")));
+            Await.until("the node is ready", () -> Files.exists(node.state().resolve("ready")));
             boolean isMapped = Files.readString(Path.of("/proc/" + node.pid() + "/maps"))
                     .contains(directory.resolve("classes.jsa").toString());
             assertTrue(node.shell("lb").contains("Active"), "bundles are there");
             boolean isCopied = isCopied(node);
-            node.await("all bundles are up", () -> node.log().contains("framework up"));
+            Await.until("all bundles are up", () -> node.log().contains("framework up"));
             node.process().destroy();
             assertEquals(0, node.awaitExit(), node::log);
             assertFalse(node.log().contains("[warning]"), node::log);

@@ -3,12 +3,12 @@ package carousel.itests.distribution;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.itests.fixture.Await;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.SingleNodeCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -18,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Starts encrypted nodes without the JVM options that the other tests give them. */
 class CompilerChoiceIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final String QUICK = "-XX:TieredStopAtLevel=1";
     private static final String ADVICE = "A restart would make the node faster";
 
@@ -54,7 +53,7 @@ class CompilerChoiceIT {
                 "one",
                 "-c",
                 configuration.toString());
-        node.awaitMembers(TIMEOUT, 1);
+        node.awaitMembers(1);
     }
 
     private String processFile(String name) throws IOException {
@@ -72,7 +71,7 @@ class CompilerChoiceIT {
         String satellites = "satellites {\nedge {\nnodeid: 1001\naddress: 127.0.0.21\n}\n}\n";
         Files.writeString(configuration, Files.readString(configuration) + satellites);
         node.shell("carousel:reload");
-        node.await("doctor advises a restart", () -> node.shell("doctor").contains("corosync.conf uses satellites"));
+        Await.until("doctor advises a restart", () -> node.shell("doctor").contains("corosync.conf uses satellites"));
         assertTrue(node.log().contains(ADVICE), node::log);
         node.close();
 

@@ -9,6 +9,7 @@ import carousel.itests.fixture.Await;
 import carousel.itests.fixture.Essential;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.Soak;
+import carousel.itests.fixture.TestLogs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,7 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,7 +39,9 @@ class DemoIT {
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment()
                 .put("JAVA_TOOL_OPTIONS", "-Djava.io.tmpdir=" + Files.createDirectory(temporary.resolve("tmp")));
-        return builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
+        return builder.redirectErrorStream(true)
+                .redirectOutput(TestLogs.add(output))
+                .start();
     }
 
     /** Presses a key, and waits for new output from the demo. */
@@ -90,7 +92,7 @@ class DemoIT {
             press(demo, output, "h", "demo: healed", "node3 ring: ", allEqual, allEqual);
             demo.getOutputStream().write("q\n".getBytes(StandardCharsets.US_ASCII));
             demo.getOutputStream().flush();
-            assertTrue(demo.waitFor(30, TimeUnit.SECONDS), () -> read(output));
+            Await.exit("the demo", demo);
         } finally {
             demo.destroy();
         }
@@ -158,13 +160,13 @@ class DemoIT {
         // Shells differ in whether they outlive a signal that their program has caught.
         builder.environment().put("SHELL", "/bin/sh");
         Process terminal = builder.redirectErrorStream(true)
-                .redirectOutput(output.toFile())
+                .redirectOutput(TestLogs.add(output))
                 .start();
         try {
             awaitText(output, 0, awaited);
             terminal.getOutputStream().write(3);
             terminal.getOutputStream().flush();
-            assertTrue(terminal.waitFor(30, TimeUnit.SECONDS), () -> read(output));
+            Await.exit("the demo", terminal);
         } finally {
             terminal.destroy();
         }
@@ -185,10 +187,7 @@ class DemoIT {
             List<ProcessHandle> nodes = demo.descendants().toList();
             assertTrue(nodes.size() >= 3, () -> nodes + ": " + read(output));
             demo.destroyForcibly();
-            Await.until(
-                    "all of them are gone",
-                    Duration.ofSeconds(20),
-                    () -> nodes.stream().noneMatch(ProcessHandle::isAlive));
+            Await.until("all of them are gone", () -> nodes.stream().noneMatch(ProcessHandle::isAlive));
         } finally {
             demo.destroyForcibly();
         }

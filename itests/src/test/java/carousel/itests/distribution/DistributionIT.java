@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.itests.fixture.Await;
 import carousel.itests.fixture.Essential;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProbeBundle;
@@ -35,7 +36,7 @@ class DistributionIT {
     @BeforeEach
     void start() throws Exception {
         node = NodeProcess.startUnpacked(Path.of(System.getProperty("minimal.archive")), directory);
-        node.await("the shell listens", () -> Files.exists(node.state().resolve("shell.address")));
+        Await.until("the shell listens", () -> Files.exists(node.state().resolve("shell.address")));
     }
 
     @AfterEach
@@ -45,8 +46,8 @@ class DistributionIT {
 
     @Test
     void everyBundleIsActiveAndTheNodeReady() throws Exception {
-        node.await("the node is ready", () -> Files.exists(node.state().resolve("ready")));
-        node.await("all bundles are up", () -> node.log().contains("framework up"));
+        Await.until("the node is ready", () -> Files.exists(node.state().resolve("ready")));
+        Await.until("all bundles are up", () -> node.log().contains("framework up"));
         node.shell("providers"); // starts the bundles that wait until they are needed
         List<String> idle = node.shell("lb -s")
                 .lines()
@@ -58,7 +59,7 @@ class DistributionIT {
 
     @Test
     void logsInCorosyncFormat() throws Exception {
-        node.await("all bundles are up", () -> node.log().contains("framework up"));
+        Await.until("all bundles are up", () -> node.log().contains("framework up"));
         assertEquals(0, terminate(), node::log);
         for (String written : node.log().lines().toList()) {
             assertTrue(LOG_LINE.matcher(written).matches(), written);
@@ -71,30 +72,30 @@ class DistributionIT {
         Path jar = node.home().resolve("deploy/probe.jar");
         Path markerFile = directory.resolve("told");
         ProbeBundle.drop(jar, "1.0.0", markerFile);
-        node.await("it is started", () -> Files.readString(markerFile).equals("1.0.0"));
+        Await.until("it is started", () -> Files.readString(markerFile).equals("1.0.0"));
         ProbeBundle.drop(jar, "1.0.1", markerFile);
-        node.await("it is replaced", () -> Files.readString(markerFile).equals("1.0.1"));
+        Await.until("it is replaced", () -> Files.readString(markerFile).equals("1.0.1"));
         Files.delete(jar);
-        node.await("it is uninstalled", () -> !node.shell("lb -s").contains(ProbeBundle.NAME));
+        Await.until("it is uninstalled", () -> !node.shell("lb -s").contains(ProbeBundle.NAME));
         assertFalse(Files.exists(markerFile), "stopped before it was uninstalled");
     }
 
     @Test
     void brokenJarIsReportedOnceAndHarmsNothing() throws Exception {
-        node.await("all bundles are up", () -> node.log().contains("framework up"));
+        Await.until("all bundles are up", () -> node.log().contains("framework up"));
         String before = node.shell("lb");
         Files.writeString(node.home().resolve("deploy/broken.jar"), "this is not a jar");
-        node.await("it is reported", () -> node.log().contains("broken.jar"));
+        Await.until("it is reported", () -> node.log().contains("broken.jar"));
         Path markerFile = directory.resolve("told");
         ProbeBundle.drop(node.home().resolve("deploy/probe.jar"), "1.0.0", markerFile);
-        node.await("hot deployment continues", () -> Files.exists(markerFile));
+        Await.until("hot deployment continues", () -> Files.exists(markerFile));
         Files.delete(node.home().resolve("deploy/probe.jar"));
-        node.await("more polls go by", () -> !Files.exists(markerFile));
+        Await.until("more polls go by", () -> !Files.exists(markerFile));
         assertEquals(
                 1,
                 node.log().lines().filter(text -> text.contains("broken.jar")).count(),
                 node::log);
-        node.await("all else is as before", () -> before.equals(node.shell("lb"))); // the file goes before its bundle
+        Await.until("all else is as before", () -> before.equals(node.shell("lb"))); // the file goes before its bundle
     }
 
     @Test
@@ -111,7 +112,7 @@ class DistributionIT {
 
     @Test
     void logsShutdownInCorosyncWording() throws Exception {
-        node.await(
+        Await.until(
                 "the start is over",
                 () -> node.log().contains("ready to provide service")
                         && node.log().contains("framework up with"));

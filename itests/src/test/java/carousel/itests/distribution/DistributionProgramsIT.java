@@ -3,14 +3,15 @@ package carousel.itests.distribution;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.itests.fixture.Await;
 import carousel.itests.fixture.Essential;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProgramRun;
+import carousel.itests.fixture.TestLogs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -29,8 +30,8 @@ class DistributionProgramsIT {
     @BeforeAll
     static void start() throws Exception {
         node = NodeProcess.startUnpacked(Path.of(System.getProperty("minimal.archive")), directory);
-        node.await("the shell listens", () -> Files.exists(node.state().resolve("shell.address")));
-        node.await("the node is ready", () -> Files.exists(node.state().resolve("ready")));
+        Await.until("the shell listens", () -> Files.exists(node.state().resolve("shell.address")));
+        Await.until("the node is ready", () -> Files.exists(node.state().resolve("ready")));
     }
 
     @AfterAll
@@ -54,11 +55,11 @@ class DistributionProgramsIT {
 
     @Test
     void stateIsDumpedOnRequest() throws Exception {
-        node.await("a ring is formed", () -> node.log().contains("ready to provide service"));
+        Await.until("a ring is formed", () -> node.log().contains("ready to provide service"));
         Process kill =
                 new ProcessBuilder("kill", "-USR2", "" + node.pid()).inheritIO().start();
         assertEquals(0, kill.waitFor());
-        node.await(
+        Await.until(
                 "the ring and the services are reported",
                 () -> node.log().contains("ring 1.") && node.log().contains("service engine 2: "));
         assertTrue(node.process().isAlive());
@@ -155,9 +156,9 @@ class DistributionProgramsIT {
         Process check = new ProcessBuilder(
                         node.home().resolve("bin/carousel-check").toString(), file.toString())
                 .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
+                .redirectOutput(TestLogs.add(output))
                 .start();
-        assertTrue(check.waitFor(30, TimeUnit.SECONDS), "the check does not end");
+        Await.exit("the check", check);
         List<String> lines = new ArrayList<>(Files.readAllLines(output));
         lines.add(0, Integer.toString(check.exitValue()));
         return lines;

@@ -6,10 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.Essential;
 import carousel.itests.fixture.ShellConnection;
+import carousel.itests.fixture.TestLogs;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,8 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Essential
 @Timeout(120)
 class ExecutableJarIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
     @TempDir
     Path directory;
 
@@ -67,10 +64,10 @@ class ExecutableJarIT {
                 "--parent-pipe");
         builder.environment().put("XDG_CACHE_HOME", directory.resolve("cache").toString());
         Process node = builder.redirectErrorStream(true)
-                .redirectOutput(console.toFile())
+                .redirectOutput(TestLogs.add(console))
                 .start();
         try {
-            Await.until("the node is ready", TIMEOUT, () -> Files.exists(state.resolve("ready")) || !node.isAlive());
+            Await.until("the node is ready", () -> Files.exists(state.resolve("ready")) || !node.isAlive());
             assertTrue(node.isAlive(), Files.readString(console));
             try (ShellConnection shell = new ShellConnection(state)) {
                 assertTrue(shell.execute("carousel:ring").output().contains("7"), "the ring has its node");
@@ -79,7 +76,7 @@ class ExecutableJarIT {
                 assertEquals(1, unpacked.count());
             }
             node.destroy();
-            assertTrue(node.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "the node stops on request");
+            Await.exit("the node", node);
             assertEquals(0, node.exitValue(), Files.readString(console));
         } finally {
             node.destroyForcibly().waitFor();

@@ -9,7 +9,6 @@ import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.SingleNodeCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -20,8 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that a node of the distribution {@code full} starts its optional bundles only when they are needed. */
 @Timeout(300)
 class OnDemandBundlesIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
-
     private static Set<String> resolved(NodeProcess node) throws Exception {
         Set<String> names = new TreeSet<>();
         node.shell("lb -s")
@@ -50,11 +47,9 @@ class OnDemandBundlesIT {
                 file, Files.readString(file).replace("totem {", "totem {\nsecauth: on\nkey: " + "k".repeat(128)));
         NodeProcess node = start(file);
         try {
-            node.awaitMembers(TIMEOUT, 1);
+            node.awaitMembers(1);
             Await.untilAsserted(
-                    "the provider starts",
-                    TIMEOUT,
-                    () -> assertFalse(resolved(node).contains("crypto.jce")));
+                    "the provider starts", () -> assertFalse(resolved(node).contains("crypto.jce")));
         } finally {
             node.close();
         }
@@ -66,7 +61,7 @@ class OnDemandBundlesIT {
         Path file = directory.resolve("corosync.conf");
         NodeProcess node = start(file);
         try {
-            node.awaitMembers(TIMEOUT, 1);
+            node.awaitMembers(1);
             Set<String> expected = new TreeSet<>(List.of(
                     "cluster",
                     "compression.bzip2",
@@ -84,7 +79,7 @@ class OnDemandBundlesIT {
                     "service.satellite",
                     "transport.sctp",
                     "transport.tcp"));
-            Await.untilAsserted("the other bundles start", TIMEOUT, () -> assertEquals(expected, resolved(node)));
+            Await.untilAsserted("the other bundles start", () -> assertEquals(expected, resolved(node)));
 
             // The configuration reader starts the provider, and the new cmap keys start the load balancer.
             Files.writeString(
@@ -93,7 +88,7 @@ class OnDemandBundlesIT {
                             + "maglev {\npool {\nweb {\nbackends: 10.77.0.1\n}\n}\n}\n");
             node.shell("carousel:reload");
             expected.removeAll(List.of("compression.zlib", "service.maglev", "service.maglev.xdp"));
-            Await.untilAsserted("the reload starts its bundles", TIMEOUT, () -> assertEquals(expected, resolved(node)));
+            Await.untilAsserted("the reload starts its bundles", () -> assertEquals(expected, resolved(node)));
             assertFalse(node.log().contains("No provider for model"), node::log);
 
             String help = node.shell("help carousel:satellites");

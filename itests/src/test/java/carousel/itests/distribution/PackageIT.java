@@ -13,7 +13,6 @@ import carousel.itests.fixture.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -29,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(600)
 class PackageIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final String ALPHA = "alpha";
     private static final String BETA = "beta";
 
@@ -132,9 +130,7 @@ class PackageIT {
         awaitStatus("Online: [ alpha beta ]");
         // pcs rejects a change that races with the cluster's own changes while nodes join.
         Await.untilAsserted(
-                "pcs changes a setting",
-                TIMEOUT,
-                () -> hosts.done(ALPHA, "pcs", "property", "set", "stonith-enabled=false"));
+                "pcs changes a setting", () -> hosts.done(ALPHA, "pcs", "property", "set", "stonith-enabled=false"));
         hosts.done(ALPHA, "pcs", "resource", "create", "dummy", "ocf:pacemaker:Dummy", "--disabled");
         hosts.done(ALPHA, "pcs", "constraint", "location", "dummy", "prefers", ALPHA);
         hosts.done(ALPHA, "pcs", "resource", "enable", "dummy");
@@ -149,7 +145,7 @@ class PackageIT {
         Path markerFile = hosts.file(ALPHA, "var/lib/carousel/told");
         ProbeBundle.drop(
                 hosts.file(ALPHA, "var/lib/carousel/deploy/probe.jar"), "1.0.0", Path.of("/var/lib/carousel/told"));
-        Await.until("the deployed bundle runs", TIMEOUT, () -> Files.exists(markerFile));
+        Await.until("the deployed bundle runs", () -> Files.exists(markerFile));
 
         install(current);
         assertRuns(versionOf(STANDARD));
@@ -157,7 +153,7 @@ class PackageIT {
         assertLeftCleanlyAndResourceMoved();
         assertFalse(isSandboxed(), "an upgrade from a version before 0.3 leaves the sandbox off");
         assertTrue(commandLine().contains("-Dmine=kept"), "settings stay");
-        Await.until("the deployed bundle runs again", TIMEOUT, () -> Files.exists(markerFile));
+        Await.until("the deployed bundle runs again", () -> Files.exists(markerFile));
 
         List<String> before = processes();
         hosts.done(ALPHA, "pcs", "cluster", "kill");
@@ -298,7 +294,7 @@ class PackageIT {
     }
 
     private void awaitStatus(String... parts) throws InterruptedException {
-        Await.untilAsserted("the cluster has " + List.of(parts), TIMEOUT, () -> {
+        Await.untilAsserted("the cluster has " + List.of(parts), () -> {
             String status = hosts.done(BETA, "crm_mon", "-1");
             assertTrue(Stream.of(parts).allMatch(status::contains), status);
         });
@@ -308,7 +304,7 @@ class PackageIT {
         String status = hosts.done(ALPHA, "pcs", "status");
         assertTrue(status.contains("partition with quorum") && status.contains("corosync: active/"), status);
         assertTrue(hosts.done(ALPHA, "crm", "status").contains("Online: [ alpha beta ]"));
-        Await.untilAsserted("the quorum device votes", TIMEOUT, () -> {
+        Await.untilAsserted("the quorum device votes", () -> {
             String quorum = hosts.done(ALPHA, "corosync-quorumtool", "-s");
             assertTrue(quorum.matches("(?s).*Total votes: +3\\n.*Flags: +Quorate Qdevice.*"), quorum);
         });

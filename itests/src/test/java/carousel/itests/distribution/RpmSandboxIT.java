@@ -12,7 +12,6 @@ import carousel.itests.fixture.ProgramRun;
 import carousel.itests.fixture.Soak;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(600)
 class RpmSandboxIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final Path FULL = Path.of(System.getProperty("full.dir"));
     private static final String HOST = "alpha";
     private static final String CONFIGURATION = """
@@ -243,13 +241,9 @@ class RpmSandboxIT {
     }
 
     private void awaitOutput(String script, String pattern) throws Exception {
-        try {
-            Await.untilAsserted(script + " prints " + pattern, TIMEOUT, () -> {
-                ProgramRun run = hosts.run(HOST, "sh", "-c", script);
-                assertTrue(Pattern.compile(pattern).matcher(run.output()).find(), run::toString);
-            });
-        } catch (AssertionError e) {
-            throw new AssertionError(e.getMessage() + "\n" + shell("journalctl -u corosync -o cat"), e);
-        }
+        Await.untilAsserted(script + " prints " + pattern, () -> {
+            ProgramRun run = hosts.run(HOST, "sh", "-c", script);
+            assertTrue(Pattern.compile(pattern).matcher(run.output()).find(), run::toString);
+        });
     }
 }

@@ -9,6 +9,7 @@ import carousel.itests.fixture.Await;
 import carousel.itests.fixture.CorosyncCluster;
 import carousel.itests.fixture.Essential;
 import carousel.itests.fixture.NamespaceRing;
+import carousel.itests.fixture.TestLogs;
 import carousel.itests.fixture.traffic.CpgPeer;
 import carousel.itests.fixture.traffic.EmbeddedPeer;
 import carousel.itests.fixture.traffic.GroupPeer;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -55,13 +55,13 @@ class EmbeddedIT {
                 List<String> command = new ArrayList<>(List.of(JAVA, QUICK_COMPILER, "-jar", SAMPLES.toString()));
                 command.addAll(addresses);
                 programs.add(new ProcessBuilder(command)
-                        .redirectOutput(directory.resolve("output" + i).toFile())
-                        .redirectError(directory.resolve("errors" + i).toFile())
+                        .redirectOutput(TestLogs.add(directory.resolve("output" + i)))
+                        .redirectError(TestLogs.add(directory.resolve("errors" + i)))
                         .start());
             }
             List<String> first = null;
             for (int i = 0; i < programs.size(); i++) {
-                assertTrue(programs.get(i).waitFor(90, TimeUnit.SECONDS), "program " + i + " ends: " + errors(i));
+                Await.exit("the program", programs.get(i));
                 assertEquals(0, programs.get(i).exitValue(), errors(i));
                 assertFalse(errors(i).contains(" notice "), "a marker is printed as text: " + errors(i));
                 List<String> output = Files.readAllLines(directory.resolve("output" + i));
@@ -88,23 +88,21 @@ class EmbeddedIT {
                         System.getProperty("boot.jar"),
                         "--carousel.members=127.42.0.1,127.42.0.2")
                 .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
+                .redirectOutput(TestLogs.add(log))
                 .start();
         Process plain = new ProcessBuilder(JAVA, QUICK_COMPILER, "-jar", SAMPLES.toString(), "127.42.0.1", "127.42.0.2")
-                .redirectError(directory.resolve("errors0").toFile())
+                .redirectError(TestLogs.add(directory.resolve("errors0")))
                 .start();
         try {
-            assertTrue(plain.waitFor(90, TimeUnit.SECONDS), Files.readString(log));
+            Await.exit("the program", plain);
             assertEquals(0, plain.exitValue(), errors(0));
             List<String> greetings =
                     plain.inputReader(StandardCharsets.UTF_8).lines().toList();
             assertEquals(2, greetings.size());
             Await.untilAsserted(
-                    "Spring's log has the same greetings",
-                    NamespaceRing.TIMEOUT,
-                    () -> assertEquals(greetings, found("hello from .*", log)));
+                    "Spring's log has the same greetings", () -> assertEquals(greetings, found("hello from .*", log)));
             boot.destroy();
-            assertTrue(boot.waitFor(90, TimeUnit.SECONDS));
+            Await.exit("the program", boot);
             List<String> milestones = List.of("runs on epoll", "Sent the goodbye message", "exiting normally");
             assertEquals(milestones, found(String.join("|", milestones), log), Files.readString(log));
         } finally {
@@ -150,15 +148,15 @@ class EmbeddedIT {
             GroupPeer own = new CpgPeer(cluster, 3, embeddedPeer(), "mixed", directory.resolve("own.log"));
             cluster.awaitMembers("1,2,3");
             GroupPeer real = new CpgPeer(cluster, 1, program, "mixed", directory.resolve("real.log"));
-            own.awaitMembers(2, NamespaceRing.TIMEOUT);
+            own.awaitMembers(2);
             own.send(MESSAGES, 1, "1500,=70000");
             real.send(MESSAGES, 2, "1500,=70000");
-            own.awaitCount(2 * MESSAGES, NamespaceRing.TIMEOUT);
-            real.awaitCount(2 * MESSAGES, NamespaceRing.TIMEOUT);
+            own.awaitCount(2 * MESSAGES);
+            real.awaitCount(2 * MESSAGES);
             own.messages().assertSameAs(real.messages());
             own.close(); // Sends a signal, so the node leaves cleanly.
             cluster.awaitMembers("1,2");
-            Await.until("the C client sees it leave", NamespaceRing.TIMEOUT, () -> {
+            Await.until("the C client sees it leave", () -> {
                 String last = Files.readAllLines(real.log()).stream()
                         .filter(line -> line.startsWith("C 1 "))
                         .reduce("", (before, line) -> line);

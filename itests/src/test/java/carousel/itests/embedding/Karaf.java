@@ -5,14 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.itests.fixture.Await;
+import carousel.itests.fixture.TestLogs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
@@ -20,8 +19,6 @@ import java.util.regex.Pattern;
  * directory, and it has no other repository.
  */
 final class Karaf {
-    static final Duration TIMEOUT = Duration.ofSeconds(90);
-
     private static final Path BUILT = Path.of(System.getProperty("karaf.dir"));
     private static final String PROMPT = "karaf@root()>";
 
@@ -59,8 +56,8 @@ final class Karaf {
         ProcessBuilder builder = inNamespace(file("bin/karaf").toString());
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().put("EXTRA_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
-        process = builder.redirectOutput(file("console").toFile()).start();
-        Await.until("Karaf prompts", TIMEOUT, () -> console().contains(PROMPT));
+        process = builder.redirectOutput(TestLogs.add(file("console"))).start();
+        Await.until("Karaf prompts", () -> console().contains(PROMPT));
         await("system:start-level", "Level 100");
     }
 
@@ -72,7 +69,7 @@ final class Karaf {
         String end = "Command not found: " + mark;
         process.getOutputStream().write((line + "\n" + mark + "\n").getBytes(UTF_8));
         process.getOutputStream().flush();
-        Await.until("Karaf is done with " + line, TIMEOUT, () -> console().indexOf(end + "\n", begin) >= 0);
+        Await.until("Karaf is done with " + line, () -> console().indexOf(end + "\n", begin) >= 0);
         String all = console();
         return output(line, mark, all.substring(all.lastIndexOf('\n', begin) + 1, all.lastIndexOf(end)));
     }
@@ -91,7 +88,7 @@ final class Karaf {
 
     /** Repeats a command until its output contains the text. */
     void await(String line, String text) throws InterruptedException {
-        Await.untilAsserted(line + " prints " + text, TIMEOUT, () -> {
+        Await.untilAsserted(line + " prints " + text, () -> {
             String output = shell(line);
             assertTrue(output.contains(text), output);
         });
@@ -122,7 +119,7 @@ final class Karaf {
     /** Stops Karaf like Ctrl-D. */
     void stop() throws IOException, InterruptedException {
         process.getOutputStream().close();
-        assertTrue(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "Karaf ends");
+        Await.exit("Karaf", process);
     }
 
     void kill() throws InterruptedException {

@@ -100,9 +100,9 @@ class KarafIT {
                 new CpgPeer(cluster, 1, CorosyncCluster.buildPeer(directory), "chat", directory.resolve("real.log"));
         try {
             karaf.shell("carousel:cpg join chat");
-            real.awaitMembers(2, Karaf.TIMEOUT);
+            real.awaitMembers(2);
             karaf.shell("carousel:cpg send chat hello");
-            real.awaitCount(1, Karaf.TIMEOUT);
+            real.awaitCount(1);
         } finally {
             real.close();
         }
@@ -146,7 +146,7 @@ class KarafIT {
     void uninstallsAndReinstallsFeatures() throws Exception {
         assertEquals("", karaf.shell("feature:uninstall carousel " + FURTHER_FEATURES));
         // An idle thread of the shared executor exits only after a few seconds.
-        Await.untilAsserted("Carousel's threads have exited", Karaf.TIMEOUT, () -> {
+        Await.untilAsserted("Carousel's threads have exited", () -> {
             String threads = karaf.shell("shell:threads --list");
             assertContains("FelixStartLevel", threads);
             assertFalse(threads.contains("carousel-"), threads);
@@ -175,7 +175,7 @@ class KarafIT {
     }
 
     private static void awaitToolsAndMetrics() throws InterruptedException {
-        Await.untilAsserted("Corosync's tool and Prometheus see the cluster", Karaf.TIMEOUT, () -> {
+        Await.untilAsserted("Corosync's tool and Prometheus see the cluster", () -> {
             assertContains("Total votes:      3", karaf.program("corosync-quorumtool", "-s"));
             String request =
                     "exec 3<> /dev/tcp/127.0.0.1/9664; printf 'GET /metrics HTTP/1.0\\r\\nHost: localhost:9664\\r\\n\\r\\n' >&3; cat <&3";
@@ -184,7 +184,7 @@ class KarafIT {
     }
 
     private static void awaitLog(String text) throws InterruptedException {
-        Await.until("Karaf's log has " + text, Karaf.TIMEOUT, () -> karaf.log().contains(text));
+        Await.until("Karaf's log has " + text, () -> karaf.log().contains(text));
     }
 
     private static long countNodeStarts() throws Exception {

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,8 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** No distribution logs a warning or an error when it starts with a correct configuration. */
 class HealthyStartIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
     /** A log line of priority warning or higher, or a warning that the JVM or SLF4J prints. */
     private static final Pattern WARNING_LINE =
             Pattern.compile(" (warning|error|crit|alert|emerg) +\\[|^WARNING|^SLF4J|\\[warning\\s*]");
@@ -98,7 +95,6 @@ class HealthyStartIT {
     private static void assertQuietStart(NodeProcess node) throws InterruptedException {
         Await.until(
                 "the node is ready and all its bundles have started",
-                TIMEOUT,
                 () -> Files.exists(node.state().resolve("ready")) && node.log().contains("framework up with"));
         List<String> problems = node.log()
                 .lines()

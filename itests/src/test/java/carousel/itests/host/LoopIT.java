@@ -14,7 +14,6 @@ import carousel.itests.fixture.ShellConnection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -103,7 +102,7 @@ class LoopIT {
     void exitsDespiteBundleThatDoesNotStop() throws Exception {
         Path markerFile = directory.resolve("told");
         ProbeBundle.drop(node.deploy().resolve("probe.jar"), ProbeBundle.HANGS_ON_STOP, markerFile);
-        Await.until("the bundle is active", Duration.ofSeconds(20), () -> Files.exists(markerFile));
+        Await.until("the bundle is active", () -> Files.exists(markerFile));
         killLoop();
         assertEquals(15, node.awaitExit(), node::log);
         assertTrue(node.log().contains("bundles did not stop within"), node::log);

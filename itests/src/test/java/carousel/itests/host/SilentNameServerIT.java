@@ -76,7 +76,7 @@ class SilentNameServerIT {
             ring.node(2).shell("carousel:reload");
             Duration waited = Duration.ofNanos(System.nanoTime() - begin);
             String warning = "'nine.example' is not in /etc/hosts, and no name server responds";
-            Await.until(warning, NamespaceRing.TIMEOUT, () -> ring.log(2).contains(warning));
+            Await.until(warning, () -> ring.log(2).contains(warning));
             assertTrue(silent.output().contains("nine"), "the server was asked");
             assertTrue(waited.compareTo(TOKEN.multipliedBy(3)) > 0, () -> "answered after " + waited);
             assertEquals(before, ringId(), "no token was lost meanwhile");

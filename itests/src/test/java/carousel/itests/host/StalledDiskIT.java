@@ -98,10 +98,7 @@ class StalledDiskIT {
         strace = new ProcessBuilder("strace", "-y", "-s0", "-e", "trace=%file,%desc", "-o", trace.toString(), "-p", id)
                 .redirectError(directory.resolve("strace.log").toFile())
                 .start();
-        Await.until(
-                "strace is attached",
-                NamespaceRing.TIMEOUT,
-                () -> !Files.readString(status).contains("TracerPid:\t0\n"));
+        Await.until("strace is attached", () -> !Files.readString(status).contains("TracerPid:\t0\n"));
         return trace;
     }
 
@@ -125,7 +122,7 @@ class StalledDiskIT {
         // The member on the node comes from a bundle that was deployed after the start.
         List<GroupPeer> peers = List.of(ring.join(DAEMON, "disk", "daemon"), ring.join(NODE, "disk", "node"));
         for (GroupPeer peer : peers) {
-            peer.awaitMembers(peers.size(), NamespaceRing.TIMEOUT);
+            peer.awaitMembers(peers.size());
         }
         onNode("corosync-cpgtool");
     }
@@ -149,7 +146,6 @@ class StalledDiskIT {
         onNode("corosync-cfgtool", "-R");
         Await.until(
                 "the node uses the new settings",
-                NamespaceRing.TIMEOUT,
                 () -> count("tx_crypt_packets") > 0
                         && count("rx_compressed_packets") + count("tx_compressed_packets") > 0);
     }
@@ -162,14 +158,11 @@ class StalledDiskIT {
         assertEquals(
                 0, ProgramRun.of(directory, List.of("mkfifo", file.toString())).status());
         ring.cluster().run("reload", Integer.toString(DAEMON));
-        Await.until(
-                "the node answers in the middle of the reload",
-                NamespaceRing.TIMEOUT,
-                () -> key("config.reload_in_progress") == 1);
+        Await.until("the node answers in the middle of the reload", () -> key("config.reload_in_progress") == 1);
         Path fifo = Files.createLink(file.resolveSibling("fifo"), file);
         Files.move(Files.writeString(file.resolveSibling("next"), text), file, StandardCopyOption.ATOMIC_MOVE);
         Files.writeString(fifo, text);
-        Await.until("the reload is applied", NamespaceRing.TIMEOUT, () -> key("totem.max_messages") == 11);
+        Await.until("the reload is applied", () -> key("totem.max_messages") == 11);
     }
 
     private long count(String counter) throws IOException, InterruptedException {

@@ -7,14 +7,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.CorosyncCluster;
+import carousel.itests.fixture.TestLogs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class StateIT {
     private static final Path PROGRAM = Path.of(System.getProperty("standard.dir"), "bin/carousel-node");
-    private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
     @TempDir
     Path directory;
@@ -82,7 +80,7 @@ class StateIT {
         command.addAll(List.of("-c", directory.resolve("corosync.conf").toString()));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        process = builder.redirectOutput(console.toFile()).start();
+        process = builder.redirectOutput(TestLogs.add(console)).start();
     }
 
     private static String full(Path directory) {
@@ -99,7 +97,7 @@ class StateIT {
     }
 
     private void awaitConsole(String text) throws InterruptedException {
-        Await.until("the node logs: " + text, TIMEOUT, () -> {
+        Await.until("the node logs: " + text, () -> {
             if (!console().contains(text)) {
                 throw new IllegalStateException(console());
             }
@@ -108,7 +106,7 @@ class StateIT {
     }
 
     private void assertExits(int status, String errorMessage) throws InterruptedException {
-        assertTrue(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS), this::console);
+        Await.exit("the node", process);
         assertEquals(status, process.exitValue(), this::console);
         assertTrue(console().contains(errorMessage), this::console);
         assertTrue(console().contains("Corosync Cluster Engine exiting with status " + status), this::console);
@@ -134,7 +132,7 @@ class StateIT {
         for (int ring = 0; ring < 2; ring++) {
             int formed = formedRings();
             pauseLongerThanTokenTimeout();
-            Await.until("a ring forms", TIMEOUT, () -> formedRings() > formed);
+            Await.until("a ring forms", () -> formedRings() > formed);
         }
         assertTrue(process.isAlive(), this::console);
         assertFalse(console().contains("Couldn't"), this::console);
@@ -142,11 +140,7 @@ class StateIT {
 
     private void pauseLongerThanTokenTimeout() throws IOException, InterruptedException {
         signal("STOP");
-        long heldNanos = System.nanoTime();
-        Await.until(
-                "the node was held for longer than its token time",
-                TIMEOUT,
-                () -> System.nanoTime() - heldNanos > Duration.ofSeconds(3).toNanos());
+        Thread.sleep(3000);
         signal("CONT");
     }
 
@@ -158,7 +152,7 @@ class StateIT {
         int formed = formedRings();
         int logged = console().length();
         pauseLongerThanTokenTimeout();
-        Await.until("a ring forms", TIMEOUT, () -> formedRings() > formed);
+        Await.until("a ring forms", () -> formedRings() > formed);
         // A busy machine may also have paused the node briefly.
         List<String> told = console()
                 .substring(logged)
@@ -204,24 +198,17 @@ class StateIT {
                     print(s.recv(4096).decode())
                 """, directory.resolve("notify").toString())
                 .redirectErrorStream(true)
-                .redirectOutput(received.toFile())
+                .redirectOutput(TestLogs.add(received))
                 .start();
         try {
-            Await.until(
-                    "a process listens",
-                    TIMEOUT,
-                    () -> Files.readString(received).startsWith("listening"));
+            Await.until("a process listens", () -> Files.readString(received).startsWith("listening"));
             start("true", "NOTIFY_SOCKET=" + directory.resolve("notify"));
-            Await.until(
-                    "the node is ready",
-                    TIMEOUT,
-                    () -> Files.readAllLines(received).contains("READY=1"));
+            Await.until("the node is ready", () -> Files.readAllLines(received).contains("READY=1"));
             assertTrue(console().contains("ready to provide service"), this::console);
             process.destroy();
-            assertTrue(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS), this::console);
+            Await.exit("the node", process);
             Await.until(
                     "the node reports that it stops",
-                    TIMEOUT,
                     () -> Files.readAllLines(received).contains("STOPPING=1"));
             List<String> lines = Files.readAllLines(received);
             assertEquals("STOPPING=1", lines.get(lines.size() - 1), lines::toString);

@@ -24,8 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the watchdog on a running node. The device is a regular file, so the test cannot reset the machine. */
 @Timeout(180)
 class WatchdogIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
     @TempDir
     Path directory;
 
@@ -58,7 +56,6 @@ class WatchdogIT {
     private void awaitMissedKeepalives(int count) throws InterruptedException {
         Await.until(
                 "the node has not tickled its watchdog " + count + " times",
-                TIMEOUT,
                 () -> node.log()
                                 .lines()
                                 .filter(line -> line.endsWith("NOT tickling the watchdog!"))
@@ -68,7 +65,7 @@ class WatchdogIT {
 
     @Test
     void sendsKeepalivesUntilResourceFailsAndDisarmsOnStop() throws Exception {
-        Await.until("the device is tickled", TIMEOUT, () -> Files.size(device) >= 3);
+        Await.until("the device is tickled", () -> Files.size(device) >= 3);
         node.shell("carousel:cmapctl -s resources.system.memory_used.max str 0"); // every machine uses more
         awaitMissedKeepalives(1);
         int keepalives = (int) Files.size(device);
@@ -79,7 +76,6 @@ class WatchdogIT {
         }
         Await.until(
                 "the watchdog service is loaded again",
-                TIMEOUT,
                 () -> node.log().split("engine loaded: corosync watchdog service", -1).length > 2);
         assertEquals(0, node.stop(), () -> node.log());
         byte[] written = new byte[keepalives + 1];
@@ -101,7 +97,7 @@ class WatchdogIT {
     }
 
     private ProcessHandle awaitKeeper() throws InterruptedException {
-        Await.until("a keeper has the device", TIMEOUT, () -> keepers().count() == 1);
+        Await.until("a keeper has the device", () -> keepers().count() == 1);
         return keepers().findAny().orElseThrow();
     }
 
@@ -109,7 +105,7 @@ class WatchdogIT {
     void replacesAKilledKeeperAndLeavesNoneAfterACleanStop() throws Exception {
         ProcessHandle first = awaitKeeper();
         first.destroyForcibly();
-        Await.until("the node has reaped the keeper", TIMEOUT, () -> !first.isAlive());
+        Await.until("the node has reaped the keeper", () -> !first.isAlive());
         awaitKeeper();
         assertEquals(0, node.stop(), () -> node.log());
         assertEquals(List.of(), keepers().toList());
@@ -121,15 +117,15 @@ class WatchdogIT {
         long killNanos = System.nanoTime();
         keeper.parent().orElseThrow().destroyForcibly();
         keeper.destroy();
-        Await.until("the keeper has exited", TIMEOUT, () -> keepers().findAny().isEmpty());
+        Await.until("the keeper has exited", () -> keepers().findAny().isEmpty());
         assertTrue(System.nanoTime() - killNanos >= Duration.ofSeconds(4).toNanos());
         assertFalse(Files.readString(device).contains("V"));
     }
 
     @Test
     void killedNodeLeavesTheDeviceArmedAndItsSuccessorWaitsForTheReset() throws Exception {
-        node.awaitMembers(TIMEOUT, 1);
-        Await.until("the device is tickled", TIMEOUT, () -> Files.size(device) >= 1);
+        node.awaitMembers(1);
+        Await.until("the device is tickled", () -> Files.size(device) >= 1);
         try {
             node.shell("carousel:kill 1");
         } catch (IOException e) {
@@ -142,7 +138,7 @@ class WatchdogIT {
         int firstLogLength = node.log().length();
         Files.write(device, new byte[0]);
         node.restart();
-        Await.until("the device is tickled again", TIMEOUT, () -> Files.size(device) >= 1);
+        Await.until("the device is tickled again", () -> Files.size(device) >= 1);
         assertEquals(0, node.stop(), () -> node.log());
         String log = node.log().substring(firstLogLength);
         assertTrue(log.matches("(?s).*left the watchdog armed.*has not reset this machine.*being tickled.*"), log);

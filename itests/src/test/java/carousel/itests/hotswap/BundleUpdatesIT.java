@@ -140,7 +140,7 @@ class BundleUpdatesIT {
         lines.add("bundle:refresh");
         for (String line : lines) {
             execute(line);
-            node.await(
+            Await.until(
                     "the shell is back after " + line,
                     () -> !node.shell("bundle:list carousel.loop").isEmpty());
         }
@@ -180,7 +180,7 @@ class BundleUpdatesIT {
                 "-c",
                 configuration.toString());
         Files.writeString(node.home().resolve("etc/carousel.notify.cfg"), "command = /bin/true\n");
-        node.await("all bundles have started", () -> node.log().contains("framework up"));
+        Await.until("all bundles have started", () -> node.log().contains("framework up"));
         installed = node.shell("bundle:list");
     }
 
@@ -197,14 +197,14 @@ class BundleUpdatesIT {
     /** Runs a command, and waits until the node is back. */
     private void change(String line) throws InterruptedException {
         execute(line);
-        node.await("the node is back after " + line, () -> {
+        Await.until("the node is back after " + line, () -> {
             String ring = node.shell("carousel:ring");
             return RingOutput.members(ring).equals(List.of(1)) && RingOutput.isSynchronised(ring);
         });
     }
 
     private void use() throws InterruptedException {
-        node.await("the node's services respond", () -> {
+        Await.until("the node's services respond", () -> {
             node.shell("providers; cfgtool -R; cpgtool; quorumtool -s; sam");
             URI.create("http://127.0.0.1:9666/metrics").toURL().openStream().close();
             URI.create("http://127.0.0.1:9665/").toURL().openStream().close();

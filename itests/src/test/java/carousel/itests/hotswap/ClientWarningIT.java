@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.BackgroundRun;
 import carousel.itests.fixture.Clients;
-import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ShellConnection;
 import carousel.itests.fixture.SingleNodeCluster;
@@ -53,8 +52,8 @@ class ClientWarningIT {
 
     @BeforeEach
     void connectClient() throws Exception {
-        node.awaitMembers(NamespaceRing.TIMEOUT, 1);
-        Await.until("the node serves cmap", NamespaceRing.TIMEOUT, () -> {
+        node.awaitMembers(1);
+        Await.until("the node serves cmap", () -> {
             try (BackgroundRun query = new BackgroundRun(directory, List.of("corosync-cmapctl", "totem.version"))) {
                 return query.end().status() == 0;
             }
@@ -69,7 +68,7 @@ class ClientWarningIT {
     @AfterEach
     void stopClient() throws InterruptedException {
         client.close();
-        Await.until("the node has closed the connection", NamespaceRing.TIMEOUT, () -> !isConnected());
+        Await.until("the node has closed the connection", () -> !isConnected());
     }
 
     private boolean isConnected() throws IOException {
@@ -92,7 +91,7 @@ class ClientWarningIT {
         try (ShellConnection shell = new ShellConnection(node.state())) {
             assertEquals(new ShellConnection.Result(0, "", disconnects ? warning + "\n" : ""), shell.execute(command));
         }
-        node.awaitMembers(NamespaceRing.TIMEOUT, 1);
+        node.awaitMembers(1);
         assertEquals(!disconnects, isConnected());
     }
 
@@ -109,13 +108,10 @@ class ClientWarningIT {
 
             int printed = terminal.output().length();
             terminal.writeLine("bundle:restart carousel.ipc");
-            Await.until(
-                    "the shell asks again",
-                    NamespaceRing.TIMEOUT,
-                    () -> terminal.output().indexOf("Continue?", printed) >= 0);
+            Await.until("the shell asks again", () -> terminal.output().indexOf("Continue?", printed) >= 0);
             assertTrue(isConnected());
             terminal.writeLine("y");
-            Await.until("the client is disconnected", NamespaceRing.TIMEOUT, () -> !isConnected());
+            Await.until("the client is disconnected", () -> !isConnected());
             assertEquals(0, terminal.end("exit").status());
         }
     }

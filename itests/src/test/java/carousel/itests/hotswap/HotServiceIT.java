@@ -52,7 +52,7 @@ class HotServiceIT {
 
     private void awaitMap(String text, int... ids) throws InterruptedException {
         for (int id : ids) {
-            Await.until("node " + id + " has the map " + text, NamespaceRing.TIMEOUT, () -> {
+            Await.until("node " + id + " has the map " + text, () -> {
                 String map = ring.node(id).shell("carousel:map");
                 if (!map.equals(text)) {
                     throw new IllegalStateException(map);
@@ -85,7 +85,6 @@ class HotServiceIT {
         Files.delete(ring.node(1).deploy().resolve(MAP.getFileName()));
         Await.until(
                 "the service has left node 1",
-                NamespaceRing.TIMEOUT,
                 () -> !ring.node(1).shell("carousel:services").contains("a replicated map"));
         ring.awaitRing(1, 2, 3);
         put(2, "colour", "green");

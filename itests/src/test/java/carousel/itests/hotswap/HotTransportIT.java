@@ -69,7 +69,7 @@ class HotTransportIT {
 
     /** Waits until a node has exactly one connected link per transport to each of the other nodes. */
     private void awaitLinks(int node, String... transports) throws InterruptedException {
-        Await.until("links of node " + node + " by " + List.of(transports), NamespaceRing.TIMEOUT, () -> {
+        Await.until("links of node " + node + " by " + List.of(transports), () -> {
             String text = ring.node(node).shell("carousel:links");
             List<List<String>> links = text.lines()
                     .map(line -> List.of(line.strip().split("\\s+")))
@@ -135,7 +135,6 @@ class HotTransportIT {
             Files.delete(ring.node(2).deploy().resolve(TCP.getFileName()));
             Await.until(
                     "the links of node 2 over tcp wait for a bundle",
-                    NamespaceRing.TIMEOUT,
                     () -> ring.node(2)
                                     .shell("carousel:links")
                                     .lines()
@@ -183,9 +182,6 @@ class HotTransportIT {
         }
         ring.kill(3);
         ring.awaitRing(1, 2);
-        Await.until(
-                "node 1 logs the removal",
-                NamespaceRing.TIMEOUT,
-                () -> ring.log(1).contains("Node 3 was removed from the ring"));
+        Await.until("node 1 logs the removal", () -> ring.log(1).contains("Node 3 was removed from the ring"));
     }
 }

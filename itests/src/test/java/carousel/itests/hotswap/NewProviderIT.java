@@ -99,7 +99,7 @@ class NewProviderIT {
 
         String bundle = "example." + kind + "." + name;
         Deployment.drop(node, workspace.resolve("target/" + bundle + "-0.1.0-SNAPSHOT.jar"));
-        Await.until("the node has the bundle " + bundle, NamespaceRing.TIMEOUT, () -> {
+        Await.until("the node has the bundle " + bundle, () -> {
             String text = node.shell("carousel:providers");
             if (text.lines().noneMatch(line -> line.matches(kind + " +" + offered + " .*" + bundle + " .*"))) {
                 throw new IllegalStateException(text);
@@ -107,7 +107,7 @@ class NewProviderIT {
             return true;
         });
         if (kind.equals("service")) {
-            Await.until("the service counts", NamespaceRing.TIMEOUT, () -> {
+            Await.until("the service counts", () -> {
                 node.shell("counter:add 5");
                 return Long.parseLong(node.shell("counter:total")) >= 5;
             });
@@ -117,7 +117,7 @@ class NewProviderIT {
                     ? "encryption is off"
                     : kind.equals("transport") ? "no link" : "knet_compression_model";
             // The bundle is listed before its component has registered the provider.
-            Await.untilAsserted("the node says why the provider is unused", NamespaceRing.TIMEOUT, () -> {
+            Await.untilAsserted("the node says why the provider is unused", () -> {
                 String text = node.shell("carousel:providers");
                 assertTrue(text.contains(kind + " " + offered + " of " + bundle + ": " + reason), text);
             });
@@ -145,13 +145,13 @@ class NewProviderIT {
 
             reload.underLoad(2, 2, () -> first.shell("bundle:update example.transport.own"));
             String swap = "transport: Using own from the bundle example.transport.own 0.1.0.SNAPSHOT";
-            Await.untilAsserted("the log names the bundle again", NamespaceRing.TIMEOUT, () -> {
+            Await.untilAsserted("the log names the bundle again", () -> {
                 String log = reload.ring().logFile(1);
                 assertEquals(2, log.lines().filter(line -> line.contains(swap)).count(), log);
             });
 
             first.shell("bundle:stop example.transport.own");
-            Await.untilAsserted("doctor names the cause", NamespaceRing.TIMEOUT, () -> {
+            Await.untilAsserted("doctor names the cause", () -> {
                 String text = Doctor.text(first);
                 assertTrue(text.contains("No bundle provides the transport own"), text);
                 assertTrue(text.contains("Restore the missing provider") && !text.contains("firewall"), text);
@@ -180,7 +180,7 @@ class NewProviderIT {
     }
 
     private static void awaitOutput(NodeProcess member, String command, String pattern) throws InterruptedException {
-        Await.untilAsserted(command + " prints " + pattern, NamespaceRing.TIMEOUT, () -> {
+        Await.untilAsserted(command + " prints " + pattern, () -> {
             String text = member.shell(command);
             assertTrue(Pattern.compile(pattern).matcher(text).find(), text);
         });
@@ -195,7 +195,7 @@ class NewProviderIT {
         Run built = run(workspace, "mvn", "-o", "-q", "-B", "package");
         assertEquals(0, built.status(), built.output());
         Deployment.drop(node, workspace.resolve("target/example.application.chat-0.1.0-SNAPSHOT.jar"));
-        Await.until("the node receives its own message", NamespaceRing.TIMEOUT, () -> {
+        Await.until("the node receives its own message", () -> {
             node.shell("chat:send hello");
             return node.shell("chat:received").contains("1: hello");
         });

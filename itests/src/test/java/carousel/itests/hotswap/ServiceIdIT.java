@@ -9,7 +9,6 @@ import carousel.itests.fixture.ProgramRun;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Custom services can use the ids that built-in services once had, and a configured conflict is reported. */
 class ServiceIdIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(40);
     private static final Path FULL = Path.of(System.getProperty("full.dir"));
     private static final List<Integer> IDS = List.of(8, 33, 34);
     private static final String CONFIGURATION = """
@@ -120,7 +118,7 @@ class ServiceIdIT {
                 "one");
         try {
             List<String> names = List.of("own8", "own33", "own34", "satellite", "maglev", "nozzle");
-            Await.untilAsserted("all services are attached", TIMEOUT, () -> {
+            Await.untilAsserted("all services are attached", () -> {
                 String services = node.shell("services");
                 for (String name : names) {
                     assertTrue(
@@ -128,7 +126,7 @@ class ServiceIdIT {
                             services);
                 }
             });
-            node.awaitMembers(TIMEOUT, 1);
+            node.awaitMembers(1);
             assertEquals(List.of(), conflicts(node.log().lines()));
             assertEquals(List.of(), conflictsOfCheck(configuration, deploy));
 
@@ -137,7 +135,6 @@ class ServiceIdIT {
             node.shell("cfgtool -R");
             Await.untilAsserted(
                     "the log names the conflict",
-                    TIMEOUT,
                     () -> assertNamesMaglevOnly(conflicts(node.log().lines())));
         } finally {
             node.close();

@@ -19,11 +19,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.inject.Inject;
 import org.junit.After;
@@ -47,7 +45,6 @@ import org.osgi.util.tracker.ServiceTracker;
 @RunWith(PaxExam.class)
 @ExamReactorStrategy(PerClass.class)
 public class SwapIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String GROUP = "swap";
     private static final String CONFIGURATION = """
             totem {
@@ -109,7 +106,7 @@ public class SwapIT {
                 "node2");
         LoadBundle.deploy(peer);
         awaitMembers(1, 2);
-        peer.awaitMembers(TIMEOUT, 1, 2);
+        peer.awaitMembers(1, 2);
         peer.shell("load:join " + GROUP + " " + directory.resolve("log"));
     }
 
@@ -128,7 +125,7 @@ public class SwapIT {
         ServiceTracker<T, T> tracker = new ServiceTracker<>(context, type, null);
         tracker.open();
         try {
-            T service = tracker.waitForService(TIMEOUT.toMillis());
+            T service = tracker.waitForService(Await.TIMEOUT.toMillis());
             assertTrue("no service " + type.getName(), service != null);
             return service;
         } finally {
@@ -137,13 +134,12 @@ public class SwapIT {
     }
 
     private NodeStatus status() throws Exception {
-        return service(Node.class).status().get(5, TimeUnit.SECONDS);
+        return Await.result("the node reports its status", service(Node.class).status());
     }
 
     private void awaitMembers(Integer... members) throws InterruptedException {
         Await.until(
                 "this node sees the members " + Arrays.toString(members),
-                TIMEOUT,
                 () -> status().synchronised() && status().ring().members().equals(List.of(members)));
     }
 
@@ -173,7 +169,7 @@ public class SwapIT {
     @Test
     public void compressionProviderIsStoppedAndStartedWhileMessagesFlow() throws Exception {
         CpgSession session = service(Cpg.class).join(GROUP, (sender, message) -> {});
-        session.joined().get(10, TimeUnit.SECONDS);
+        Await.result("the session has joined", session.joined());
         RingId ring = status().ring().ring();
         AtomicBoolean stopSending = new AtomicBoolean();
         CompletableFuture<Long> sender = sendUntil(stopSending, session);
@@ -189,8 +185,8 @@ public class SwapIT {
         } finally {
             stopSending.set(true);
         }
-        long sent = sender.get(20, TimeUnit.SECONDS);
-        Await.until("the other node receives all " + sent, TIMEOUT, () -> peerCount() == sent);
+        long sent = Await.result("the sender has finished", sender);
+        Await.until("the other node receives all " + sent, () -> peerCount() == sent);
         assertEquals("no new ring", ring, status().ring().ring());
         session.close();
     }
@@ -199,7 +195,7 @@ public class SwapIT {
     @Test
     public void cryptoProviderIsReplacedWhileMessagesFlow() throws Exception {
         CpgSession session = service(Cpg.class).join(GROUP, (sender, message) -> {});
-        session.joined().get(10, TimeUnit.SECONDS);
+        Await.result("the session has joined", session.joined());
         RingId ring = status().ring().ring();
         AtomicBoolean stopSending = new AtomicBoolean();
         CompletableFuture<Long> sender = sendUntil(stopSending, session);
@@ -218,8 +214,8 @@ public class SwapIT {
         } finally {
             stopSending.set(true);
         }
-        long sent = sender.get(20, TimeUnit.SECONDS);
-        Await.until("the other node receives all " + sent, TIMEOUT, () -> peerCount() == sent);
+        long sent = Await.result("the sender has finished", sender);
+        Await.until("the other node receives all " + sent, () -> peerCount() == sent);
         assertEquals("no new ring", ring, status().ring().ring());
         session.close();
     }
@@ -230,32 +226,31 @@ public class SwapIT {
         long arrived = peerCount();
         Await.until(
                 more + " more packets are encrypted and messages arrive",
-                TIMEOUT,
                 () -> status().knet().txCryptPackets() >= encrypted + more && peerCount() >= arrived + more);
     }
 
     private void awaitCompressed(int more) throws Exception {
         long now = status().knet().txCompressedPackets();
-        Await.until("messages are compressed", TIMEOUT, () -> status().knet().txCompressedPackets() > now + more);
+        Await.until("messages are compressed", () -> status().knet().txCompressedPackets() > now + more);
     }
 
     private void awaitUncompressed(int more) throws Exception {
         long now = status().knet().txUncompressedPackets();
-        Await.until("messages go uncompressed", TIMEOUT, () -> status().knet().txUncompressedPackets() > now + more);
+        Await.until("messages go uncompressed", () -> status().knet().txUncompressedPackets() > now + more);
     }
 
     @Test
     public void transportIsStoppedAndStartedAndTheNodeRecovers() throws Exception {
         CpgSession session = service(Cpg.class).join(GROUP, (sender, message) -> {});
-        session.joined().get(10, TimeUnit.SECONDS);
+        Await.result("the session has joined", session.joined());
         restart(bundle("carousel.transport.udp"));
         awaitMembers(1, 2);
-        peer.awaitMembers(TIMEOUT, 1, 2);
+        peer.awaitMembers(1, 2);
         long before = peerCount();
         for (int i = 0; i < 50; i++) {
-            session.multicast(ByteBuffer.allocate(3000)).get(10, TimeUnit.SECONDS);
+            Await.result("the message is sent", session.multicast(ByteBuffer.allocate(3000)));
         }
-        Await.until("the other node receives messages again", TIMEOUT, () -> peerCount() == before + 50);
+        Await.until("the other node receives messages again", () -> peerCount() == before + 50);
         session.close();
     }
 
@@ -268,16 +263,16 @@ public class SwapIT {
     @Test
     public void sessionSurvivesTotemRestart() throws Exception {
         CpgSession session = service(Cpg.class).join(GROUP, (sender, message) -> {});
-        session.joined().get(10, TimeUnit.SECONDS);
+        Await.result("the session has joined", session.joined());
         long before = peerCount();
         bundle("carousel.totem").stop();
         assertTrue("the node is down", context.getServiceReference(Node.class) == null);
         CompletableFuture<Void> waiting = session.multicast(ByteBuffer.allocate(10));
         bundle("carousel.totem").start();
         awaitMembers(1, 2);
-        waiting.get(20, TimeUnit.SECONDS); // Sent in the one-node ring that every node forms first.
-        session.multicast(ByteBuffer.allocate(10)).get(20, TimeUnit.SECONDS);
-        Await.until("the other node receives the message", TIMEOUT, () -> peerCount() == before + 1);
+        Await.result("the message is sent", waiting); // Sent in the one-node ring that every node forms first.
+        Await.result("the message is sent", session.multicast(ByteBuffer.allocate(10)));
+        Await.until("the other node receives the message", () -> peerCount() == before + 1);
         session.close();
     }
 
@@ -287,7 +282,7 @@ public class SwapIT {
         Path directory = Files.createTempDirectory("carousel-jars");
         BundleSteps bundles = new BundleSteps(context);
         CpgSession session = service(Cpg.class).join(GROUP, (sender, message) -> {});
-        session.joined().get(10, TimeUnit.SECONDS);
+        Await.result("the session has joined", session.joined());
         AtomicBoolean stopSending = new AtomicBoolean();
         CompletableFuture<Long> sender = sendUntil(stopSending, session);
         try {
@@ -311,14 +306,14 @@ public class SwapIT {
         } finally {
             stopSending.set(true);
         }
-        long sent = sender.get(20, TimeUnit.SECONDS);
-        Await.until("the other node receives all " + sent, TIMEOUT, () -> peerCount() == sent);
+        long sent = Await.result("the sender has finished", sender);
+        Await.until("the other node receives all " + sent, () -> peerCount() == sent);
         session.close();
     }
 
     private void awaitArrivals(String when) throws Exception {
         long arrived = peerCount();
-        Await.until(when + ", and messages arrive", TIMEOUT, () -> peerCount() >= arrived + 20);
+        Await.until(when + ", and messages arrive", () -> peerCount() >= arrived + 20);
     }
 
     @Test
@@ -332,7 +327,7 @@ public class SwapIT {
             }
             EndListener listener = new EndListener();
             CpgSession session = service(Cpg.class).join(GROUP, listener);
-            session.joined().get(10, TimeUnit.SECONDS);
+            Await.result("the session has joined", session.joined());
             RingId ring = status().ring().ring();
             bundles.take(SwapPart.CPG.removalSteps(change, jars));
             if (change == SwapPart.Change.STOP_AND_START) {
@@ -341,14 +336,14 @@ public class SwapIT {
             bundles.take(SwapPart.CPG.restoreSteps(change, jars, directory));
             assertTrue(
                     "the listener gets a reason",
-                    !listener.reason.get(10, TimeUnit.SECONDS).isEmpty());
+                    !Await.result("the session has ended", listener.reason).isEmpty());
             assertTrue("refused", session.multicast(ByteBuffer.allocate(10)).isCompletedExceptionally());
             awaitMembers(1, 2);
             CpgSession next = service(Cpg.class).join(GROUP, (sender, message) -> {});
-            next.joined().get(10, TimeUnit.SECONDS);
+            Await.result("the session has joined", next.joined());
             long before = peerCount();
-            next.multicast(ByteBuffer.allocate(10)).get(10, TimeUnit.SECONDS);
-            Await.until("the other node receives the message", TIMEOUT, () -> peerCount() == before + 1);
+            Await.result("the message is sent", next.multicast(ByteBuffer.allocate(10)));
+            Await.until("the other node receives the message", () -> peerCount() == before + 1);
             next.close();
             bundles.take(SwapPart.CPG.restore(change, jars, directory));
             awaitMembers(1, 2);

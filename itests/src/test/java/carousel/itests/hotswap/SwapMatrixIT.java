@@ -113,10 +113,7 @@ class SwapMatrixIT {
         for (int i = 0; i < count; i++) {
             GroupPeer peer = peers.get(i);
             long before = peer.count();
-            Await.until(
-                    "messages keep arriving at node " + (i + 1),
-                    NamespaceRing.TIMEOUT,
-                    () -> peer.count() >= before + MIN_MESSAGES);
+            Await.until("messages keep arriving at node " + (i + 1), () -> peer.count() >= before + MIN_MESSAGES);
         }
     }
 
@@ -148,7 +145,7 @@ class SwapMatrixIT {
             sent[i] = traffic.get(i).stop();
         }
         List<Integer> stayed = List.of(DAEMON, OTHER);
-        Await.until("all messages of the remaining nodes are delivered", NamespaceRing.TIMEOUT, () -> {
+        Await.until("all messages of the remaining nodes are delivered", () -> {
             for (int member : stayed) {
                 for (int sender : stayed) {
                     if (of(List.of(sender), peer(member)).size() != sent[sender - 1]) {
@@ -261,7 +258,7 @@ class SwapMatrixIT {
         send(2);
         GroupPeer before = ring.join(NODE, group, group + NODE);
         awaitMembers(3);
-        before.awaitMembers(3, NamespaceRing.TIMEOUT);
+        before.awaitMembers(3);
         bundles.take(part.removalSteps(change, jars));
         if (change != Change.UPDATE && change != Change.REPLACE_BY_ANOTHER) {
             awaitMembers(2);
@@ -272,7 +269,7 @@ class SwapMatrixIT {
         awaitMembers(2); // The node's sessions have ended and do not rejoin by themselves.
         GroupPeer after = ring.join(NODE, group, group + NODE + "-again");
         awaitMembers(3);
-        after.awaitMembers(3, NamespaceRing.TIMEOUT);
+        after.awaitMembers(3);
         assertTrafficContinues(2);
         bundles.take(part.restore(change, jars, deploy));
         ring.awaitRing(DAEMON, OTHER, NODE);
@@ -282,7 +279,7 @@ class SwapMatrixIT {
 
     private void awaitMembers(int count) throws InterruptedException {
         for (GroupPeer peer : peers) {
-            peer.awaitMembers(count, NamespaceRing.TIMEOUT);
+            peer.awaitMembers(count);
         }
     }
 
@@ -298,15 +295,14 @@ class SwapMatrixIT {
             long changes = changes();
             bundles.take(List.of("update " + bundle + " " + next));
             ring.awaitRing(DAEMON, OTHER, NODE);
-            peer(DAEMON).awaitMembers(3, NamespaceRing.TIMEOUT);
-            peer(NODE).awaitMembers(3, NamespaceRing.TIMEOUT);
-            Await.until("the application sees the ring changes", NamespaceRing.TIMEOUT, () -> changes() > changes);
+            peer(DAEMON).awaitMembers(3);
+            peer(NODE).awaitMembers(3);
+            Await.until("the application sees the ring changes", () -> changes() > changes);
             assertTrue(peer(DAEMON).members().contains(process), "the session is the same");
             long before = of(List.of(NODE), peer(DAEMON)).size();
             peer(NODE).send(10, before + 1, "3000");
             Await.until(
                     "the daemon receives the session's messages",
-                    NamespaceRing.TIMEOUT,
                     () -> of(List.of(NODE), peer(DAEMON)).size() == before + 10);
             assertTrafficContinues(3);
         }
@@ -345,7 +341,7 @@ class SwapMatrixIT {
             sent += sender.stop();
         }
         for (GroupPeer peer : members) {
-            peer.awaitCount(sent, NamespaceRing.TIMEOUT);
+            peer.awaitCount(sent);
             peer.messages().assertSameAs(members.get(0).messages());
         }
     }

@@ -148,7 +148,7 @@ class SwapSoakIT {
             peers.add(ring.join(node, "soak", "soak" + node));
         }
         for (GroupPeer peer : peers) {
-            peer.awaitMembers(NODES.length, NamespaceRing.TIMEOUT);
+            peer.awaitMembers(NODES.length);
         }
         for (GroupPeer peer : peers) {
             traffic.add(peer.traffic(SEED + 1_000_000L * traffic.size()));
@@ -174,7 +174,7 @@ class SwapSoakIT {
         assertTrue(sent >= 10L * SWAPS, "only " + sent + " messages were sent during " + SWAPS + " swaps");
         try {
             for (GroupPeer peer : peers) {
-                peer.awaitCount(sent, NamespaceRing.TIMEOUT);
+                peer.awaitCount(sent);
                 peer.messages().assertSameAs(peers.get(0).messages());
             }
         } catch (AssertionError e) {
@@ -216,7 +216,7 @@ class SwapSoakIT {
 
     /** Waits for the idle nodes to release in-flight buffers and collected objects, which are not leaks. */
     private static void awaitNothingLeft(Map<Integer, ResourceUsage> before) throws InterruptedException {
-        Await.until("nodes hold what they held before", NamespaceRing.TIMEOUT, () -> {
+        Await.until("nodes hold what they held before", () -> {
             Map<Integer, ResourceUsage> now = ResourceUsage.now();
             if (now.entrySet().stream().allMatch(held -> held.getValue().hasNotGrown(before.get(held.getKey())))) {
                 return true;

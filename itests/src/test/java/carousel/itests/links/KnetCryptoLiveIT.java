@@ -150,10 +150,7 @@ class KnetCryptoLiveIT extends KnetPairFixture {
     }
 
     private static void checkNotReceived(KnetPair pair, DropReason reason) throws InterruptedException {
-        Await.until(
-                "packets are refused",
-                KnetPair.TIMEOUT,
-                () -> pair.ours.statistics().dropped(reason) >= 5);
+        Await.until("packets are refused", () -> pair.ours.statistics().dropped(reason) >= 5);
         assertFalse(pair.ours.status(KnetPair.LIBKNET, 0).connected());
         assertFalse(pair.libknet.status(KnetPair.OURS, 0).is("connected"));
         assertEquals(
@@ -184,7 +181,7 @@ class KnetCryptoLiveIT extends KnetPairFixture {
                 libknet.get("rx_pmtu_bytes") * ours.pathMtu().rxPackets());
         assertTrue(ours.pathMtu().txPackets() > 0 && libknet.get("tx_pmtu_packets") > 0);
         // compare both sides while no packet is in flight
-        Await.until("pings and pongs agree", KnetPair.TIMEOUT, () -> {
+        Await.until("pings and pongs agree", () -> {
             LinkStatistics here = pair.ours.status(KnetPair.LIBKNET, 0).statistics();
             Values libknetStatus = pair.libknet.status(KnetPair.OURS, 0);
             return here.ping().txPackets() == libknetStatus.get("rx_ping_packets")
@@ -200,7 +197,6 @@ class KnetCryptoLiveIT extends KnetPairFixture {
                 pair.libknet.statistics().get("tx_crypt_byte_overhead"));
         Await.until(
                 "sealed packets agree",
-                KnetPair.TIMEOUT,
                 () -> pair.ours.statistics().rxCryptPackets()
                         == pair.libknet.statistics().get("tx_crypt_packets"));
     }

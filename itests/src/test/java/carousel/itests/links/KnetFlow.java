@@ -77,7 +77,7 @@ final class KnetFlow {
 
     /** A busy receiver reads one link far ahead of another, so only the timeout shows that a message is lost. */
     private void checkComplete(long from, long to, boolean inOrder) throws InterruptedException {
-        Await.untilAsserted(name + " messages " + from + " to " + to + " have arrived", KnetPair.TIMEOUT, () -> {
+        Await.untilAsserted(name + " messages " + from + " to " + to + " have arrived", () -> {
             takeMore();
             assertEquals(List.of(), missing(from, to), "lost");
         });

@@ -8,7 +8,6 @@ import carousel.itests.fixture.ProgramRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(120)
 class KnetIntroductionIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Path EXAMPLE = Path.of("../bundles/config/src/test/resources/knet-introduction.conf");
     private static final Path DISTRIBUTION = Path.of(System.getProperty("standard.dir"));
 
@@ -61,17 +59,16 @@ class KnetIntroductionIT {
     void exampleConfigurationIsValidAndRuns() throws Exception {
         NodeProcess one = start("mynode1");
         try {
-            one.awaitMembers(TIMEOUT, 1);
-            Await.until(
-                    "the node is ready", TIMEOUT, () -> Files.exists(one.state().resolve("ready")));
+            one.awaitMembers(1);
+            Await.until("the node is ready", () -> Files.exists(one.state().resolve("ready")));
             NodeProcess two = start("mynode2");
             try {
-                one.awaitMembers(TIMEOUT, 1, 2);
-                two.awaitMembers(TIMEOUT, 1, 2);
+                one.awaitMembers(1, 2);
+                two.awaitMembers(1, 2);
                 awaitLinks(one, "mynode2");
                 awaitLinks(two, "mynode1");
                 assertEquals(0, two.stop(), two::log);
-                one.awaitMembers(TIMEOUT, 1);
+                one.awaitMembers(1);
                 assertEquals(0, one.stop(), one::log);
             } finally {
                 two.close();
@@ -85,7 +82,7 @@ class KnetIntroductionIT {
     private static void awaitLinks(NodeProcess node, String peer) throws InterruptedException {
         List<String> wanted =
                 List.of("0 udp 5405 connected no 1", "1 sctp 5406 no transport no 1", "2 udp 5407 connected yes 10");
-        Await.until("the links to " + peer + " are " + wanted, TIMEOUT, () -> {
+        Await.until("the links to " + peer + " are " + wanted, () -> {
             String text = node.shell("carousel:links");
             List<String> links = text.lines()
                     .map(LINK::matcher)

@@ -42,7 +42,7 @@ class KnetLinksLiveIT extends KnetPairFixture {
         int[] cuts = {LINKS - 1, LINKS - 2};
         for (int link : cuts) {
             enable(pair, link, false);
-            Await.until("link " + link + " is down", KnetPair.TIMEOUT, () -> isDown(pair, link));
+            Await.until("link " + link + " is down", () -> isDown(pair, link));
             ours.checkNothingIsLostFromNowOn(inOrder);
             libknet.checkNothingIsLostFromNowOn(inOrder);
         }
@@ -77,7 +77,7 @@ class KnetLinksLiveIT extends KnetPairFixture {
         pair.links = 2;
         pair.start().awaitUp();
         // a host's links are in use a moment after they are up
-        Await.until("both prefer link 1", KnetPair.TIMEOUT, () -> {
+        Await.until("both prefer link 1", () -> {
             pair.checkOursToLibknet(KnetMessages.noise(0, 1, 5, 5));
             pair.checkLibknetToOurs(KnetMessages.noise(0, 1, 5, 5));
             return pair.libknet.status(KnetPair.OURS, 1).get("rx_data_packets") > 0 && received(pair, 1) > 0;
@@ -92,7 +92,7 @@ class KnetLinksLiveIT extends KnetPairFixture {
         pair.ours.change(
                 knet -> knet.updateLink(KnetPair.LIBKNET, pair.ourLink(0).withPriority(200)));
         pair.libknet.command("priority " + KnetPair.OURS + " 0 200");
-        Await.until("libknet prefers the other link", KnetPair.TIMEOUT, () -> {
+        Await.until("libknet prefers the other link", () -> {
             pair.checkLibknetToOurs(KnetMessages.noise(0, 1, 5, 5));
             return received(pair, 0) > 0;
         });
@@ -150,9 +150,7 @@ class KnetLinksLiveIT extends KnetPairFixture {
         pair.libknet.command("access 1");
         pair.startOurs();
         Await.until(
-                "pings are sent",
-                KnetPair.TIMEOUT,
-                () -> pair.ours.status(KnetPair.LIBKNET, 0).enabled());
+                "pings are sent", () -> pair.ours.status(KnetPair.LIBKNET, 0).enabled());
         String address = pair.address(KnetPair.OURS, 0).getAddress().getHostAddress();
         assertFalse(pair.libknet.status(KnetPair.OURS, 0).is("dynconnected"));
         pair.libknet.command("acl " + KnetPair.OURS + " 0 accept address " + address + " " + address);
@@ -165,10 +163,7 @@ class KnetLinksLiveIT extends KnetPairFixture {
         KnetPair pair = pair();
         pair.oursDynamic = true;
         pair.start();
-        Await.until(
-                "packets are refused",
-                KnetPair.TIMEOUT,
-                () -> pair.ours.statistics().dropped(DropReason.NOT_ALLOWED) >= 2);
+        Await.until("packets are refused", () -> pair.ours.statistics().dropped(DropReason.NOT_ALLOWED) >= 2);
         assertFalse(pair.ours.status(KnetPair.LIBKNET, 0).dynamicConnected());
 
         InetAddress libknet = pair.address(KnetPair.LIBKNET, 0).getAddress();

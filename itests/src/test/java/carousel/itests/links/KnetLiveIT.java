@@ -87,7 +87,7 @@ class KnetLiveIT extends KnetPairFixture {
         }
 
         long pongs = pongCount();
-        Await.until("libknet answers the marked pings", KnetPair.TIMEOUT, () -> pongCount() >= pongs + 3);
+        Await.until("libknet answers the marked pings", () -> pongCount() >= pongs + 3);
         pair.checkOursToLibknet(KnetMessages.noise(0, 3, 100, 100));
         assertEquals(List.of(), pair.libknet.log());
         pair.ours.change(knet -> {

@@ -88,12 +88,11 @@ class KnetNamespaceLiveIT extends KnetPairFixture {
         ours.checkNothingIsLostFromNowOn(true);
         int best = LINKS - 1;
         namespaces.cut(best);
-        Await.until("the link is down on both sides", KnetPair.TIMEOUT, () -> !pair.isConnected(best));
+        Await.until("the link is down on both sides", () -> !pair.isConnected(best));
         ours.checkNothingIsLostFromNowOn(true);
         libknet.checkNothingIsLostFromNowOn(true);
         Await.until(
                 "the next best is in use",
-                KnetPair.TIMEOUT,
                 () -> pair.ours.status(KnetPair.LIBKNET, best - 1).active());
         namespaces.heal(best);
         pair.awaitUp();
@@ -101,7 +100,6 @@ class KnetNamespaceLiveIT extends KnetPairFixture {
         libknet.checkNothingIsLostFromNowOn(false);
         Await.until(
                 "the best is in use again",
-                KnetPair.TIMEOUT,
                 () -> pair.ours.status(KnetPair.LIBKNET, best).active());
         ours.end(ours.position());
         libknet.end(libknet.position());

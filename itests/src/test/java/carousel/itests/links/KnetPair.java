@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -30,7 +29,6 @@ import java.util.concurrent.Future;
 final class KnetPair implements AutoCloseable {
     static final int OURS = 1;
     static final int LIBKNET = 2;
-    static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     static final long PING_INTERVAL_MILLIS = 200;
     static final long PING_TIMEOUT_MILLIS = 600;
@@ -175,7 +173,7 @@ final class KnetPair implements AutoCloseable {
     void awaitUp() throws InterruptedException {
         for (int link = 0; link < links; link++) {
             int number = link;
-            Await.until("link " + link + " is up", TIMEOUT, () -> isUp(number));
+            Await.until("link " + link + " is up", () -> isUp(number));
         }
     }
 
@@ -207,7 +205,7 @@ final class KnetPair implements AutoCloseable {
             int number = link;
             long pings = libknet.status(OURS, link).get("rx_ping_packets");
             long pongs = libknet.status(OURS, link).get("rx_pong_packets");
-            Await.until("pings on link " + link, TIMEOUT, () -> {
+            Await.until("pings on link " + link, () -> {
                 LibknetPeer.Values status = libknet.status(OURS, number);
                 return status.get("rx_ping_packets") >= pings + 2 && status.get("rx_pong_packets") >= pongs + 2;
             });
@@ -218,7 +216,6 @@ final class KnetPair implements AutoCloseable {
     void awaitDataMtu(int expectedBytes) throws InterruptedException {
         Await.until(
                 "data MTU is " + expectedBytes,
-                TIMEOUT,
                 () -> ours.dataMtuBytes() == expectedBytes && libknet.dataMtuBytes() == expectedBytes);
     }
 
@@ -226,7 +223,8 @@ final class KnetPair implements AutoCloseable {
     void checkOursToLibknet(KnetMessages messages) throws InterruptedException {
         libknet.take();
         ours.send(messages);
-        await("messages at libknet", messages.count(), libknet::received);
+        Await.untilAsserted(
+                "libknet has received the messages", () -> assertEquals(messages.count(), libknet.received()));
         assertEquals(messages.expected(), libknet.take());
     }
 
@@ -234,21 +232,9 @@ final class KnetPair implements AutoCloseable {
     void checkLibknetToOurs(KnetMessages messages) throws InterruptedException {
         ours.take();
         libknet.send(messages);
-        await("messages of libknet", messages.count(), ours::received);
+        Await.untilAsserted(
+                "Carousel has received the messages", () -> assertEquals(messages.count(), ours.received()));
         assertEquals(messages.expected(), ours.take());
-    }
-
-    private interface Count {
-        int get();
-    }
-
-    private static void await(String description, int count, Count counted) throws InterruptedException {
-        int[] last = {0};
-        try {
-            Await.until(count + " " + description, TIMEOUT, () -> (last[0] = counted.get()) >= count);
-        } catch (AssertionError e) {
-            throw new AssertionError(e.getMessage() + ", but " + last[0], e);
-        }
     }
 
     /** An action on one pair. */

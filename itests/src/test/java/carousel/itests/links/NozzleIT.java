@@ -73,10 +73,7 @@ class NozzleIT {
     private void assertStream(int from, int to, String address) throws IOException, InterruptedException {
         List<String> server = new ArrayList<>(ring.cluster().inside(to));
         server.addAll(List.of("python3", "-c", SERVER, address));
-        Await.until(
-                "node " + to + " has " + address,
-                NamespaceRing.TIMEOUT,
-                () -> addresses(to).contains(address));
+        Await.until("node " + to + " has " + address, () -> addresses(to).contains(address));
         Process listening = new ProcessBuilder(server)
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("server.log").toFile())
@@ -119,10 +116,7 @@ class NozzleIT {
         reload("\n");
         for (int id = 1; id <= 2; id++) {
             int node = id;
-            Await.until(
-                    "no interface on node " + id,
-                    NamespaceRing.TIMEOUT,
-                    () -> !addresses(node).contains("noz"));
+            Await.until("no interface on node " + id, () -> !addresses(node).contains("noz"));
         }
     }
 }

@@ -53,13 +53,13 @@ class SctpRing {
     private void exchangeMessages(String group) throws IOException, InterruptedException {
         List<GroupPeer> peers = List.of(ring.join(1, group, group + "1"), ring.join(2, group, group + "2"));
         for (GroupPeer peer : peers) {
-            peer.awaitMembers(2, NamespaceRing.TIMEOUT);
+            peer.awaitMembers(2);
         }
         for (GroupPeer peer : peers) {
             peer.send(100, 1, "100000");
         }
         for (GroupPeer peer : peers) {
-            peer.awaitCount(200, NamespaceRing.TIMEOUT);
+            peer.awaitCount(200);
         }
         peers.get(0).messages().assertSameAs(peers.get(1).messages());
     }
@@ -113,7 +113,6 @@ class SctpRing {
             bundles.take(List.of("stop carousel.transport.sctp"));
             Await.until(
                     "the link is down",
-                    NamespaceRing.TIMEOUT,
                     () -> !links().contains("LINK: 1 sctp (10.77.1.1->10.77.1.2) enabled connected"));
             bundles.take(List.of("start carousel.transport.sctp"));
             awaitBothLinks();
@@ -123,7 +122,6 @@ class SctpRing {
     private void awaitBothLinks() throws InterruptedException {
         Await.until(
                 "both links are up",
-                NamespaceRing.TIMEOUT,
                 () -> links().contains("LINK: 0 udp (10.77.0.1->10.77.0.2) enabled connected")
                         && links().contains("LINK: 1 sctp (10.77.1.1->10.77.1.2) enabled connected"));
     }

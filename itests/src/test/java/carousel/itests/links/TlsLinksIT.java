@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -58,7 +57,7 @@ class TlsLinksIT {
     private void awaitLinks(String transport, int count) throws InterruptedException {
         for (int id = 1; id <= NODES; id++) {
             NodeProcess node = ring.node(id);
-            Await.until(count + " links over " + transport + " at node " + id, NamespaceRing.TIMEOUT, () -> {
+            Await.until(count + " links over " + transport + " at node " + id, () -> {
                 String text = node.shell("carousel:links");
                 long connected = text.lines()
                         .filter(line -> line.contains(" " + transport + " ") && line.contains(" connected "))
@@ -104,9 +103,9 @@ class TlsLinksIT {
         GroupPeer witness = load.peers().get(0);
         CompletableFuture<Void> interruptedSend = load.peers().get(2).sendInBackground(100_000, 77, "1500");
         long before = witness.count();
-        Await.until("node 3 sends", NamespaceRing.TIMEOUT, () -> witness.count() > before);
+        Await.until("node 3 sends", () -> witness.count() > before);
         ring.kill(3);
-        interruptedSend.handle((done, problem) -> problem).get(60, TimeUnit.SECONDS);
+        Await.result("the sender has finished", interruptedSend.handle((done, problem) -> problem));
         ring.awaitRing(1, 2);
         awaitLog(1, "Node 3 was removed from the ring");
     }
@@ -118,13 +117,13 @@ class TlsLinksIT {
             peers.add(ring.join(id, "healed", "healed" + id));
         }
         for (GroupPeer peer : peers) {
-            peer.awaitMembers(NODES, NamespaceRing.TIMEOUT);
+            peer.awaitMembers(NODES);
         }
         for (GroupPeer peer : peers) {
             peer.send(100, 1 + peers.indexOf(peer), "100000");
         }
         for (GroupPeer peer : peers) {
-            peer.awaitCount(100 * NODES, NamespaceRing.TIMEOUT);
+            peer.awaitCount(100 * NODES);
             peer.messages().assertSameAs(peers.get(0).messages());
         }
     }
@@ -215,7 +214,6 @@ class TlsLinksIT {
             int node = id;
             Await.until(
                     "node " + id + " has changed its key " + count + " times",
-                    NamespaceRing.TIMEOUT,
                     () -> ring.log(node)
                                     .lines()
                                     .filter(line -> line.contains("Links over tls use a new key"))
@@ -225,10 +223,7 @@ class TlsLinksIT {
     }
 
     private void awaitLog(int id, String text) throws InterruptedException {
-        Await.until(
-                "node " + id + " logs: " + text,
-                NamespaceRing.TIMEOUT,
-                () -> ring.log(id).contains(text));
+        Await.until("node " + id + " logs: " + text, () -> ring.log(id).contains(text));
     }
 
     /** One node can open connections but accepts none. */

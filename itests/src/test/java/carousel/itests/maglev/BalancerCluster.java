@@ -164,7 +164,7 @@ abstract class BalancerCluster {
 
     /** Waits until these balancers have the same table, different from the earlier one. */
     private static void awaitOther(String before, int... numbers) throws InterruptedException {
-        Await.untilAsserted("there is another table", MaglevLab.TIMEOUT, () -> {
+        Await.untilAsserted("there is another table", () -> {
             for (int number : numbers) {
                 assertNotEquals(before, lab.digest(number));
             }
@@ -182,7 +182,7 @@ abstract class BalancerCluster {
         set(1, "pool.web.backend.more.weight", "3");
         awaitOther(between, 1, 2);
         lab.node(3).restart();
-        lab.node(3).awaitMembers(MaglevLab.TIMEOUT, 1, 2, 3);
+        lab.node(3).awaitMembers(1, 2, 3);
         awaitOther(between, 1, 2, 3);
         delete(3, "pool.web.backend.more.addr");
         delete(3, "pool.web.backend.more.weight");
@@ -203,14 +203,13 @@ abstract class BalancerCluster {
                 "add table inet cut; add chain inet cut in { type filter hook input priority 0; };"
                         + " add chain inet cut out { type filter hook output priority 0; };"
                         + " add rule inet cut in udp dport 5405 drop; add rule inet cut out udp dport 5405 drop");
-        lab.node(3).awaitMembers(MaglevLab.TIMEOUT, 3);
-        lab.node(1).awaitMembers(MaglevLab.TIMEOUT, 1, 2);
+        lab.node(3).awaitMembers(3);
+        lab.node(1).awaitMembers(1, 2);
         MaglevLab.route(3);
         assertTrue(MaglevLab.answer(ADDRESS).startsWith("b"));
         set(3, "pool.web.backend.10.88.0.21.state", "disabled");
         Await.until(
                 "the minority reports why it applies no changes",
-                MaglevLab.TIMEOUT,
                 () -> lab.node(3).shell("carousel:maglev").contains("Without quorum"));
         set(1, "pool.web.backend.more.addr", "10.88.0.13");
         awaitOther(before, 1, 2);
@@ -218,7 +217,7 @@ abstract class BalancerCluster {
         assertTrue(MaglevLab.answer(ADDRESS).startsWith("b"));
 
         MaglevLab.run("m3", "nft", "delete table inet cut");
-        Await.untilAsserted("both wishes are fulfilled everywhere", MaglevLab.TIMEOUT, () -> {
+        Await.untilAsserted("both wishes are fulfilled everywhere", () -> {
             for (int number = 1; number <= 3; number++) {
                 assertEquals(
                         List.of("10.88.0.11", "10.88.0.12", "10.88.0.13", "10.88.0.21", "10.88.0.13"),
@@ -235,10 +234,7 @@ abstract class BalancerCluster {
     void marksBackendDownByMajority() throws Exception {
         String backend = "10.88.0.12";
         cut(1, backend);
-        Await.until(
-                "balancer 1 finds it dead",
-                MaglevLab.TIMEOUT,
-                () -> lab.node(1).log().contains(backend + " was found dead"));
+        Await.until("balancer 1 finds it dead", () -> lab.node(1).log().contains(backend + " was found dead"));
         // after balancer 1 has sent its results to the others
         String before = lab.digest(1);
         set(1, "pool.web.backend.more.addr", "10.88.0.13");
@@ -246,7 +242,7 @@ abstract class BalancerCluster {
         assertEquals(List.of("up", "up", "up", "up"), lab.states(3));
         delete(1, "pool.web.backend.more.addr");
         cut(2, backend);
-        Await.untilAsserted("it is dead to all", MaglevLab.TIMEOUT, () -> {
+        Await.untilAsserted("it is dead to all", () -> {
             for (int number = 1; number <= 3; number++) {
                 assertEquals(List.of("up", "down", "up"), lab.states(number));
             }
@@ -345,7 +341,6 @@ abstract class BalancerCluster {
         command.addAll(sources);
         Await.untilAsserted(
                 "all pings are answered, " + kind,
-                MaglevLab.TIMEOUT,
                 () -> assertEquals(
                         sources.size() + " answered",
                         MaglevLab.run("client", command.toArray(String[]::new)).strip()));
@@ -378,21 +373,18 @@ abstract class BalancerCluster {
         set(1, "pool.web.slow_start_ms", "600000");
         Await.until(
                 "all follow",
-                MaglevLab.TIMEOUT,
                 () -> lab.node(2)
                         .shell("carousel:cmapctl -g maglev.pool.web.slow_start_ms")
                         .contains("600000"));
         set(2, "pool.web.backend.more.addr", "10.88.0.13");
         Await.untilAsserted(
                 "it begins with a tenth",
-                MaglevLab.TIMEOUT,
                 () -> assertEquals(List.of("10", "10", "10", "1"), lab.values(3, "state", "step")));
         set(3, "pool.web.slow_start_ms", "1000");
         set(3, "pool.web.backend.more.state", "disabled");
-        Await.untilAsserted(
-                "it is away", MaglevLab.TIMEOUT, () -> assertTrue(lab.states(1).contains("down")));
+        Await.untilAsserted("it is away", () -> assertTrue(lab.states(1).contains("down")));
         delete(3, "pool.web.backend.more.state");
-        Await.untilAsserted("it has its whole share", MaglevLab.TIMEOUT, () -> {
+        Await.untilAsserted("it has its whole share", () -> {
             assertEquals(List.of("up", "up", "up", "up"), lab.states(1));
             assertEquals(List.of("10", "10", "10", "10"), lab.values(1, "state", "step"));
         });

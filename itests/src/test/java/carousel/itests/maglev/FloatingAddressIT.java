@@ -122,16 +122,8 @@ class FloatingAddressIT {
         }
     }
 
-    private static void await(String description, Await.Assertion assertion) throws InterruptedException {
-        try {
-            Await.untilAsserted(description, MaglevLab.TIMEOUT, assertion);
-        } catch (AssertionError e) {
-            throw new AssertionError(e.getMessage() + "\n" + lab.logs(), e);
-        }
-    }
-
     private static void awaitStatus(int node, String pattern) throws InterruptedException {
-        await("node " + node + " shows " + pattern, () -> {
+        Await.untilAsserted("node " + node + " shows " + pattern, () -> {
             String status = lab.node(node).shell("carousel:maglev");
             assertTrue(Pattern.compile(pattern).matcher(status).find(), status);
         });
@@ -154,7 +146,7 @@ class FloatingAddressIT {
     }
 
     private static void awaitOwner(String name, int node) throws InterruptedException {
-        await("node " + node + " owns " + name, () -> assertEquals(node, owner(node, name)));
+        Await.untilAsserted("node " + node + " owns " + name, () -> assertEquals(node, owner(node, name)));
     }
 
     private static void set(String key, String value) throws IOException {
@@ -163,7 +155,7 @@ class FloatingAddressIT {
 
     /** Waits without sending packets, so only an announcement can update the client's entry. */
     private static void awaitAnnouncement(String address, int node) throws InterruptedException {
-        await("the client maps " + address + " to node " + node, () -> {
+        Await.untilAsserted("the client maps " + address + " to node " + node, () -> {
             String entry = MaglevLab.run("client", "ip", "neighbour", "show", address);
             assertTrue(entry.contains("02:00:00:00:00:0" + node), entry);
         });
@@ -171,7 +163,7 @@ class FloatingAddressIT {
 
     private static void awaitServedBy(String address, int node) throws InterruptedException {
         String url = "http://" + (address.contains(":") ? "[" + address + "]" : address);
-        await(
+        Await.untilAsserted(
                 "server" + node + " serves " + address,
                 () -> assertEquals(
                         "server" + node + "\n",
@@ -179,7 +171,7 @@ class FloatingAddressIT {
     }
 
     private static void awaitNoPlainAddress(int node) throws InterruptedException {
-        await("server" + node + " has no plain address", () -> {
+        Await.untilAsserted("server" + node + " has no plain address", () -> {
             String addresses = MaglevLab.run("server" + node, "ip", "address");
             assertFalse(PLAIN.stream().anyMatch(addresses::contains), addresses);
         });
@@ -238,7 +230,7 @@ class FloatingAddressIT {
         assertFalse(MaglevLab.run("server" + owner, "ip", "address").contains("192.0.2.30"));
 
         MaglevLab.run("client", "ip", "address", "delete", "192.0.2.30/32", "dev", "eth0");
-        await(
+        Await.untilAsserted(
                 "the address is served once it is free",
                 () -> MaglevLab.run("client", "curl", "-sS", "--noproxy", "*", "-m", "5", "http://192.0.2.30"));
 
@@ -252,7 +244,8 @@ class FloatingAddressIT {
     @Order(3)
     void manyAddressesOutsideSubnetsHarmNoHostAddressAndAreNotified() throws Exception {
         Files.writeString(lab.node(1).home().resolve("etc/carousel.notify.cfg"), "events = floating, quorum\n");
-        await("notifications are active", () -> assertTrue(lab.node(1).log().contains("is now quorate")));
+        Await.untilAsserted(
+                "notifications are active", () -> assertTrue(lab.node(1).log().contains("is now quorate")));
         server1("ip link add eth1 up type veth peer name eth2 && ip link set eth2 up");
         server1("sysctl -w net.ipv4.conf.all.promote_secondaries=0 net.ipv4.conf.eth1.promote_secondaries=0");
         set("floating.many.interface", "eth1");
@@ -261,7 +254,7 @@ class FloatingAddressIT {
                 "floating.many.addr.1",
                 IntStream.range(0, 256).mapToObj(i -> "198.18.1." + i).collect(joining(" ")));
         set("floating.many.addr.2", "198.19.0.10/24 2001:db8:1::10/64");
-        await("server1 has all addresses and a route to the second subnet", () -> {
+        Await.untilAsserted("server1 has all addresses and a route to the second subnet", () -> {
             assertEquals(257, server1("ip -4 -o address show eth1").lines().count());
             assertTrue(server1("ip route get 198.19.0.50").contains("dev eth1 src 198.19.0.10"));
             assertTrue(server1("ip -o address show eth1").contains(" 198.19.0.10/24 "));
@@ -269,14 +262,14 @@ class FloatingAddressIT {
         });
 
         server1("ip address add 198.19.0.1/24 dev eth1 && ip address add 2001:db8:1::1/64 dev eth1 nodad");
-        await("the host's own address comes first and is the source", () -> {
+        Await.untilAsserted("the host's own address comes first and is the source", () -> {
             assertTrue(server1("ip -4 -o address show eth1 | head -n 1").contains(" 198.19.0.1/24 "));
             assertEquals(
                     "198.19.0.0/24 proto kernel scope link src 198.19.0.1",
                     server1("ip route show dev eth1").strip());
         });
         set("floating.many.priority.1", "0");
-        await("only the host's own addresses remain", () -> {
+        Await.untilAsserted("only the host's own addresses remain", () -> {
             assertEquals(
                     "198.19.0.1/24\n2001:db8:1::1/64\n",
                     server1("ip -o address show eth1 scope global | awk '{ print $4 }'"));
@@ -316,7 +309,7 @@ class FloatingAddressIT {
         set("floating.spare.priority.2", "100");
         awaitStatus(2, "spare .*idle");
         set("floating.spare.priority.2", "250");
-        await(
+        Await.untilAsserted(
                 "server1 has released the address",
                 () -> assertFalse(server1("ip address").contains("192.0.2.40")));
         awaitServedBy("192.0.2.40", 2);
@@ -367,7 +360,7 @@ class FloatingAddressIT {
             awaitStatus(1, "web +192.0.2.10 +server2 +100 +in standby");
             awaitStatus(2, "192.0.2.1 +draining \\(standby\\)");
             String requests = "for i in $(seq 24); do curl -sS --noproxy '*' -m 30 http://" + WEB + "; done";
-            await(
+            Await.untilAsserted(
                     "new connections avoid server1",
                     () -> assertEquals("server2\n".repeat(24), MaglevLab.run("client", "sh", "-ec", requests)));
             downloads.assertComplete();
@@ -451,7 +444,7 @@ class FloatingAddressIT {
             assertEquals(second, owner(first, "web"), "without preemption, the address stays");
             assertFalse(lab.node(first).log().contains("192.0.2.10: Another host"), lab::logs);
             downloads.assertContinue();
-            await("the owner has a standby route", () -> {
+            Await.untilAsserted("the owner has a standby route", () -> {
                 String routes = MaglevLab.run("server" + second, "ip", "route", "show", "table", "all");
                 assertTrue(routes.contains(WEB + " via 192.0.2." + first), routes);
             });

@@ -97,7 +97,7 @@ class KeepalivedComparisonIT {
     /** Waits until both systems have these owners, which are one character for each instance. */
     private static void awaitOwners(String step, String expected, Integer... connected) throws InterruptedException {
         for (String system : KeepalivedPairs.SYSTEMS) {
-            Await.untilAsserted(system + " has the owners " + expected + " " + step, MaglevLab.TIMEOUT, () -> {
+            Await.untilAsserted(system + " has the owners " + expected + " " + step, () -> {
                 assertEquals(expected, holders(system, List.of(connected)));
                 List<String> command = MaglevLab.command(system + 3, "sh", "-c", OBSERVE, "sh");
                 INSTANCES.forEach(instance -> command.add(ip(instance)));
@@ -156,10 +156,7 @@ class KeepalivedComparisonIT {
                 .map(state -> "INSTANCE plain " + state + " 200")
                 .toList();
         for (String system : KeepalivedPairs.SYSTEMS) {
-            Await.untilAsserted(
-                    system + " has run the notify script",
-                    MaglevLab.TIMEOUT,
-                    () -> assertEquals(expected, calls(system)));
+            Await.untilAsserted(system + " has run the notify script", () -> assertEquals(expected, calls(system)));
         }
         assertFalse(pairs.carouselLog(1).contains("Another host"));
     }
@@ -172,7 +169,7 @@ class KeepalivedComparisonIT {
         awaitOwners("after server 2 is back", "111111111", 1, 2);
         KeepalivedPairs.run(0, "ip link set port1 nomaster");
         awaitOwners("while server 1 is cut off", "222222222", 2);
-        Await.untilAsserted("server 1 has given up the addresses", MaglevLab.TIMEOUT, () -> {
+        Await.untilAsserted("server 1 has given up the addresses", () -> {
             assertEquals("---------", holders("carousel", List.of(1)));
             assertTrue(pairs.carouselLog(1).contains("cut off from the network on eth0, which server2 (id 2) reaches"));
         });

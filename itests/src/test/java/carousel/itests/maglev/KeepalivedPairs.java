@@ -2,6 +2,7 @@ package carousel.itests.maglev;
 
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.NodeProcess;
+import carousel.itests.fixture.TestLogs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,7 +117,6 @@ final class KeepalivedPairs {
         int instances = first.split("vrrp_instance", -1).length - 1;
         Await.until(
                 "keepalived on server 1 is the master of all instances",
-                MaglevLab.TIMEOUT,
                 () -> Files.readString(file(1, "log")).split("Entering MASTER", -1).length > instances);
         startKeepalived(2);
     }
@@ -138,8 +138,7 @@ final class KeepalivedPairs {
                 server,
                 new ProcessBuilder(command)
                         .redirectErrorStream(true)
-                        .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                                file(server, "log").toFile()))
+                        .redirectOutput(ProcessBuilder.Redirect.appendTo(TestLogs.add(file(server, "log"))))
                         .start());
     }
 
@@ -157,7 +156,7 @@ final class KeepalivedPairs {
 
     private static void stop(Process daemon) throws InterruptedException {
         daemon.destroy();
-        if (!daemon.waitFor(MaglevLab.TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+        if (!daemon.waitFor(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
             daemon.descendants().forEach(ProcessHandle::destroyForcibly);
             daemon.destroyForcibly();
         }

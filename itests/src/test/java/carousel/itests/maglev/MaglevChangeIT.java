@@ -54,7 +54,7 @@ class MaglevChangeIT {
             keys.append("maglev.vip.v%1$d.addr str 192.0.2.%1$d\nmaglev.vip.v%1$d.pool str web\n".formatted(number));
         }
         lab.node(1).shell("carousel:cmapctl -p " + Files.writeString(directory.resolve("keys"), keys));
-        Await.untilAsserted("all balancers have all backends and addresses", MaglevLab.TIMEOUT, () -> {
+        Await.untilAsserted("all balancers have all backends and addresses", () -> {
             for (int number = 1; number <= BALANCERS; number++) {
                 assertEquals(BACKENDS + 3, lab.states(number).size());
                 assertEquals(ADDRESSES, lab.values(number, "state", "proto").size());
@@ -66,7 +66,7 @@ class MaglevChangeIT {
             List<Integer> expectedRebuilds =
                     rebuilds().stream().map(count -> count + 1).toList();
             lab.node(1).shell("carousel:cmapctl -s " + backend(change) + " u32 2");
-            Await.untilAsserted("all balancers have the new table", MaglevLab.TIMEOUT, () -> {
+            Await.untilAsserted("all balancers have the new table", () -> {
                 String digest = lab.digest(1);
                 assertNotEquals(digestBefore, digest);
                 for (int number = 2; number <= BALANCERS; number++) {

@@ -9,12 +9,12 @@ import carousel.itests.fixture.Await;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProgramRun;
 import carousel.itests.fixture.Soak;
+import carousel.itests.fixture.TestLogs;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +34,7 @@ class MaglevDemoIT {
         Optional<String> missing = MaglevLab.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         NodeProcess.unpack(Path.of(System.getProperty("full.archive")), directory);
-        ProgramRun demo = ProgramRun.of(directory, List.of(DEMO, directory.toString(), "--seconds", "15"), 120);
+        ProgramRun demo = ProgramRun.of(directory, List.of(DEMO, directory.toString(), "--seconds", "15"));
         assertEquals(0, demo.status(), demo::toString);
         List<String> printed = demo.output().lines().toList();
         String last = printed.get(printed.size() - 1);
@@ -51,7 +51,7 @@ class MaglevDemoIT {
         demo.getOutputStream().write(key.getBytes(StandardCharsets.US_ASCII));
         demo.getOutputStream().flush();
         // The first wait includes the start of five JVMs, three of which compile the backend from its source.
-        Await.until("the demo answers to \"" + key + "\"", MaglevLab.TIMEOUT.multipliedBy(2), () -> {
+        Await.until("the demo answers to \"" + key + "\"", () -> {
             String printed = Files.readString(output).substring(before);
             if (!Pattern.compile(part).matcher(printed).find()) {
                 throw new IllegalStateException(printed);
@@ -74,7 +74,7 @@ class MaglevDemoIT {
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().put("SHELL", "/bin/sh");
         Process demo = builder.redirectErrorStream(true)
-                .redirectOutput(output.toFile())
+                .redirectOutput(TestLogs.add(output))
                 .start();
         try {
             press(demo, output, "", "balancers m1 m2 \\| new connections: b1 .*b2 .*b3 ");
@@ -83,8 +83,7 @@ class MaglevDemoIT {
             press(demo, output, "h", "balancers m1 m2 \\| new connections: .*b3 ");
             demo.getOutputStream().write('q');
             demo.getOutputStream().flush();
-            boolean hasEnded = demo.waitFor(30, TimeUnit.SECONDS);
-            assertTrue(hasEnded, Files.readString(output));
+            Await.exit("the demo", demo);
         } finally {
             demo.destroy();
         }

@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -114,9 +113,7 @@ class MaglevIT {
 
             lab.stopBackend(1);
             Await.untilAsserted(
-                    "the dead backend is found dead",
-                    MaglevLab.TIMEOUT,
-                    () -> assertEquals(List.of("down", "up", "up"), lab.states(1)));
+                    "the dead backend is found dead", () -> assertEquals(List.of("down", "up", "up"), lab.states(1)));
             all.remove("b1");
             assertEquals(all, downloads.awaitProgress("a backend is dead"));
         }
@@ -131,7 +128,7 @@ class MaglevIT {
         try (LongDownloads downloads = new LongDownloads(DOWNLOADS)) {
             downloads.assertAllContinue("nothing has changed");
             set("pool.web.encap", "str", "ipip");
-            Await.untilAsserted("both have other tunnels", MaglevLab.TIMEOUT, () -> {
+            Await.untilAsserted("both have other tunnels", () -> {
                 assertEquals(List.of("ipip", "ipip", "ipip"), lab.values(1, "state", "encap"));
                 assertEquals(List.of("ipip", "ipip", "ipip"), lab.values(2, "state", "encap"));
             });
@@ -157,7 +154,6 @@ class MaglevIT {
         set("vip.six.pool", "str", "web");
         Await.untilAsserted(
                 "both balance both addresses",
-                MaglevLab.TIMEOUT,
                 () -> assertEquals(
                         List.of(2, 2),
                         List.of(
@@ -182,7 +178,7 @@ class MaglevIT {
         set("check.far.type", "str", "icmp");
         set("vip.six.addr", "str", "2001:db8:f::10");
         set("vip.six.pool", "str", "far");
-        Await.untilAsserted("all ends of tunnels are up", MaglevLab.TIMEOUT, () -> {
+        Await.untilAsserted("all ends of tunnels are up", () -> {
             for (int number = 1; number <= 2; number++) {
                 assertEquals(Collections.nCopies(6, "up"), lab.states(number));
             }
@@ -194,7 +190,7 @@ class MaglevIT {
         assertEquals(Set.of("b1", "b2", "b3"), names);
         set("vip.web.pool", "str", "far");
         // The change ends the connections to the previous pool, so none may be opened before both have applied it.
-        Await.untilAsserted("both addresses use the new pool", MaglevLab.TIMEOUT, () -> {
+        Await.untilAsserted("both addresses use the new pool", () -> {
             for (int number = 1; number <= 2; number++) {
                 assertEquals(
                         List.of("far", "far"),
@@ -230,14 +226,11 @@ class MaglevIT {
                 directory.resolve("trial.log"));
         MaglevLab.run("m2", "ip", "route", "add", tunnel, "via", "10.77.0.1");
         set("pool.web.backend." + tunnel + ".weight", "u32", "10");
-        Await.until(
-                "the backend for trials answers",
-                MaglevLab.TIMEOUT,
-                () -> responses().contains(tunnel));
+        Await.until("the backend for trials answers", () -> responses().contains(tunnel));
         delete("pool.web.backend." + tunnel + ".weight");
         lab.awaitBalancers(1, 2);
         backend.destroy();
-        assertTrue(backend.waitFor(MaglevLab.TIMEOUT.toSeconds(), TimeUnit.SECONDS), "it does not end");
+        Await.exit("the backend", backend);
         assertFalse(MaglevLab.run("m1", "ip", "-o", "link").contains("backend"), "its device stays");
         MaglevLab.run("m2", "ip", "route", "del", tunnel);
     }
@@ -261,7 +254,6 @@ class MaglevIT {
     private static void awaitDevice(String printed) throws InterruptedException {
         Await.until(
                 "the device has " + printed,
-                MaglevLab.TIMEOUT,
                 () -> MaglevLab.run("m1", "ip", "-d", "link", "show", "maglev").contains(printed));
     }
 }

@@ -4,14 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.CorosyncCluster;
-import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
+import carousel.itests.fixture.TestLogs;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -25,7 +24,6 @@ import java.util.stream.Stream;
 
 /** Balancers of one ring between a client and three backends, in network namespaces ({@code cnf/commands/maglev-lab}). */
 final class MaglevLab {
-    static final Duration TIMEOUT = NamespaceRing.TIMEOUT;
     static final Path COMMANDS = Path.of(System.getProperty("carousel.program")).resolveSibling("cnf/commands");
 
     private static final String SCRIPT = COMMANDS.resolve("maglev-lab").toString();
@@ -105,10 +103,10 @@ final class MaglevLab {
     void awaitBalancers(int... numbers) throws InterruptedException {
         Integer[] members = Arrays.stream(numbers).boxed().toArray(Integer[]::new);
         for (int number : numbers) {
-            node(number).awaitMembers(TIMEOUT, members);
+            node(number).awaitMembers(members);
         }
         awaitAgreement(numbers);
-        Await.untilAsserted("all backends are up", TIMEOUT, () -> {
+        Await.untilAsserted("all backends are up", () -> {
             for (int number : numbers) {
                 assertEquals(List.of("up", "up", "up"), states(number));
             }
@@ -117,7 +115,7 @@ final class MaglevLab {
 
     /** Waits until these nodes are at the same epoch with the same table. */
     void awaitAgreement(int... numbers) throws InterruptedException {
-        Await.untilAsserted("all balancers agree", TIMEOUT, () -> {
+        Await.untilAsserted("all balancers agree", () -> {
             for (int number : numbers) {
                 assertEquals(epoch(numbers[0]), epoch(number));
                 assertEquals(digest(numbers[0]), digest(number));
@@ -213,9 +211,9 @@ final class MaglevLab {
     static Process await(String printed, List<String> command, Path log) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
+                .redirectOutput(TestLogs.add(log))
                 .start();
-        Await.until(command + " prints \"" + printed + "\"", TIMEOUT, () -> {
+        Await.until(command + " prints \"" + printed + "\"", () -> {
             String all = Files.readString(log);
             if (!process.isAlive()) {
                 throw new IllegalStateException("it ended: " + all);

@@ -48,14 +48,14 @@ class MaglevNatIT {
         String page = Files.readString(Path.of(System.getProperty("docs.dir"), "features/load-balancer.md"));
         NodeProcess node = balancer.start(String.join("\n", BackendManual.block(page, "encap: nat")) + "\n");
 
-        Await.untilAsserted("the node owns the address", MaglevLab.TIMEOUT, () -> {
+        Await.untilAsserted("the node owns the address", () -> {
             String status = node.shell("carousel:maglev");
             assertTrue(status.contains(" ready") && status.contains(" owner"), status);
         });
         awaitUpload(balancer, "10.77.0.1");
 
         SingleBalancer.run("m1", "nft flush ruleset");
-        Await.until("the node restores its table", MaglevLab.TIMEOUT, () -> !tables().isEmpty());
+        Await.until("the node restores its table", () -> !tables().isEmpty());
         awaitUpload(balancer, "10.77.0.1");
 
         SingleBalancer.run("b1", "ip route replace default via 10.77.0.1");
@@ -74,7 +74,6 @@ class MaglevNatIT {
     private static void awaitUpload(SingleBalancer balancer, String source) throws InterruptedException {
         Await.untilAsserted(
                 "a backend receives an upload from " + source,
-                MaglevLab.TIMEOUT,
                 () -> assertEquals(source, balancer.upload(ADDRESS, 80)));
     }
 }

@@ -114,10 +114,7 @@ class MaglevRecoveryIT {
             awaitService(name);
         }
         assertEquals("web/10.88.0.11: state draining", lab.node(1).shell("carousel:maglev drain 10.88.0.11"));
-        Await.untilAsserted(
-                "the backend drains",
-                MaglevLab.TIMEOUT,
-                () -> assertEquals(List.of("draining", "up", "up"), lab.states(1)));
+        Await.untilAsserted("the backend drains", () -> assertEquals(List.of("draining", "up", "up"), lab.states(1)));
     }
 
     private static String lastHookCall() throws IOException {
@@ -127,7 +124,7 @@ class MaglevRecoveryIT {
 
     private static void awaitReport(Disturbance disturbance, String name) throws InterruptedException {
         long begin = System.nanoTime();
-        Await.untilAsserted("the node reports " + name, MaglevLab.TIMEOUT, () -> {
+        Await.untilAsserted("the node reports " + name, () -> {
             String status = lab.node(1).shell("carousel:maglev");
             assertTrue(status.contains(disturbance.reported()), status);
             assertEquals(disturbance.withdraws() ? "withdraw" : "announce", lastHookCall(), status);
@@ -137,7 +134,7 @@ class MaglevRecoveryIT {
 
     private static void awaitService(String name) throws InterruptedException {
         long begin = System.nanoTime();
-        Await.untilAsserted("the node forwards after " + name, MaglevLab.TIMEOUT, () -> {
+        Await.untilAsserted("the node forwards after " + name, () -> {
             String status = lab.node(1).shell("carousel:maglev");
             assertTrue(status.contains("ready, announced"), status);
             assertEquals(List.of("up", "up", "up"), lab.states(1));

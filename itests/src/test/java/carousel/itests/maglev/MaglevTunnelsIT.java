@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProgramRun;
+import carousel.itests.fixture.TestLogs;
 import carousel.itests.maglev.BackendManual.Route;
 import carousel.itests.maglev.BackendManual.Setup;
 import java.io.IOException;
@@ -127,7 +128,7 @@ class MaglevTunnelsIT {
             uploadToAll(balancer, services, true);
 
             node.shell("carousel:cmapctl -s maglev.interfaces str eth0");
-            Await.untilAsserted("xdp forwards", MaglevLab.TIMEOUT, () -> assertStatus(node, "xdp +forwarding"));
+            Await.untilAsserted("xdp forwards", () -> assertStatus(node, "xdp +forwarding"));
             uploadToAll(balancer, services, false);
 
             // The servers keep running, so only a check that passes through the tunnel notices this.
@@ -191,7 +192,7 @@ class MaglevTunnelsIT {
                         "router", KERNEL, "-m", "256", "-t", "600", "-w", ".", "-a", device, "sh", "-e", "guest"))
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("guest.log").toFile())
+                .redirectOutput(TestLogs.add(directory.resolve("guest.log")))
                 .start();
     }
 
@@ -209,7 +210,7 @@ class MaglevTunnelsIT {
         String[] rows = services.stream()
                 .map(service -> service.name() + " +\\S+ +" + result)
                 .toArray(String[]::new);
-        Await.untilAsserted("all backends are " + result, MaglevLab.TIMEOUT, () -> assertStatus(node, rows));
+        Await.untilAsserted("all backends are " + result, () -> assertStatus(node, rows));
     }
 
     private static void assertStatus(NodeProcess node, String... rows) throws IOException {

@@ -3,6 +3,7 @@ package carousel.itests.maglev;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.itests.fixture.NodeProcess;
+import carousel.itests.fixture.TestLogs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -103,7 +104,7 @@ final class TwoServerLab {
         new ProcessBuilder(MaglevLab.command(
                         host, "/usr/sbin/nginx", "-e", "stderr", "-p", root + "/", "-c", "nginx.conf"))
                 .redirectErrorStream(true)
-                .redirectOutput(root.resolve("log").toFile())
+                .redirectOutput(TestLogs.add(root.resolve("log")))
                 .start();
     }
 

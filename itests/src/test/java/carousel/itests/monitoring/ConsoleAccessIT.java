@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.BackgroundRun;
 import carousel.itests.fixture.Clients;
-import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProgramRun;
 import java.io.File;
@@ -55,7 +54,7 @@ class ConsoleAccessIT {
     @BeforeAll
     static void start() throws Exception {
         node = new NodeProcess(Path.of(System.getProperty("full.dir")), directory.resolve("node"), List.of());
-        Await.until("the console has started", NamespaceRing.TIMEOUT, () -> !starts().isEmpty());
+        Await.until("the console has started", () -> !starts().isEmpty());
     }
 
     @AfterAll
@@ -76,7 +75,7 @@ class ConsoleAccessIT {
                 Files.writeString(directory.resolve("next.cfg"), settings),
                 directory.resolve("node/etc/carousel.console.cfg"),
                 StandardCopyOption.ATOMIC_MOVE);
-        Await.until("the settings are applied", NamespaceRing.TIMEOUT, () -> starts().size() > known);
+        Await.until("the settings are applied", () -> starts().size() > known);
         return starts().get(known);
     }
 
@@ -129,7 +128,7 @@ class ConsoleAccessIT {
     @Test
     void jettyStartsForTheFirstRequest() throws Exception {
         url = configure("http.port = 0\nhttp.address = 127.0.0.1\nanonymous = true\n");
-        Await.until("no Jetty runs", NamespaceRing.TIMEOUT, () -> !hasJettyThreads());
+        Await.until("no Jetty runs", () -> !hasJettyThreads());
         assertHas("200 ", call("", "", ""));
         assertTrue(hasJettyThreads());
     }
@@ -299,7 +298,6 @@ class ConsoleAccessIT {
         assertHas("401 ", query("", "PROCESS"));
         Await.until(
                 "the node warns about the certificate",
-                NamespaceRing.TIMEOUT,
                 () -> node.log().contains("The console's certificate expires at"));
         node.awaitProblem("The certificate of the console expires at");
         assertHas("401 ", call("api/views", "", ""));

@@ -100,17 +100,14 @@ class ConsoleIT {
     /** Opens a page and waits for its data. */
     private static void show(String name) throws InterruptedException {
         page.press(name);
-        Await.until(name + " has loaded", NamespaceRing.TIMEOUT, () -> (Boolean) page.run("""
+        Await.until(name + " has loaded", () -> (Boolean) page.run("""
                 return [...document.querySelectorAll('[aria-current], [aria-pressed=true]')].some(tab => tab.textContent === arguments[0])
                     && !document.body.innerText.includes('Loading\u2026')
                 """, name));
     }
 
     private static void awaitLog(int node, String line) throws InterruptedException {
-        Await.until(
-                "node " + node + " logs " + line,
-                NamespaceRing.TIMEOUT,
-                () -> ring.log(node).contains(line));
+        Await.until("node " + node + " logs " + line, () -> ring.log(node).contains(line));
     }
 
     @Test
@@ -199,7 +196,7 @@ class ConsoleIT {
         page.awaitText("clock node3 \u2013 stopped");
         perform("Start clock on node3", "No running process is interrupted.", "Start clock on node3");
         perform("Restart clock on node3", "The application is unavailable", "Restart clock on node3");
-        Await.untilAsserted("the third instance runs", NamespaceRing.TIMEOUT, () -> {
+        Await.untilAsserted("the third instance runs", () -> {
             String list = ring.node(3).shell("sam");
             assertTrue(list.matches("(?s).*clock +running +3 .*"), list);
         });
@@ -209,7 +206,6 @@ class ConsoleIT {
         perform("Stop shop on " + owner, "The singleton moves to another node.", "Stop shop");
         Await.until(
                 "another node runs the singleton",
-                NamespaceRing.TIMEOUT,
                 () -> page.text().matches(".*shop (?!" + owner + ")node\\d . running.*"));
     }
 
@@ -226,7 +222,7 @@ class ConsoleIT {
     /** Waits until the status, the doctor, the metrics and the page of node 2 all have a critical problem. */
     private static void awaitEverywhere(String message, String labels) throws InterruptedException {
         page.awaitText("\u2715 " + message);
-        Await.untilAsserted("all views have " + message, NamespaceRing.TIMEOUT, () -> {
+        Await.untilAsserted("all views have " + message, () -> {
             try (ShellConnection shell = new ShellConnection(ring.node(2).state())) {
                 for (String command : List.of("cluster status", "cluster status --check", "doctor")) {
                     ShellConnection.Result result = shell.execute(command);
@@ -272,8 +268,7 @@ class ConsoleIT {
                 "node4 (id 4): The section sam needs the bundle carousel.service.sam, which is not running.",
                 "kind=\"bundle_down\",level=\"critical\",node_name=\"node4\",subject=\"carousel.service.sam\"");
         ring.node(4).shell("bundle:start carousel.service.sam");
-        Await.until(
-                "the problem is gone", NamespaceRing.TIMEOUT, () -> !page.text().contains("needs the bundle"));
+        Await.until("the problem is gone", () -> !page.text().contains("needs the bundle"));
     }
 
     @Test
@@ -284,10 +279,7 @@ class ConsoleIT {
         // An earlier test has stopped it on its owner.
         ring.node(2).shell("sam start shop");
         ring.node(3).shell("sam start shop");
-        Await.untilAsserted(
-                "node3 runs the singleton",
-                NamespaceRing.TIMEOUT,
-                () -> ring.node(3).shell("cluster move shop node3 --force"));
+        Await.untilAsserted("node3 runs the singleton", () -> ring.node(3).shell("cluster move shop node3 --force"));
         page.press("Freeze shop");
         page.awaitText("neither restarted nor moved");
         page.press("Confirm");
@@ -354,8 +346,7 @@ class ConsoleIT {
             perform("Continue", "lose their locks", "Move edge to node3");
             page.awaitText("connected node3 pinned");
             perform("Unpin edge", "may move the satellite again", "Unpin edge");
-            Await.until(
-                    "the pin is gone", NamespaceRing.TIMEOUT, () -> !page.text().contains("pinned"));
+            Await.until("the pin is gone", () -> !page.text().contains("pinned"));
             perform("Spread", "All pins are removed", "Spread");
         }
     }
@@ -404,7 +395,7 @@ class ConsoleIT {
     @Order(LATE - 1)
     void disablesAndEnablesALinkButNotTheLastOne() throws Exception {
         page.press("links");
-        Await.until("the link has been up for ten seconds", NamespaceRing.TIMEOUT, () -> {
+        Await.until("the link has been up for ten seconds", () -> {
             page.type(Keys.ESCAPE);
             page.press("Disable link 0 on node3");
             page.awaitText("Cancel");
@@ -479,7 +470,7 @@ class ConsoleIT {
             TimeUnit.MINUTES.sleep(minutes);
         }
         // A live update between the collection and the measurement leaves garbage. A leak would remain.
-        Await.untilAsserted("the page's memory returns to its earlier size", NamespaceRing.TIMEOUT, () -> {
+        Await.untilAsserted("the page's memory returns to its earlier size", () -> {
             Browser.Memory after = page.memory();
             // The heap limit allows 70 bytes per view.
             assertTrue(
@@ -517,7 +508,7 @@ class ConsoleIT {
         page.press("Download");
         Path downloaded = directory.resolve(
                 page.run("return document.querySelector('[download]').download").toString());
-        Await.until("the archive exists", NamespaceRing.TIMEOUT, () -> Files.size(downloaded) > 0);
+        Await.until("the archive exists", () -> Files.size(downloaded) > 0);
         assertEquals(true, page.run("return document.querySelector('.chart img').naturalWidth > 0"));
         Path written = directory.resolve("command.zip");
         ring.node(3).shell("carousel:incident " + written);

@@ -29,7 +29,7 @@ class ConsoleLiveIT {
         Browser page = console.browser();
         try {
             // A new link has up to ten times its normal timeout. Nodes take one sample per second.
-            Await.until("the links are ten seconds old", NamespaceRing.TIMEOUT, () -> (Boolean) page.run("""
+            Await.until("the links are ten seconds old", () -> (Boolean) page.run("""
                     return import('./state.js').then(({state}) => [2, 3].every(id => state.details.get(id).traffic.length > 10))
                     """));
             page.awaitText("\u2713 Quorate");
@@ -38,14 +38,14 @@ class ConsoleLiveIT {
                     .run("partition", "2", "3", "--link", "1"); // the serving node learns of this only from reports
             awaitAndTime(page, "Link 1 between node2 and node3 is down.");
             ring.kill(3);
-            ring.node(1).awaitMembers(NamespaceRing.TIMEOUT, 1, 2);
+            ring.node(1).awaitMembers(1, 2);
             awaitAndTime(page, "Quorate 2 of 3 nodes in the ring. Missing: node3.");
             ring.kill(2);
-            ring.node(1).awaitMembers(NamespaceRing.TIMEOUT, 1);
+            ring.node(1).awaitMembers(1);
             awaitAndTime(page, "No quorum 1 of 3 nodes");
             page.inspect("no-quorum");
             ring.start(2);
-            ring.node(1).awaitMembers(NamespaceRing.TIMEOUT, 1, 2);
+            ring.node(1).awaitMembers(1, 2);
             awaitAndTime(page, "Quorate 2 of 3 nodes");
             ring.kill(1);
             awaitAndTime(page, "No connection");

@@ -28,7 +28,7 @@ record ConsoleRing(NamespaceRing ring, Browser browser) {
             browser = new Browser(first, directory);
             for (int id = daemons + 1; id <= daemons + 3; id++) {
                 NodeProcess node = ring.node(id);
-                Await.untilAsserted("the console is served", NamespaceRing.TIMEOUT, () -> node.shell("console"));
+                Await.untilAsserted("the console is served", () -> node.shell("console"));
             }
             browser.open(first.shell("console"));
             awaitSoundRing(browser);
@@ -41,7 +41,7 @@ record ConsoleRing(NamespaceRing ring, Browser browser) {
 
     /** Waits until the banner reports quorum and no trouble with nodes or links. Services may have faults. */
     static void awaitSoundRing(Browser page) throws InterruptedException {
-        Await.untilAsserted("the ring is sound", NamespaceRing.TIMEOUT, () -> {
+        Await.untilAsserted("the ring is sound", () -> {
             String banner = String.valueOf(page.run("return document.querySelector('#verdict').textContent"));
             assertTrue(banner.matches(".*Quorate[. ]*(\\d+) of \\1 nodes in the ring\\.( \\d+ faults?\\.)?"), banner);
         });

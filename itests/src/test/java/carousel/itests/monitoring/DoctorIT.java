@@ -140,7 +140,7 @@ class DoctorIT {
     }
 
     private void awaitDoctor(int status, String... expected) throws InterruptedException {
-        Await.untilAsserted("doctor reports " + expected[0], NamespaceRing.TIMEOUT, () -> {
+        Await.untilAsserted("doctor reports " + expected[0], () -> {
             try (ShellConnection shell = new ShellConnection(ring.node(1).state())) {
                 ShellConnection.Result result = shell.execute("doctor");
                 for (String text : expected) {
@@ -152,7 +152,7 @@ class DoctorIT {
     }
 
     private static void awaitText(Callable<String> source, String expected) throws InterruptedException {
-        Await.untilAsserted(expected, NamespaceRing.TIMEOUT, () -> {
+        Await.untilAsserted(expected, () -> {
             String text = source.call();
             assertTrue(text.contains(expected), text);
         });

@@ -7,7 +7,6 @@ import carousel.itests.fixture.Await;
 import carousel.itests.fixture.BackgroundRun;
 import carousel.itests.fixture.Clients;
 import carousel.itests.fixture.Deployment;
-import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,7 +70,7 @@ class EventsIT {
                 """.formatted(
                         OWN_PORT, socket, program));
         Deployment.drop(node, Path.of(System.getProperty("notify.jar")));
-        Await.until("quorum is reported", NamespaceRing.TIMEOUT, () -> lines().contains("node3[3] is now quorate"));
+        Await.until("quorum is reported", () -> lines().contains("node3[3] is now quorate"));
     }
 
     private BackgroundRun snmptrapd(int port) throws Exception {
@@ -118,7 +117,7 @@ class EventsIT {
         original.awaitText("link 1 to node 2 is now disconnected\n");
         clients.ring().cluster().run("heal");
         clients.ring().awaitRing(1, 2, NODE);
-        Await.untilAsserted("all events are reported", NamespaceRing.TIMEOUT, () -> {
+        Await.untilAsserted("all events are reported", () -> {
             List<String> expected =
                     notices(original.output()).stream().skip(knownToOriginal).toList();
             assertEquals(4 + 8 + 2, expected.stream().distinct().count(), "members, links, quorum: " + expected);

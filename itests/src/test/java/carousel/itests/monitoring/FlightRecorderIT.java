@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.CorosyncCluster;
-import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -93,7 +91,7 @@ class FlightRecorderIT {
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         String text = new String(reader.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertTrue(reader.waitFor(20, TimeUnit.SECONDS));
+        Await.exit("the reader", reader);
         assertEquals(0, reader.exitValue(), text);
         return text;
     }
@@ -107,7 +105,7 @@ class FlightRecorderIT {
 
     @Test
     void libqbReadsTheFlightDataAsSoonAsTheDumpIsConfirmed() throws Exception {
-        node.awaitMembers(NamespaceRing.TIMEOUT, 1);
+        node.awaitMembers(1);
         set("runtime.blackbox.dump_flight_data", "first");
         String first = replay();
         assertTrue(first.contains(" ->size [2098176 words]"), first);
@@ -134,7 +132,7 @@ class FlightRecorderIT {
 
         Path newest = Files.readSymbolicLink(kept.resolve("fdata"));
         set("logging.blackbox", "off");
-        Await.until("another second has begun", NamespaceRing.TIMEOUT, () -> {
+        Await.until("another second has begun", () -> {
             set("runtime.blackbox.dump_flight_data", "off" + System.nanoTime());
             return files() > 1;
         });
@@ -150,7 +148,7 @@ class FlightRecorderIT {
     /** A daemon writes its flight data in the signal handler. A JVM cannot, so the next process writes it. */
     @Test
     void nextProcessWritesTheFlightDataOfAKilledNode() throws Exception {
-        node.awaitMembers(NamespaceRing.TIMEOUT, 1);
+        node.awaitMembers(1);
         set("runtime.blackbox.dump_state", "last words");
         Path state = node.state();
         long dead = node.pid();
@@ -159,10 +157,9 @@ class FlightRecorderIT {
         assertTrue(Files.exists(state.resolve("flight-recorder")));
 
         node.restart();
-        node.awaitMembers(NamespaceRing.TIMEOUT, 1);
+        node.awaitMembers(1);
         Await.until(
                 "the next process reports it",
-                NamespaceRing.TIMEOUT,
                 () -> node.log().contains("Process " + dead + " did not exit cleanly. Its flight data is in " + state));
         String text = replay(state.resolve("fdata"));
         assertTrue(text.contains("starting up"), text);

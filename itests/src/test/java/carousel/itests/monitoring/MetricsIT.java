@@ -3,6 +3,7 @@ package carousel.itests.monitoring;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.itests.fixture.Await;
 import carousel.itests.fixture.NodeProcess;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -29,7 +30,7 @@ class MetricsIT {
     @BeforeEach
     void start() throws Exception {
         node = NodeProcess.startUnpacked(Path.of(System.getProperty("full.archive")), directory);
-        node.await("the node is ready", () -> Files.exists(node.state().resolve("ready")));
+        Await.until("the node is ready", () -> Files.exists(node.state().resolve("ready")));
     }
 
     @AfterEach
@@ -57,7 +58,7 @@ class MetricsIT {
     void servesMetricsAtTheConfiguredAddress() throws Exception {
         Path settings = node.home().resolve("etc/carousel.metrics.cfg");
         Files.writeString(settings, "http.port = 0\n"); // the default port may be in use on a test machine
-        node.await(
+        Await.until(
                 "the new port is reported",
                 () -> address().matches("http://127\\.0\\.0\\.1:\\d+/metrics")
                         && !address().matches(".*:966[46]/.*"));
@@ -71,7 +72,7 @@ class MetricsIT {
 
         String served = node.log();
         Files.writeString(settings, "http.port = 70000\n");
-        node.await(
+        Await.until(
                 "the port is refused",
                 () -> node.log().contains("http.port is 70000, expected a number from 0 to 65535"));
         assertTrue(node.shell("carousel:ring").contains("Synchronised"), served);

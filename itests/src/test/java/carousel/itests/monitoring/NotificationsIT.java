@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.BackgroundRun;
 import carousel.itests.fixture.Clients;
-import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProgramRun;
 import com.sun.net.httpserver.HttpServer;
@@ -108,10 +107,7 @@ class NotificationsIT {
                 configuration.toString(),
                 "--node",
                 "one");
-        Await.until(
-                "the node is ready",
-                NamespaceRing.TIMEOUT,
-                () -> Files.exists(node.state().resolve("ready")));
+        Await.until("the node is ready", () -> Files.exists(node.state().resolve("ready")));
     }
 
     @AfterAll
@@ -127,10 +123,7 @@ class NotificationsIT {
     }
 
     private static void awaitLog(String text) throws InterruptedException {
-        Await.until(
-                "the log has \"" + text + "\"",
-                NamespaceRing.TIMEOUT,
-                () -> node.log().contains(text));
+        Await.until("the log has \"" + text + "\"", () -> node.log().contains(text));
     }
 
     @Test
@@ -158,7 +151,6 @@ class NotificationsIT {
                 signals.awaitText("Application shop has failed.");
                 Await.untilAsserted(
                         "the node owns the singleton",
-                        NamespaceRing.TIMEOUT,
                         () -> assertTrue(node.shell("cmapctl runtime.sam.owner").contains("= 1"), node::log));
                 node.shell("sam stop clock");
                 signals.awaitText("string \"lost\"");

@@ -31,8 +31,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Replaces the nodes of a distribution, which have only DNS names, while the first node sends messages. */
 @Timeout(600)
 class NamedNodesIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
-
     @TempDir
     Path directory;
 
@@ -71,7 +69,7 @@ class NamedNodesIT {
         network.publish(2, 3);
         NodeProcess second = start(1, 2);
         NodeProcess third = start(2, 3);
-        first.awaitMembers(TIMEOUT, 1, 2, 3);
+        first.awaitMembers(1, 2, 3);
         LoadPeer sender = join(first);
         Traffic traffic = pacedTraffic(sender);
 
@@ -79,16 +77,16 @@ class NamedNodesIT {
         second.kill();
         second = start(1, 4);
         network.publish(1, 4);
-        second.awaitMembers(TIMEOUT, 1, 2, 3);
+        second.awaitMembers(1, 2, 3);
 
         // The lookups for a missing node must not delay the ring.
         third.kill();
-        first.awaitMembers(TIMEOUT, 1, 2);
+        first.awaitMembers(1, 2);
         network.stallServer(true);
-        Await.until("a lookup has timed out", TIMEOUT, () -> first.log().contains("no name server responds"));
+        Await.until("a lookup has timed out", () -> first.log().contains("no name server responds"));
         long delivered = sender.count();
-        Await.until("messages still flow", TIMEOUT, () -> sender.count() > delivered);
-        first.awaitMembers(TIMEOUT, 1, 2);
+        Await.until("messages still flow", () -> sender.count() > delivered);
+        first.awaitMembers(1, 2);
         network.stallServer(false);
 
         // Two nodes swap their addresses.
@@ -97,13 +95,13 @@ class NamedNodesIT {
         network.publish(2, 4);
         second = start(1, 3);
         start(2, 4);
-        first.awaitMembers(TIMEOUT, 1, 2, 3);
+        first.awaitMembers(1, 2, 3);
         LoadPeer receiver = join(second);
-        Await.until("the replacement receives messages", TIMEOUT, () -> receiver.count() > 0);
+        Await.until("the replacement receives messages", () -> receiver.count() > 0);
         long sent = traffic.stop();
-        sender.awaitCount(sent, TIMEOUT);
+        sender.awaitCount(sent);
         Await.untilAsserted(
-                "it has received the rest", TIMEOUT, () -> receiver.messages().assertEndsLike(sender.messages()));
+                "it has received the rest", () -> receiver.messages().assertEndsLike(sender.messages()));
         assertEquals(
                 "r(0) ip(10.88.0.3)",
                 first.shell("carousel:cmapctl -g runtime.members.2.ip").replaceFirst(".* = ", ""));
@@ -136,8 +134,7 @@ class NamedNodesIT {
         new Thread(starting).start();
         Path log = home(0, 1).resolve("out.log");
         try {
-            Await.until(
-                    "the node waits", TIMEOUT, () -> Files.readString(log).contains("waits until its own host name"));
+            Await.until("the node waits", () -> Files.readString(log).contains("waits until its own host name"));
         } finally {
             network.publish(0, 1);
             starting.get();

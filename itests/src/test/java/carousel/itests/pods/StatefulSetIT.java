@@ -9,7 +9,6 @@ import carousel.itests.fixture.BackgroundRun;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs embedded nodes like the pods of a StatefulSet, with a real name server and the JVM's default name cache. */
 @Timeout(600)
 class StatefulSetIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Pattern ACKNOWLEDGED = Pattern.compile("acknowledged (p[0-9-]+)\\.");
 
     @TempDir
@@ -123,14 +121,14 @@ class StatefulSetIT {
     }
 
     private static void awaitWrites(BackgroundRun pod) throws InterruptedException {
-        Await.untilAsserted("the pod writes", TIMEOUT, () -> {
+        Await.untilAsserted("the pod writes", () -> {
             String output = pod.output();
             assertTrue(ACKNOWLEDGED.matcher(output).results().count() >= 10, output);
         });
     }
 
     private static void await(BackgroundRun pod, String text) throws InterruptedException {
-        Await.untilAsserted(text, TIMEOUT, () -> {
+        Await.untilAsserted(text, () -> {
             String output = pod.output();
             assertTrue(output.contains(text), output);
         });

@@ -99,16 +99,12 @@ class LeaseIT {
         String before = ringId();
         try (QuorumWatch stalled = new QuorumWatch(ring.cluster(), 3, quorumPeer)) {
             ring.cluster().run("reload", "1");
-            Await.until(
-                    "node 3 stops waiting for the disk",
-                    NamespaceRing.TIMEOUT,
-                    () -> ring.log(3).contains("takes more than"));
+            Await.until("node 3 stops waiting for the disk", () -> ring.log(3).contains("takes more than"));
             Path fifo = Files.createLink(file.resolveSibling("fifo"), file);
             Files.move(Files.writeString(file.resolveSibling("next"), text), file, StandardCopyOption.ATOMIC_MOVE);
             Files.writeString(fifo, text);
             Await.untilAsserted(
                     "the reload is applied",
-                    NamespaceRing.TIMEOUT,
                     () -> assertEquals("11", ring.node(3).shell("cmapctl -q -g totem.max_messages")));
             stalled.assertAlwaysQuorate();
         }
@@ -137,7 +133,6 @@ class LeaseIT {
                 int node = id;
                 Await.until(
                         "node " + node + " decides about its lease",
-                        NamespaceRing.TIMEOUT,
                         () -> ring.log(node).contains("The quorum lease "));
             }
             for (QuorumWatch watch : List.of(first, second, third)) {

@@ -8,6 +8,7 @@ import carousel.itests.fixture.Await;
 import carousel.itests.fixture.Doctor;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.ProgramRun;
+import carousel.itests.fixture.TestLogs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,7 +66,7 @@ class QuorumDeviceIT {
         command.addAll(List.of("sh", "-c", script));
         PROGRAMS.add(new ProcessBuilder(command)
                 .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("program" + PROGRAMS.size()).toFile())
+                .redirectOutput(TestLogs.add(directory.resolve("program" + PROGRAMS.size())))
                 .start());
     }
 
@@ -77,7 +78,7 @@ class QuorumDeviceIT {
     }
 
     private static void await(int node, String... lines) throws InterruptedException {
-        Await.until("node " + node + " shows " + List.of(lines), NamespaceRing.TIMEOUT, () -> {
+        Await.until("node " + node + " shows " + List.of(lines), () -> {
             String status = status(node);
             if (Stream.of(lines).allMatch(status::contains)) {
                 return true;

@@ -79,7 +79,7 @@ class QuorumIT {
 
     private static void awaitAgreement(String expectedVotes, String totalVotes, String quorum)
             throws InterruptedException {
-        Await.until("all count " + expectedVotes + ", " + totalVotes + ", " + quorum, NamespaceRing.TIMEOUT, () -> {
+        Await.until("all count " + expectedVotes + ", " + totalVotes + ", " + quorum, () -> {
             String status = carouselStatus();
             boolean isWanted = status.contains("Highest expected: " + expectedVotes + "\n")
                     && status.contains("Total votes:      " + totalVotes + "\n")
@@ -155,7 +155,7 @@ class QuorumIT {
     @Order(4)
     void notifiesApplicationOfLostAndRegainedQuorum() throws Exception {
         ring.cluster().run("partition", "1,2", "3");
-        Await.until("node 3 stops", NamespaceRing.TIMEOUT, () -> notifications().endsWith("stop [3]"));
+        Await.until("node 3 stops", () -> notifications().endsWith("stop [3]"));
         assertEquals(INQUORATE, carousel("carousel:quorumtool -s").status());
         assertTrue(
                 carouselStatus().contains("Quorum:           2 Activity blocked\nFlags:            "),
@@ -164,10 +164,7 @@ class QuorumIT {
         assertTrue(realStatus(1).contains("Quorate:          Yes"));
         ring.cluster().run("heal");
         ring.awaitRing(1, 2, 3);
-        Await.until(
-                "node 3 is quorate",
-                NamespaceRing.TIMEOUT,
-                () -> notifications().endsWith("go on [1, 2, 3]"));
+        Await.until("node 3 is quorate", () -> notifications().endsWith("go on [1, 2, 3]"));
         awaitAgreement("3", "3", "2");
         String log = ring.log(3);
         assertTrue(log.contains("This node is within the non-primary component and will NOT provide any services."));
@@ -189,7 +186,6 @@ class QuorumIT {
         ring.awaitRing(2, 3);
         Await.until(
                 "nodes 2 and 3 agree",
-                NamespaceRing.TIMEOUT,
                 () -> carouselStatus().contains("Total votes:      2\n")
                         && carouselStatus().equals(realStatus(2)));
         ring.start(1);
@@ -197,7 +193,7 @@ class QuorumIT {
         awaitAgreement("3", "3", "2");
         ring.kill(3);
         ring.awaitRing(1, 2);
-        Await.until("node 3 is gone", NamespaceRing.TIMEOUT, () -> realStatus(1).contains("Total votes:      2\n"));
+        Await.until("node 3 is gone", () -> realStatus(1).contains("Total votes:      2\n"));
         ring.start(3);
         ring.awaitRing(1, 2, 3);
         awaitAgreement("3", "3", "2");
@@ -211,19 +207,14 @@ class QuorumIT {
                 carousel("carousel:cmapctl -s quorum.cancel_wait_for_all u8 1").status());
         Await.until(
                 "the key is 0 again",
-                NamespaceRing.TIMEOUT,
                 () -> carousel("carousel:cmapctl -q -g quorum.cancel_wait_for_all")
                         .output()
                         .equals("0\n"));
         String line = "wait_for_all_status reset by user on node ";
         Await.until(
                 "all nodes see the change",
-                NamespaceRing.TIMEOUT,
                 () -> ring.log(1).contains(line + 3) && ring.log(3).contains(line + 3));
         real(1, "corosync-cmapctl", "-s", "quorum.cancel_wait_for_all", "u8", "1");
-        Await.until(
-                "node 3 sees the change",
-                NamespaceRing.TIMEOUT,
-                () -> ring.log(3).contains(line + 1));
+        Await.until("node 3 sees the change", () -> ring.log(3).contains(line + 1));
     }
 }

@@ -44,7 +44,6 @@ class YkdIT {
     private void await(String expected, int realNode, boolean staysQuorate) throws InterruptedException {
         Await.until(
                 "node 3 receives " + expected + ", node " + realNode + (staysQuorate ? " is quorate" : " is not"),
-                NamespaceRing.TIMEOUT,
                 () -> notifications().endsWith(expected) && daemonStaysQuorate(realNode) == staysQuorate);
     }
 

@@ -93,7 +93,7 @@ class DifferentSettingsIT {
             peers.add(ring.join(id, "unlike", "unlike" + id));
         }
         for (GroupPeer peer : peers) {
-            peer.awaitMembers(3, NamespaceRing.TIMEOUT);
+            peer.awaitMembers(3);
         }
         GroupTraffic traffic = GroupTraffic.begin(peers, 1, "64,1500,30000");
         for (int id = 2; id <= 3; id++) {
@@ -103,7 +103,7 @@ class DifferentSettingsIT {
             assertInUse(providers, "compression", COMPRESSION_MODELS.get(id));
         }
         traffic.awaitFlow();
-        traffic.finish(NamespaceRing.TIMEOUT);
+        traffic.finish();
         traffic.assertSameEvents();
         for (int id = 1; id <= 3; id++) {
             for (String counter : List.of("tx_compressed_packets", "rx_compressed_packets", "rx_crypt_packets")) {
@@ -119,7 +119,7 @@ class DifferentSettingsIT {
 
     /** Checks that both links to both peers are up and that the IPv6 link is active. */
     private void awaitLinks(int id) throws InterruptedException {
-        Await.until("the links of node " + id + " are up", NamespaceRing.TIMEOUT, () -> {
+        Await.until("the links of node " + id + " are up", () -> {
             String text = ring.node(id).shell("carousel:links");
             List<List<String>> links = text.lines()
                     .map(line -> Arrays.asList(line.strip().split("\\s+", -1)))
@@ -182,9 +182,6 @@ class DifferentSettingsIT {
     }
 
     private void awaitLog(String errorMessage) throws InterruptedException {
-        Await.until(
-                "node 2 logs: " + errorMessage,
-                NamespaceRing.TIMEOUT,
-                () -> ring.log(2).contains(errorMessage));
+        Await.until("node 2 logs: " + errorMessage, () -> ring.log(2).contains(errorMessage));
     }
 }

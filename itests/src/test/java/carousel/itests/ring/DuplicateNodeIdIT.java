@@ -71,7 +71,7 @@ class DuplicateNodeIdIT {
 
     private static void awaitMembers(List<GroupPeer> peers) throws InterruptedException {
         for (GroupPeer peer : peers) {
-            peer.awaitMembers(3, NamespaceRing.TIMEOUT);
+            peer.awaitMembers(3);
         }
     }
 
@@ -88,12 +88,12 @@ class DuplicateNodeIdIT {
         GroupTraffic traffic = GroupTraffic.begin(peers, 1, SIZES);
         String text = threeNodes().replace("name: node3", "name: node4").replace("10.77.0.3", "10.77.0.4");
         NodeProcess second = ring.startUnlistedNode(4, Files.writeString(directory.resolve("apart.conf"), text));
-        second.awaitMembers(NamespaceRing.TIMEOUT, 3);
+        second.awaitMembers(3);
         traffic.awaitFlow();
-        second.awaitMembers(NamespaceRing.TIMEOUT, 3);
+        second.awaitMembers(3);
         assertEquals(0, second.stop(), second::log);
         traffic.awaitFlow();
-        traffic.finish(NamespaceRing.TIMEOUT);
+        traffic.finish();
         traffic.assertSameEvents();
         assertEquals(
                 1 + traffic.total(),
@@ -113,14 +113,11 @@ class DuplicateNodeIdIT {
         }
         NodeProcess second = ring.startUnlistedNode(
                 4, Files.writeString(directory.resolve("taken.conf"), threeNodes()), "--node", "node3");
-        second.awaitMembers(NamespaceRing.TIMEOUT, 1, 2, 3);
+        second.awaitMembers(1, 2, 3);
         ring.awaitRing(3);
         for (int id = 1; id <= 2; id++) {
             int node = id;
-            Await.until(
-                    "node " + id + " reports it",
-                    NamespaceRing.TIMEOUT,
-                    () -> ring.log(node).contains(LOST));
+            Await.until("node " + id + " reports it", () -> ring.log(node).contains(LOST));
         }
         assertEquals(0, second.stop(), second::log);
         in(4, "ip", "addr", "del", "10.77.0.3/24", "dev", "l0");
@@ -130,7 +127,7 @@ class DuplicateNodeIdIT {
         ring.awaitRing(1, 2, 3);
         awaitMembers(peers);
         GroupTraffic traffic = GroupTraffic.begin(peers, 2, SIZES);
-        traffic.finish(NamespaceRing.TIMEOUT);
+        traffic.finish();
         MessageLog first = peers.get(0).messages();
         first.assertSameAs(peers.get(1).messages());
         first.assertSameAs(peers.get(2).messages());

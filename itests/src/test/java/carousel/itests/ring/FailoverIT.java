@@ -74,10 +74,7 @@ class FailoverIT {
     }
 
     private void awaitLog(int nodeId, String text) throws InterruptedException {
-        Await.until(
-                "node " + nodeId + " logs: " + text,
-                NamespaceRing.TIMEOUT,
-                () -> ring.log(nodeId).contains(text));
+        Await.until("node " + nodeId + " logs: " + text, () -> ring.log(nodeId).contains(text));
     }
 
     /** Returns the ids of all nodes except one, or of all nodes if {@code excluded} is 0. */
@@ -118,11 +115,11 @@ class FailoverIT {
     private void assertRelayed(int from, int to) throws IOException, InterruptedException {
         GroupPeer sender = ring.join(from, "failover", "sender");
         GroupPeer receiver = ring.join(to, "failover", "receiver");
-        sender.awaitMembers(2, NamespaceRing.TIMEOUT);
+        sender.awaitMembers(2);
         String before = ringId(from);
         ring.cluster().run("partition", Integer.toString(from), Integer.toString(to));
         sender.send(10, 1, "3000");
-        receiver.awaitCount(10, NamespaceRing.TIMEOUT);
+        receiver.awaitCount(10);
         awaitLog(from, "host: " + to + " does not respond on any link; relaying through host");
         assertEquals(before, ringId(from));
     }

@@ -105,7 +105,7 @@ class MixedRingIT {
             peers.add(ring.join(id, GROUP, "peer" + id));
         }
         for (GroupPeer peer : peers) {
-            peer.awaitMembers(3, NamespaceRing.TIMEOUT);
+            peer.awaitMembers(3);
         }
     }
 
@@ -120,14 +120,14 @@ class MixedRingIT {
             senders.add(peer(id).sendInBackground(each, 10L * round + id, sizes));
         }
         for (CompletableFuture<Void> sender : senders) {
-            sender.get(120, TimeUnit.SECONDS);
+            Await.result("the sender has finished", sender);
         }
     }
 
     private void awaitCounts(long first, long second, long third) throws InterruptedException {
-        peer(1).awaitCount(first, NamespaceRing.TIMEOUT);
-        peer(2).awaitCount(second, NamespaceRing.TIMEOUT);
-        peer(3).awaitCount(third, NamespaceRing.TIMEOUT);
+        peer(1).awaitCount(first);
+        peer(2).awaitCount(second);
+        peer(3).awaitCount(third);
     }
 
     private void assertSameEvents(int members) throws IOException {
@@ -204,15 +204,12 @@ class MixedRingIT {
             Integer[] others = Stream.of(1, 2, 3).filter(id -> id != victim).toArray(Integer[]::new);
             CompletableFuture<Void> interruptedSend = peer(victim).sendInBackground(100_000, 77 + victim, "1500");
             long before = peer(others[0]).count();
-            Await.until(
-                    "node " + victim + " sends",
-                    NamespaceRing.TIMEOUT,
-                    () -> peer(others[0]).count() > before);
+            Await.until("node " + victim + " sends", () -> peer(others[0]).count() > before);
             ring.kill(victim);
-            interruptedSend.handle((done, problem) -> problem).get(60, TimeUnit.SECONDS);
+            Await.result("the sender has finished", interruptedSend.handle((done, problem) -> problem));
             ring.awaitRing(others);
             for (int other : others) {
-                peer(other).awaitMembers(2, NamespaceRing.TIMEOUT);
+                peer(other).awaitMembers(2);
             }
             // both have the same last message of the dead node, but one may have joined later
             peer(others[0]).messages().assertEndsLike(peer(others[1]).messages());
@@ -225,14 +222,14 @@ class MixedRingIT {
             GroupPeer back = ring.join(victim, GROUP, "back" + victim);
             peers.set(victim - 1, back);
             for (GroupPeer peer : peers) {
-                peer.awaitMembers(3, NamespaceRing.TIMEOUT);
+                peer.awaitMembers(3);
             }
             assertMembersEverywhere(1, 3);
             sendFromAll(100, 100 + victim, "64,1500,30000");
             for (int i = 0; i < others.length; i++) {
-                peer(others[i]).awaitCount(atDeath[i] + 350, NamespaceRing.TIMEOUT);
+                peer(others[i]).awaitCount(atDeath[i] + 350);
             }
-            back.awaitCount(300, NamespaceRing.TIMEOUT);
+            back.awaitCount(300);
             MessageLog first = MessageLog.events(peer(others[0]).log(), 3);
             assertTrue(first.messages().stream().anyMatch(line -> line.startsWith("C 2 ") && line.endsWith("/3")));
             first.assertEndsLike(MessageLog.events(peer(others[1]).log(), 3));
@@ -248,19 +245,16 @@ class MixedRingIT {
         for (int i = 0; !sending.isDone(); i++) {
             ring.join(1 + i % 2, GROUP, "passing" + i).close();
         }
-        Throwable problem = sending.handle((done, failure) -> failure).get(60, TimeUnit.SECONDS);
+        Throwable problem = Await.result("the sender has finished", sending.handle((done, failure) -> failure));
         assertTrue(
                 String.valueOf(problem).contains("changed between the fragments"),
                 () -> "no message was in flight at a join: " + problem);
         for (GroupPeer peer : peers) {
-            peer.awaitMembers(3, NamespaceRing.TIMEOUT);
+            peer.awaitMembers(3);
         }
         sendFromAll(2, 1, "=5242880");
         for (GroupPeer peer : peers) {
-            Await.until(
-                    "the last messages have come to " + peer.log(),
-                    NamespaceRing.TIMEOUT,
-                    () -> lastMessages(peer) == 6);
+            Await.until("the last messages have come to " + peer.log(), () -> lastMessages(peer) == 6);
         }
         assertSameEvents(3);
     }
@@ -284,18 +278,17 @@ class MixedRingIT {
                 conf.substring(0, fourth).replace("name: node3", "name: node4").replace("10.77.0.3", "10.77.0.4");
         NodeProcess second =
                 ring.startUnlistedNode(4, Files.writeString(directory.resolve("second.conf"), other + "}\n"));
-        second.awaitMembers(NamespaceRing.TIMEOUT, 3);
+        second.awaitMembers(3);
         for (int id : new int[] {1, 2}) {
             Await.until(
                     "node " + id + " reports the second node 3",
-                    NamespaceRing.TIMEOUT,
                     () -> ring.log(id).contains("rx: Packet rejected from 10.77.0.4:5405"));
         }
         sendFromAll(200, 1, "64,1500,30000");
         awaitCounts(600, 600, 600);
         assertSameEvents(3);
         assertEquals(601, MessageLog.events(peer(1).log(), 3).messages().size(), "no change of members or ring");
-        second.awaitMembers(NamespaceRing.TIMEOUT, 3);
+        second.awaitMembers(3);
         assertEquals(0, second.stop(), second::log);
     }
 

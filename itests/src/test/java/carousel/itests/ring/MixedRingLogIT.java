@@ -79,10 +79,7 @@ class MixedRingLogIT {
         awaitMtuDiscovery(3, 1, 2);
         log = new RingLog(ring, 1, 3);
         linkIsCutAndHealed(1); // carries no traffic
-        Await.until(
-                "the links are settled",
-                NamespaceRing.TIMEOUT,
-                () -> System.nanoTime() - formedNanos > LINK_SETTLING_TIME.toNanos());
+        Await.until("the links are settled", () -> System.nanoTime() - formedNanos > LINK_SETTLING_TIME.toNanos());
         linkIsCutAndHealed(0);
         nodeDiesAndReturns();
         ringIsCutAndHealed();
@@ -97,7 +94,6 @@ class MixedRingLogIT {
                 String line = "PMTUD link change for host: " + other + " link: " + link + " from";
                 Await.until(
                         "node " + node + " logs: " + line,
-                        NamespaceRing.TIMEOUT,
                         () -> ring.logFile(node).contains(line));
             }
         }
@@ -193,7 +189,7 @@ class MixedRingLogIT {
      */
     private void preventPreemption(String pid) throws Exception {
         // chrt fails if one of the threads has just ended.
-        Await.until("process " + pid + " has a real-time priority", NamespaceRing.TIMEOUT, () -> {
+        Await.until("process " + pid + " has a real-time priority", () -> {
             List<String> command = List.of("chrt", "--rr", "--all-tasks", "--pid", "1", pid);
             return ProgramRun.of(directory, command).status() == 0;
         });

@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -41,9 +40,6 @@ class ThreeNamespacesIT {
 
     /** A new link starts with ten times its timeout, and that factor falls by one each second (knet-wire 4.2). */
     private static final Duration LINK_SETTLING_TIME = Duration.ofSeconds(10);
-
-    /** Allows for about 100 MB to three nodes on a busy machine, including one link timeout. */
-    private static final Duration LARGE_MESSAGES_TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir
     static Path directory;
@@ -71,7 +67,7 @@ class ThreeNamespacesIT {
             peers.add(ring.join(id, group, group + id));
         }
         for (GroupPeer peer : peers) {
-            peer.awaitMembers(3, NamespaceRing.TIMEOUT);
+            peer.awaitMembers(3);
         }
         return peers;
     }
@@ -88,13 +84,13 @@ class ThreeNamespacesIT {
 
     private static void awaitSent(List<CompletableFuture<Void>> senders) throws Exception {
         for (CompletableFuture<Void> sender : senders) {
-            sender.get(120, TimeUnit.SECONDS);
+            Await.result("the sender has finished", sender);
         }
     }
 
     private static void awaitCounts(List<GroupPeer> peers, long messages) throws InterruptedException {
         for (GroupPeer peer : peers) {
-            peer.awaitCount(messages, NamespaceRing.TIMEOUT);
+            peer.awaitCount(messages);
         }
     }
 
@@ -132,10 +128,7 @@ class ThreeNamespacesIT {
         awaitLink(1, 0, "connected");
         awaitLink(1, 1, "connected");
         long upNanos = System.nanoTime();
-        Await.until(
-                "the links are settled",
-                NamespaceRing.TIMEOUT,
-                () -> System.nanoTime() - upNanos > LINK_SETTLING_TIME.toNanos());
+        Await.until("the links are settled", () -> System.nanoTime() - upNanos > LINK_SETTLING_TIME.toNanos());
         String before = ringId();
         for (int link = 0; link < 2; link++) {
             prefer(link);
@@ -147,7 +140,7 @@ class ThreeNamespacesIT {
             ring.cluster().run("heal");
             awaitLink(2, link, "connected");
             traffic.awaitFlow();
-            traffic.finish(LARGE_MESSAGES_TIMEOUT);
+            traffic.finish();
             assertSameEvents(peers.get(0), peers.get(1));
             assertSameEvents(peers.get(0), peers.get(2));
         }
@@ -175,7 +168,7 @@ class ThreeNamespacesIT {
 
     /** Waits until a node reports this state, activity and priority for its link to both peers. */
     private static void awaitLink(int node, int link, String state) throws InterruptedException {
-        Await.until("link " + link + " of node " + node + " is " + state, NamespaceRing.TIMEOUT, () -> {
+        Await.until("link " + link + " of node " + node + " is " + state, () -> {
             String text = ring.node(node).shell("carousel:links");
             long matching = text.lines()
                     .map(line -> List.of(line.strip().split("\\s+")))
@@ -202,12 +195,12 @@ class ThreeNamespacesIT {
         traffic.awaitFlow(Set.of(1, 2));
         traffic.awaitFlow(Set.of(3));
         long[] sent = {traffic.stop(1), traffic.stop(2), traffic.stop(3)};
-        peers.get(0).awaitMembers(2, NamespaceRing.TIMEOUT);
-        peers.get(1).awaitMembers(2, NamespaceRing.TIMEOUT);
-        peers.get(2).awaitMembers(1, NamespaceRing.TIMEOUT);
+        peers.get(0).awaitMembers(2);
+        peers.get(1).awaitMembers(2);
+        peers.get(2).awaitMembers(1);
         for (int node = 1; node <= 3; node++) {
             int receiver = node;
-            Await.until("node " + node + " has all of its side", NamespaceRing.TIMEOUT, () -> {
+            Await.until("node " + node + " has all of its side", () -> {
                 Map<Integer, Long> messages = traffic.messagesAt(receiver);
                 for (int sender = 1; sender <= 3; sender++) {
                     if (side(sender) == side(receiver) && messages.get(sender) != sent[sender - 1]) {
@@ -223,14 +216,11 @@ class ThreeNamespacesIT {
         ring.cluster().run("heal");
         ring.awaitRing(1, 2, 3);
         for (GroupPeer peer : peers) {
-            peer.awaitMembers(3, NamespaceRing.TIMEOUT);
+            peer.awaitMembers(3);
         }
         awaitSent(sendFromAll(peers, 200, 6));
         for (GroupPeer peer : peers) {
-            Await.until(
-                    "all is delivered",
-                    NamespaceRing.TIMEOUT,
-                    () -> afterMerge(peer).size() == 1 + 600);
+            Await.until("all is delivered", () -> afterMerge(peer).size() == 1 + 600);
         }
         assertSameEvents(peers.get(0), peers.get(1));
         assertEquals(afterMerge(peers.get(0)), afterMerge(peers.get(2)), "all deliver the same in the new ring");
@@ -270,7 +260,7 @@ class ThreeNamespacesIT {
         ring.awaitRing(1, 2);
         traffic.awaitFlow(Set.of(1, 2));
         long[] sent = {traffic.stop(1), traffic.stop(2)};
-        Await.until("1 and 2 have the same, with all of their own", NamespaceRing.TIMEOUT, () -> {
+        Await.until("1 and 2 have the same, with all of their own", () -> {
             Map<Integer, Long> messages = traffic.messagesAt(1);
             return messages.equals(traffic.messagesAt(2)) && messages.get(1) == sent[0] && messages.get(2) == sent[1];
         });
@@ -278,12 +268,12 @@ class ThreeNamespacesIT {
         ring.start(3);
         ring.awaitRing(1, 2, 3);
         GroupPeer back = ring.join(3, "death", "death3back");
-        back.awaitMembers(3, NamespaceRing.TIMEOUT);
+        back.awaitMembers(3);
         long before = peers.get(0).count();
         awaitSent(sendFromAll(List.of(peers.get(0), peers.get(1), back), 200, 9));
-        peers.get(0).awaitCount(before + 600, NamespaceRing.TIMEOUT);
-        peers.get(1).awaitCount(before + 600, NamespaceRing.TIMEOUT);
-        back.awaitCount(600, NamespaceRing.TIMEOUT);
+        peers.get(0).awaitCount(before + 600);
+        peers.get(1).awaitCount(before + 600);
+        back.awaitCount(600);
         back.messages().assertContiguousPartOf(peers.get(0).messages());
     }
 
@@ -300,12 +290,12 @@ class ThreeNamespacesIT {
         // more than 3's heap of 256 MiB, of which one member may have a quarter
         CompletableFuture<Void> flood = peers.get(0).sendInBackground(640, 10, "=500000");
         awaitSent(sendFromAll(quick.subList(0, 2), 300, 11));
-        flood.get(60, TimeUnit.SECONDS);
+        Await.result("the sender has finished", flood);
         awaitCounts(quick, 600);
-        peers.get(0).awaitMembers(2, NamespaceRing.TIMEOUT);
-        peers.get(0).awaitCount(640, NamespaceRing.TIMEOUT);
+        peers.get(0).awaitMembers(2);
+        peers.get(0).awaitCount(640);
         ring.node(3).shell("load:resume slow");
-        Await.until("the slow client gets the reason", NamespaceRing.TIMEOUT, () -> {
+        Await.until("the slow client gets the reason", () -> {
             peers.get(2).count();
             return Files.readAllLines(peers.get(2).log()).stream().anyMatch(line -> line.startsWith("E "));
         });
@@ -336,7 +326,7 @@ class ThreeNamespacesIT {
                     except OSError: pass
                 """);
         traffic.awaitFlow();
-        traffic.finish(NamespaceRing.TIMEOUT);
+        traffic.finish();
         assertSameEvents(peers.get(0), peers.get(1));
         assertSameEvents(peers.get(0), peers.get(2));
         assertEquals(before, ringId());

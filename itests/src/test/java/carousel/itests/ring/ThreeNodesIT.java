@@ -14,11 +14,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 class ThreeNodesIT {
     private static final Path DISTRIBUTION = Path.of(System.getProperty("standard.dir"));
     private static final int MESSAGES = 100_000;
-    private static final Duration RING = Duration.ofSeconds(30);
 
     @TempDir
     Path directory;
@@ -96,7 +93,7 @@ class ThreeNodesIT {
                     "node" + id));
         }
         for (NodeProcess node : nodes) {
-            node.awaitMembers(RING, 1, 2, 3);
+            node.awaitMembers(1, 2, 3);
             LoadBundle.deploy(node);
         }
     }
@@ -129,7 +126,8 @@ class ThreeNodesIT {
             senders.add(sendInBackground(id, each, sizes));
         }
         for (CompletableFuture<String> sender : senders) {
-            assertEquals("sent " + each, sender.get(240, TimeUnit.SECONDS));
+            assertEquals(
+                    "sent " + each, Await.result("the sender has finished", Await.TIMEOUT.multipliedBy(2), sender));
         }
         awaitDelivered(3L * each, 1, 2, 3);
         MessageLog first = MessageLog.read(log(1, "first"));
@@ -139,22 +137,21 @@ class ThreeNodesIT {
         // node 3 dies in the middle of traffic and comes back
         CompletableFuture<String> one = sendInBackground(1, 3000, "1000,30000");
         CompletableFuture<String> three = sendInBackground(3, 3000, "1000,30000");
-        Await.until("node 3 sends", RING, () -> count(1) > 3L * each + 200);
+        Await.until("node 3 sends", () -> count(1) > 3L * each + 200);
         nodes.get(2).kill();
-        three.exceptionally(e -> "killed").get(30, TimeUnit.SECONDS);
-        nodes.get(0).awaitMembers(RING, 1, 2);
-        assertEquals("sent 3000", one.get(120, TimeUnit.SECONDS));
+        Await.result("the sender has finished", three.exceptionally(e -> "killed"));
+        nodes.get(0).awaitMembers(1, 2);
+        assertEquals("sent 3000", Await.result("the sender has finished", one));
         nodes.get(2).restart();
-        nodes.get(0).awaitMembers(RING, 1, 2, 3);
-        nodes.get(2).awaitMembers(RING, 1, 2, 3);
+        nodes.get(0).awaitMembers(1, 2, 3);
+        nodes.get(2).awaitMembers(1, 2, 3);
         Await.until(
                 "the load bundle is back",
-                RING,
                 () -> !nodes.get(2).shell("load:join flood " + log(3, "second")).isEmpty());
-        assertEquals("sent 500", sendInBackground(3, 500, "1000,30000").get(60, TimeUnit.SECONDS));
-        assertEquals("sent 500", sendInBackground(2, 500, "1000,30000").get(60, TimeUnit.SECONDS));
-        Await.until("node 3 has both", RING, () -> count(3) == 1000);
-        Await.until("nodes 1 and 2 have the same", RING, () -> count(1) == count(2));
+        assertEquals("sent 500", Await.result("the sender has finished", sendInBackground(3, 500, "1000,30000")));
+        assertEquals("sent 500", Await.result("the sender has finished", sendInBackground(2, 500, "1000,30000")));
+        Await.until("node 3 has both", () -> count(3) == 1000);
+        Await.until("nodes 1 and 2 have the same", () -> count(1) == count(2));
         first = MessageLog.read(log(1, "first"));
         first.assertSameAs(MessageLog.read(log(2, "first")));
         MessageLog.read(log(3, "second")).assertContiguousPartOf(first);
@@ -165,8 +162,7 @@ class ThreeNodesIT {
 
     private void awaitDelivered(long messages, int... ids) throws InterruptedException {
         for (int id : ids) {
-            Await.until(
-                    "node " + id + " was delivered " + messages, Duration.ofMinutes(2), () -> count(id) == messages);
+            Await.until("node " + id + " was delivered " + messages, () -> count(id) == messages);
         }
     }
 

@@ -9,7 +9,6 @@ import carousel.itests.fixture.SingleNodeCluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -83,7 +82,6 @@ class ApplicationEnvironmentIT {
         Path file = node.state().resolve("sam").resolve(name).resolve("output.log");
         Await.until(
                 name + " has written " + lastLine,
-                Duration.ofSeconds(30),
                 () -> Files.exists(file) && Files.readString(file).contains("\n" + lastLine));
         return Files.readAllLines(file, StandardCharsets.UTF_8);
     }

@@ -9,7 +9,6 @@ import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.SingleNodeCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,16 +17,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that a node does not start the features that its configuration does not use. */
 @Timeout(180)
 class LazyStartIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
     @Test
     void reloadStartsSupervision(@TempDir Path directory) throws Exception {
         NodeProcess node = SingleNodeCluster.start(directory, "");
         try {
-            Await.until(
-                    "the node is ready",
-                    TIMEOUT,
-                    () -> Files.exists(node.state().resolve("ready")));
+            Await.until("the node is ready", () -> Files.exists(node.state().resolve("ready")));
             assertEquals(Map.of(), SamIT.applications(node));
             assertFalse(Files.exists(node.state().resolve("sam")), "supervision has not started");
             String links = node.shell("felix:inspect capability service carousel.totemudp");
@@ -43,7 +37,7 @@ class LazyStartIT {
                     }
                     """);
             node.shell("carousel:reload");
-            Await.until("the application runs", TIMEOUT, () -> {
+            Await.until("the application runs", () -> {
                 SamIT.Application late = SamIT.applications(node).get("late");
                 return late != null && late.state().equals("running");
             });

@@ -11,7 +11,6 @@ import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.SingleNodeCluster;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the applications in a node's corosync.conf across starts, reloads, supervisor updates and stops. */
 @Timeout(180)
 class SamIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Pattern APPLICATION = Pattern.compile(
             "\"name\": \"([^\"]+)\", \"state\": \"([^\"]+)\", \"instance\": (\\d+), \"process_id\": (\\d+)");
 
@@ -98,7 +96,7 @@ class SamIT {
     }
 
     private Map<String, Application> awaitRunning(String... names) throws InterruptedException, IOException {
-        Await.until(List.of(names) + " run", TIMEOUT, () -> {
+        Await.until(List.of(names) + " run", () -> {
             Map<String, Application> present = applications();
             for (String name : names) {
                 if (!present.containsKey(name) || !present.get(name).state().equals("running")) {
@@ -117,7 +115,6 @@ class SamIT {
     private static void awaitEnd(Map<String, Application> applications) throws InterruptedException {
         Await.until(
                 "no application is left",
-                TIMEOUT,
                 () -> applications.values().stream()
                         .noneMatch(application -> application.processId() > 0 && isAlive(application.processId())));
     }
@@ -128,7 +125,7 @@ class SamIT {
         Map<String, Application> before = awaitRunning("stays", "changes", "goes");
         assertEquals(new Application("failed", 0, 0), before.get("wrong"));
         String rejection = "The settings of application wrong are rejected: there is no program no-such-program in ";
-        Await.until("the rejection is logged", TIMEOUT, () -> node.log().contains(rejection));
+        Await.until("the rejection is logged", () -> node.log().contains(rejection));
         configure(APPLICATIONS
                 .replace("sleep 1002", "sleep 1004")
                 .replace("name: goes", "name: comes")
@@ -138,21 +135,16 @@ class SamIT {
         assertEquals(before.get("stays"), after.get("stays"));
         Await.until(
                 "the changed one has its next instance",
-                TIMEOUT,
                 () -> applications().get("changes").instance() == 2);
         assertFalse(isAlive(before.get("changes").processId()));
         Await.until(
                 "the one that is not configured any more is gone",
-                TIMEOUT,
                 () -> !applications().containsKey("goes"));
         assertFalse(isAlive(before.get("goes").processId()));
         // invalid new settings leave the running application unchanged
         configure(APPLICATIONS.replace("sleep 1001", "/no/such/program"));
         node.shell("carousel:reload");
-        Await.until(
-                "the next rejection is logged",
-                TIMEOUT,
-                () -> node.log().contains("there is no program /no/such/program."));
+        Await.until("the next rejection is logged", () -> node.log().contains("there is no program /no/such/program."));
         assertEquals(before.get("stays"), applications().get("stays"));
     }
 
@@ -181,10 +173,7 @@ class SamIT {
             assertEquals(before, awaitRunning("stays", "changes", "goes"));
         }
         ProcessHandle.of(before.get("stays").processId()).orElseThrow().destroyForcibly();
-        Await.until(
-                "it is watched as before",
-                TIMEOUT,
-                () -> applications().get("stays").instance() == 2);
+        Await.until("it is watched as before", () -> applications().get("stays").instance() == 2);
     }
 
     @Test

@@ -93,7 +93,6 @@ class SamParityIT {
         configure("");
         Await.untilAsserted(
                 "the application is gone",
-                NamespaceRing.TIMEOUT,
                 () -> assertEquals("There are no applications.", ring.node(NODE).shell("carousel:sam")));
     }
 
@@ -126,7 +125,7 @@ class SamParityIT {
                 clients.begin(node, "stdbuf", "-oL", "corosync-cmapctl", "-T", "resources.process.")) {
             tracker.awaitText("to finish");
             scenario.play(tracker);
-            Await.until("the application has ended", NamespaceRing.TIMEOUT, () -> {
+            Await.until("the application has ended", () -> {
                 List<String> events = events(tracker.output());
                 String last = events.isEmpty() ? "" : events.get(events.size() - 1);
                 if (!last.startsWith("delete state") && !last.equals("modify state failed")) {
@@ -208,7 +207,7 @@ class SamParityIT {
     }
 
     private static void awaitLast(BackgroundRun tracker, String event) throws InterruptedException {
-        Await.untilAsserted(event, NamespaceRing.TIMEOUT, () -> {
+        Await.untilAsserted(event, () -> {
             List<String> events = events(tracker.output());
             assertEquals(event, events.isEmpty() ? "" : events.get(events.size() - 1));
         });

@@ -15,7 +15,6 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -41,8 +40,6 @@ class SavingsIT {
     private static final int OPERATIONS = 10;
 
     private static final int PENNIES = 15;
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     @TempDir
     Path directory;
@@ -108,7 +105,6 @@ class SavingsIT {
                 .formatted(MEMBERS, OPERATIONS * instances, PENNIES * instances);
         Await.untilAsserted(
                 "all members know of " + instances + " instances",
-                TIMEOUT,
                 () -> assertEquals(
                         members()
                                 .mapToObj(number -> "instance=" + (number == restarted ? 2 : 1) + account)

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(600)
 class SingletonIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final String ADDRESS = "10.77.0.200";
 
     private static final String PROGRAM = """
@@ -130,7 +128,6 @@ class SingletonIT {
     private int awaitNewOwner(int excluded) throws Exception {
         Await.until(
                 "a new instance has started",
-                TIMEOUT,
                 () -> starts().stream()
                         .map(line -> line.split(" ", -1))
                         .anyMatch(fields ->
@@ -144,15 +141,15 @@ class SingletonIT {
             lastToken = Long.parseLong(fields[1]);
         }
         int owner = Integer.parseInt(starts.get(starts.size() - 1).split(" ", -1)[0]);
-        Await.until("the address is on node " + owner, TIMEOUT, () -> hasAddress(owner));
+        Await.until("the address is on node " + owner, () -> hasAddress(owner));
         if (excluded != 0) {
-            Await.until("the address has left node " + excluded, TIMEOUT, () -> !hasAddress(excluded));
+            Await.until("the address has left node " + excluded, () -> !hasAddress(excluded));
         }
         return owner;
     }
 
     private void awaitOutput(int id, String command, String text) throws InterruptedException {
-        Await.untilAsserted(command + " prints " + text, TIMEOUT, () -> {
+        Await.untilAsserted(command + " prints " + text, () -> {
             String output = ring.node(id).shell(command);
             assertTrue(output.contains(text), output);
         });

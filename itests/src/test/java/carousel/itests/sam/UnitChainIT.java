@@ -12,7 +12,6 @@ import carousel.itests.fixture.ProgramRun;
 import carousel.itests.fixture.Soak;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Soak.Slice10
 @Timeout(900)
 class UnitChainIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final List<String> HOSTS = List.of("one", "two");
     private static final String MOUNT = "srv-my\\x2ddb.mount";
     private static final String CAROUSEL = "/opt/carousel/bin/carousel ";
@@ -203,9 +201,7 @@ class UnitChainIT {
         shell(owner, "systemctl kill --signal=KILL db");
         String expected = "stop web\nstop volume\n" + STARTS;
         Await.untilAsserted(
-                "the chain has restarted",
-                TIMEOUT,
-                () -> assertEquals(expected, shell(owner, "grep -v 'stop db' /srv/order")));
+                "the chain has restarted", () -> assertEquals(expected, shell(owner, "grep -v 'stop db' /srv/order")));
         awaitOwner("web");
         order(owner);
     }
@@ -239,7 +235,7 @@ class UnitChainIT {
         shell(owner, "corosync-cfgtool -R");
         shell(spare(), "systemctl start corosync");
         for (String host : HOSTS) {
-            Await.untilAsserted("the drop-ins are gone", TIMEOUT, () -> {
+            Await.untilAsserted("the drop-ins are gone", () -> {
                 assertEquals("", shell(host, "find /etc/systemd/system -name zz-carousel.conf"));
                 shell(
                         host,
@@ -300,7 +296,7 @@ class UnitChainIT {
     }
 
     private void awaitStatus(int status, String text) throws Exception {
-        Await.untilAsserted("the status has: " + text, TIMEOUT, () -> {
+        Await.untilAsserted("the status has: " + text, () -> {
             ProgramRun check =
                     hosts.run("one", "sh", "-c", CAROUSEL + "cluster --state /var/lib/corosync status --check");
             assertTrue(check.status() == status && check.output().contains(text), check::toString);
@@ -308,7 +304,7 @@ class UnitChainIT {
     }
 
     private void awaitOwner(String lastUnit) throws Exception {
-        Await.until(lastUnit + " runs", TIMEOUT, () -> isActive("one", lastUnit) || isActive("two", lastUnit));
+        Await.until(lastUnit + " runs", () -> isActive("one", lastUnit) || isActive("two", lastUnit));
         awaitStatus(0, "OK");
         owner = isActive("one", lastUnit) ? "one" : "two";
         assertTrue(isMounted(owner));

@@ -10,7 +10,6 @@ import carousel.itests.fixture.BootedHosts;
 import carousel.itests.fixture.Soak;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Soak.Slice1
 @Timeout(900)
 class UnitSingletonIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(150);
     private static final List<String> HOSTS = List.of("one", "two", "three");
 
     private static final String CONFIGURATION = """
@@ -111,7 +109,7 @@ class UnitSingletonIT {
         hosts.done(second, "systemctl", "kill", "--signal=STOP", "corosync");
         String third = awaitOwner(second);
         hosts.done(second, "systemctl", "kill", "--signal=CONT", "corosync");
-        Await.untilAsserted("the node has rejoined", TIMEOUT, () -> {
+        Await.untilAsserted("the node has rejoined", () -> {
             assertTrue(hosts.done(second, "/opt/carousel/bin/carousel", "sam", "--state", "/var/lib/corosync")
                     .contains("idle"));
         });
@@ -121,7 +119,6 @@ class UnitSingletonIT {
         awaitOwner(third);
         Await.untilAsserted(
                 "no helper process is left",
-                TIMEOUT,
                 () -> assertEquals("", hosts.done(third, "systemctl", "list-units", "--no-legend", "carousel-*")));
     }
 
@@ -173,7 +170,7 @@ class UnitSingletonIT {
     /** Waits until a new instance on another host than {@code previous} serves the floating address, and returns it. */
     private String awaitOwner(String previous) throws Exception {
         List<String> owners = new ArrayList<>();
-        Await.untilAsserted("a new instance serves the floating address", TIMEOUT, () -> {
+        Await.untilAsserted("a new instance serves the floating address", () -> {
             owners.clear();
             for (String host : HOSTS) {
                 if (serves(host)) {
@@ -198,7 +195,7 @@ class UnitSingletonIT {
     }
 
     private void awaitLog(String host, String text) throws Exception {
-        Await.untilAsserted("the log of " + host + " has: " + text, TIMEOUT, () -> {
+        Await.untilAsserted("the log of " + host + " has: " + text, () -> {
             String log = hosts.done(host, "journalctl", "--unit=corosync", "--output=cat");
             assertTrue(log.contains(text), log);
         });

@@ -49,12 +49,12 @@ class SatelliteAmongDaemonsIT {
                 peers.add(new CpgPeer(ring.cluster(), slot, program, "g", directory.resolve("peer" + slot + ".log")));
             }
             for (GroupPeer peer : peers) {
-                peer.awaitMembers(3, NamespaceRing.TIMEOUT);
+                peer.awaitMembers(3);
             }
             peers.get(2).send(50, 1, "1500,=70000");
             peers.get(1).send(50, 2, "1500,=70000");
             for (GroupPeer peer : peers) {
-                peer.awaitCount(100, NamespaceRing.TIMEOUT);
+                peer.awaitCount(100);
                 peer.messages().assertSameAs(peers.get(0).messages());
             }
             for (int daemon = 1; daemon <= 2; daemon++) {

@@ -23,8 +23,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.osgi.framework.BundleContext;
 
 /** Three parents and many satellites in this JVM, with a member of one group on each. */
@@ -80,10 +78,11 @@ final class SatelliteCrowd implements AutoCloseable {
         return notes.get(id);
     }
 
-    void send(int id, String text) throws ExecutionException, InterruptedException, TimeoutException {
-        sessions.get(id)
-                .multicast(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)))
-                .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    void send(int id, String text) throws ExecutionException, InterruptedException {
+        Await.result(
+                "satellite " + id + " has sent its message",
+                TIMEOUT,
+                sessions.get(id).multicast(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8))));
     }
 
     /** Waits until all who are left see so many members. */

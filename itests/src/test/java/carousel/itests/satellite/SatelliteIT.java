@@ -12,6 +12,7 @@ import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeMemory;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProgramRun;
+import carousel.itests.fixture.TestLogs;
 import carousel.itests.fixture.traffic.CpgPeer;
 import carousel.itests.fixture.traffic.GroupPeer;
 import java.io.IOException;
@@ -116,7 +117,7 @@ class SatelliteIT {
     }
 
     private static void awaitParent(String pattern) throws InterruptedException {
-        Await.until("the parent is " + pattern, NamespaceRing.TIMEOUT, () -> {
+        Await.until("the parent is " + pattern, () -> {
             String parentKey = tool(SATELLITE_SLOT, "corosync-cmapctl", "-g", "runtime.satellite.parent");
             if (!parentKey.strip().matches("runtime.satellite.parent \\(u32\\) = [1-9]")
                     || !parentKey.strip().matches(".* " + pattern)) {
@@ -133,11 +134,11 @@ class SatelliteIT {
         Path program = CorosyncCluster.buildPeer(directory);
         inRing = new CpgPeer(ring.cluster(), 1, program, "g", directory.resolve("ring.log"));
         outside = new CpgPeer(ring.cluster(), SATELLITE_SLOT, program, "g", directory.resolve("outside.log"));
-        inRing.awaitMembers(2, NamespaceRing.TIMEOUT);
+        inRing.awaitMembers(2);
         outside.send(50, 1, "1500,=70000");
         inRing.send(50, 2, "1500,=70000");
-        inRing.awaitCount(100, NamespaceRing.TIMEOUT);
-        outside.awaitCount(100, NamespaceRing.TIMEOUT);
+        inRing.awaitCount(100);
+        outside.awaitCount(100);
         assertEquals(messages("ring.log"), messages("outside.log"));
         assertTrue(messages("ring.log").stream().anyMatch(line -> line.startsWith("M " + ID + " ")));
         assertTrue(tool(1, "corosync-cpgtool", "-e").matches("(?s).*\\s" + ID + " \\(.*"));
@@ -187,19 +188,19 @@ class SatelliteIT {
         quorumtool.addAll(List.of("corosync-quorumtool", "-s"));
         List<ProgramRun> runs = new ArrayList<>();
         ring.node(next).shell("carousel:satellites move " + ID + " " + next);
-        Await.until("the satellite has moved", NamespaceRing.TIMEOUT, () -> {
+        Await.until("the satellite has moved", () -> {
             runs.add(ProgramRun.of(directory, quorumtool));
             return parent() == next;
         });
         for (ProgramRun run : runs) {
             assertTrue(run.output().contains("Quorate:"), run::toString);
         }
-        Await.untilAsserted("the satellite sees the ring again", NamespaceRing.TIMEOUT, () -> {
+        Await.untilAsserted("the satellite sees the ring again", () -> {
             String links = tool(SATELLITE_SLOT, "corosync-cfgtool", "-s", "-b");
             assertTrue(links.contains("status\t= 333n"), links);
         });
-        inRing.awaitMembers(2, NamespaceRing.TIMEOUT);
-        outside.awaitMembers(2, NamespaceRing.TIMEOUT);
+        inRing.awaitMembers(2);
+        outside.awaitMembers(2);
     }
 
     /** All its connections were made by somebody else: they end at the port where it listens. */
@@ -266,10 +267,10 @@ class SatelliteIT {
         command.add("/usr/sbin/pacemakerd");
         Process pacemaker = new ProcessBuilder(command)
                 .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("pacemakerd").toFile())
+                .redirectOutput(TestLogs.add(directory.resolve("pacemakerd")))
                 .start();
         try {
-            Await.untilAsserted("Pacemaker sees the ring", NamespaceRing.TIMEOUT, () -> {
+            Await.untilAsserted("Pacemaker sees the ring", () -> {
                 String output = tool(SATELLITE_SLOT, "cat", "/var/log/pacemaker/pacemaker.log");
                 assertTrue(output.contains("Quorum acquired"), output);
                 assertTrue(output.matches("(?s).*Quorum retained \\| membership=\\d+ members=3.*"), output);
@@ -287,8 +288,8 @@ class SatelliteIT {
         signal("STOP");
         try {
             inRing.send(400, 4, "=50000");
-            inRing.awaitCount(before + 400, NamespaceRing.TIMEOUT);
-            inRing.awaitMembers(1, NamespaceRing.TIMEOUT);
+            inRing.awaitCount(before + 400);
+            inRing.awaitMembers(1);
             assertTrue(
                     changes().get(changes().size() - 1).matches("C 1 1:\\d+ -" + ID + ":\\d+/3"), changes()::toString);
             for (String socket : tool(SATELLITE_SLOT, "ss", "-Htn").lines().toList()) {
@@ -298,8 +299,8 @@ class SatelliteIT {
         } finally {
             signal("CONT");
         }
-        inRing.awaitMembers(2, NamespaceRing.TIMEOUT);
-        outside.awaitMembers(2, NamespaceRing.TIMEOUT);
+        inRing.awaitMembers(2);
+        outside.awaitMembers(2);
         assertTrue(changes().get(changes().size() - 1).matches(".* \\+" + ID + ":\\d+/1"), changes()::toString);
     }
 
@@ -327,7 +328,6 @@ class SatelliteIT {
         int parent = parent();
         Await.untilAsserted(
                 "the other parent stands by",
-                NamespaceRing.TIMEOUT,
                 () -> assertEquals(
                         "spare connections to 1 of 1 satellites",
                         ring.node(5 - parent).shell("carousel:satellites spares")));
@@ -336,16 +336,15 @@ class SatelliteIT {
         awaitParent("" + (5 - parent));
         Await.until(
                 "the satellite left and came back",
-                NamespaceRing.TIMEOUT,
                 () -> changes().size() == before + 2 && inRing.members().size() == 2);
-        outside.awaitMembers(2, NamespaceRing.TIMEOUT);
+        outside.awaitMembers(2);
         String caller = tool(SATELLITE_SLOT, "ss", "-Htn", "state", "established")
                 .strip()
                 .replaceAll("(?s).*\\s", "");
         assertTrue(connections.contains(caller), () -> caller + " is none of " + connections);
         long messages = inRing.count();
         outside.send(10, 3, "=100");
-        inRing.awaitCount(messages + 10, NamespaceRing.TIMEOUT);
+        inRing.awaitCount(messages + 10);
     }
 
     @Test
@@ -353,7 +352,7 @@ class SatelliteIT {
     void shutdownStopsOnlyTheSatellite() throws Exception {
         tool(SATELLITE_SLOT, "corosync-cfgtool", "-H");
         assertEquals(0, satellite.awaitExit());
-        inRing.awaitMembers(1, NamespaceRing.TIMEOUT);
+        inRing.awaitMembers(1);
         assertTrue(tool(1, "corosync-quorumtool", "-s").contains("Nodes:            2"));
     }
 }

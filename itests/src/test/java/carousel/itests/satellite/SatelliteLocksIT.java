@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -29,8 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs a bundle with locks and maps on two parents, which vote, and on a satellite. The ring also has a daemon. */
 @Timeout(400)
 class SatelliteLocksIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
-
     /** The entries have 100 kB each, so the state exceeds the 8 MiB that a parent queues for a satellite. */
     private static final int ENTRIES = 100;
 
@@ -137,8 +134,7 @@ class SatelliteLocksIT {
         assertContains(
                 "No bundle on this node has opened a coordinator.",
                 assertThrows(IOException.class, () -> two.shell("coordinator")).toString());
-        Await.until(
-                "doctor reports the lost majority", TIMEOUT, () -> faults(three).contains("(NO_MAJORITY)"));
+        Await.until("doctor reports the lost majority", () -> faults(three).contains("(NO_MAJORITY)"));
         await(three, "coordinator recover --force", "Node 3 is the only voter.");
         await(three, "probe:size", "" + ENTRIES);
     }
@@ -150,7 +146,7 @@ class SatelliteLocksIT {
     /** Repeats a command until it succeeds with the expected output, and returns that. */
     private static String await(NodeProcess node, String command, String pattern) throws InterruptedException {
         StringBuilder result = new StringBuilder();
-        Await.until(command + " prints " + pattern, TIMEOUT, () -> {
+        Await.until(command + " prints " + pattern, () -> {
             String output = node.shell(command);
             if (!output.matches(pattern)) {
                 throw new IllegalStateException(output);

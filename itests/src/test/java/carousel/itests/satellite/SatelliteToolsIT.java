@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.CorosyncCluster;
-import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProgramRun;
 import java.io.IOException;
@@ -161,7 +160,7 @@ class SatelliteToolsIT {
     }
 
     private static void await(String line, int status, String... parts) throws InterruptedException {
-        Await.untilAsserted(line, NamespaceRing.TIMEOUT, () -> assertPrints(SATELLITE, line, status, parts));
+        Await.untilAsserted(line, () -> assertPrints(SATELLITE, line, status, parts));
     }
 
     private static void awaitParent(int nodeId) throws InterruptedException {
@@ -169,12 +168,11 @@ class SatelliteToolsIT {
     }
 
     private static void awaitLog(NodeProcess node, String text) throws InterruptedException {
-        Await.untilAsserted(
-                text, NamespaceRing.TIMEOUT, () -> assertTrue(node.log().contains(text), node::log));
+        Await.untilAsserted(text, () -> assertTrue(node.log().contains(text), node::log));
     }
 
     private static void awaitMonitor(String quorate) throws InterruptedException {
-        Await.untilAsserted("the monitor's last report is " + quorate, NamespaceRing.TIMEOUT, () -> {
+        Await.untilAsserted("the monitor's last report is " + quorate, () -> {
             String printed = Files.readString(directory.resolve("monitor"));
             assertEquals(quorate, printed.replaceAll("(?s).*Quorate: +(\\w+).*", "$1"), printed);
         });

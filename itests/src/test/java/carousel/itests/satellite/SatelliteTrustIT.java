@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
-import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProgramRun;
 import java.io.IOException;
@@ -78,12 +77,11 @@ class SatelliteTrustIT {
     private static void awaitHeld(NodeProcess parent) throws InterruptedException {
         Await.untilAsserted(
                 "the satellite has its parent",
-                NamespaceRing.TIMEOUT,
                 () -> assertEquals("1001 (edge) parent 1", parent.shell("carousel:satellites"), parent::log));
     }
 
     private static void awaitOutput(NodeProcess node, String command, String text) throws InterruptedException {
-        Await.untilAsserted(command + " prints " + text, NamespaceRing.TIMEOUT, () -> {
+        Await.untilAsserted(command + " prints " + text, () -> {
             String output = node.shell(command);
             assertTrue(output.contains(text), output);
         });
@@ -99,7 +97,6 @@ class SatelliteTrustIT {
         NodeProcess parent = start("full", 1, secret("b"));
         Await.untilAsserted(
                 "the parent is refused",
-                NamespaceRing.TIMEOUT,
                 () -> assertTrue(
                         parent.log().contains("Cannot connect to satellite 1001 (edge): it failed to authenticate"),
                         parent::log));
@@ -134,7 +131,7 @@ class SatelliteTrustIT {
                 .replace("-days 3650", "-days 10");
         make(shortLived);
         satellite.shell("carousel:cfgtool -R");
-        Await.untilAsserted("both warn about the new certificate", NamespaceRing.TIMEOUT, () -> {
+        Await.untilAsserted("both warn about the new certificate", () -> {
             assertTrue(satellite.log().contains("edge.pem expires at"), satellite::log);
             assertTrue(parent.log().contains("\"CN=edge\" of the peer expires at"), parent::log);
         });

@@ -117,7 +117,7 @@ class SecurityModelIT {
     @Test
     void reloadTakesTheHookFromTheNodesOwnFile() throws Exception {
         cluster.replaceHook("reloaded");
-        Await.until("the new hook has run", NamespaceRing.TIMEOUT, () -> cluster.hasRun("reloaded"));
+        Await.until("the new hook has run", () -> cluster.hasRun("reloaded"));
     }
 
     // ---- cmap, votes and cfg
@@ -228,7 +228,7 @@ class SecurityModelIT {
     private static void changeBalancerLocally() throws Exception {
         String backend = "10.77.1." + ++addedBackends;
         shell("cmapctl -s maglev.pool.web.backend." + backend + ".weight u32 1");
-        Await.untilAsserted("the balancer has the backend " + backend, NamespaceRing.TIMEOUT, () -> {
+        Await.untilAsserted("the balancer has the backend " + backend, () -> {
             String state = shell("carousel:maglev");
             assertTrue(state.matches("(?s).*" + backend + "\\s.*"), state);
         });
@@ -238,9 +238,7 @@ class SecurityModelIT {
     private static void sendBalancerKey(Actor actor, String key, String value) throws Exception {
         try (RawMember member = cluster.join(actor, BALANCERS)) {
             Await.until(
-                    "the balancer has sent its view",
-                    NamespaceRing.TIMEOUT,
-                    () -> !member.received().isEmpty());
+                    "the balancer has sent its view", () -> !member.received().isEmpty());
             int view = member.received().get(0).getInt(2);
             member.send(message((byte) 1, (byte) 1, view, 0L, Long.MAX_VALUE / 2, 0L, 1, key, value, 0, 0, (byte) 0));
             member.send(message((byte) 1, (byte) 2, view, 1, key, (byte) 1, value));
@@ -280,10 +278,10 @@ class SecurityModelIT {
 
     /** Returns the fencing token of the new instance, which starts only when all participants have acknowledged it. */
     private static long restartSingleton() throws Exception {
-        Await.until("the singleton runs", NamespaceRing.TIMEOUT, () -> fencingToken() > 0);
+        Await.until("the singleton runs", () -> fencingToken() > 0);
         long before = fencingToken();
         shell("carousel:sam restart web");
-        Await.until("the singleton has restarted", NamespaceRing.TIMEOUT, () -> fencingToken() > before);
+        Await.until("the singleton has restarted", () -> fencingToken() > before);
         return fencingToken();
     }
 
@@ -305,7 +303,6 @@ class SecurityModelIT {
             shell("carousel:satellites drain 2");
             Await.until(
                     "the parent has called its satellite again",
-                    NamespaceRing.TIMEOUT,
                     () -> count("Satellite 1001 (edge) is here") > arrivals);
             shell("carousel:satellites resume 2");
             cluster.awaitSatellite();

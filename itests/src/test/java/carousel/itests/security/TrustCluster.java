@@ -137,7 +137,7 @@ final class TrustCluster {
         Path etc = directory.resolve("node" + NODE).resolve("etc");
         node().shell("keygen -k " + etc.resolve("administration.key"));
         Files.writeString(etc.resolve("carousel.administration.cfg"), "key=administration.key\n");
-        Await.untilAsserted("the console runs", NamespaceRing.TIMEOUT, () -> node().shell("console"));
+        Await.untilAsserted("the console runs", () -> node().shell("console"));
         List<String> viewer = node().shell("console user guest viewer").lines().toList();
         viewerPassword = viewer.get(0).replace("Password: ", "");
         Files.writeString(etc.resolve("carousel.console.cfg"), viewer.get(2) + "\n");
@@ -148,13 +148,13 @@ final class TrustCluster {
                 "-c",
                 "/etc/corosync/corosync.conf");
         awaitSatellite();
-        Await.untilAsserted("the administration runs", NamespaceRing.TIMEOUT, () -> node().shell("on all ring"));
-        Await.until("the node's own hook has run", NamespaceRing.TIMEOUT, () -> hasRun("own"));
+        Await.untilAsserted("the administration runs", () -> node().shell("on all ring"));
+        Await.until("the node's own hook has run", () -> hasRun("own"));
     }
 
     /** Waits until the node is the satellite's parent and clients on the satellite are served. */
     void awaitSatellite() throws InterruptedException {
-        Await.untilAsserted("the satellite has its parent", NamespaceRing.TIMEOUT, () -> {
+        Await.untilAsserted("the satellite has its parent", () -> {
             assertEquals("1001 (edge) parent 2", node().shell("carousel:satellites"), log());
             ProgramRun read = run(Actor.SATELLITE, "corosync-cmapctl", "-g", "totem.cluster_name");
             assertEquals(0, read.status(), read::toString);
@@ -215,7 +215,7 @@ final class TrustCluster {
     String postAsViewer(String path, String body) throws IOException, InterruptedException {
         String credentials = "{\"name\": \"guest\", \"password\": \"" + viewerPassword + "\"}";
         StringBuilder token = new StringBuilder();
-        Await.untilAsserted("the viewer logs in", NamespaceRing.TIMEOUT, () -> {
+        Await.untilAsserted("the viewer logs in", () -> {
             String response = post("/api/login", "", credentials);
             assertTrue(response.startsWith("HTTP/1.1 200"), response);
             token.append(response.replaceAll("(?s).*:\"|\"}.*", ""));

@@ -6,7 +6,6 @@ import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProgramRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -58,7 +57,7 @@ class BashCompletionIT {
     void completesTheNamesOfARunningNodeAndQuotesThem() throws Exception {
         NodeProcess node = new NodeProcess(DISTRIBUTION, directory.resolve("home"), List.of());
         try {
-            node.awaitMembers(Duration.ofSeconds(90), 1);
+            node.awaitMembers(1);
             node.shell("cpg join 'a$(id)'");
             String state = " --state " + node.state() + " ";
             assertCompletes(Map.of(

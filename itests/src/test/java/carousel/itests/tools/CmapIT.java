@@ -14,12 +14,10 @@ import java.io.OutputStreamWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -104,7 +102,6 @@ class CmapIT {
     void theToolsShowTheSameLinks() throws Exception {
         Await.untilAsserted(
                 "both nodes have discovered the MTU of their links",
-                Duration.ofSeconds(60),
                 () -> assertEquals(swapped(real("corosync-cfgtool", "-n")), output("carousel:cfgtool -n")));
         String expected = """
                 Local node ID 2, transport knet
@@ -141,16 +138,13 @@ class CmapIT {
         assertEquals(
                 "runtime.config.totem.consensus (u32) = 3000\nruntime.config.totem.token (u32) = 2500\n",
                 output("carousel:cmapctl -g runtime.config.totem.consensus runtime.config.totem.token"));
-        Await.until(
-                "the debug line is written",
-                NamespaceRing.TIMEOUT,
-                () -> ring.log(2).contains("Token Timeout (2500 ms)"));
+        Await.until("the debug line is written", () -> ring.log(2).contains("Token Timeout (2500 ms)"));
         output("carousel:cmapctl -d logging.debug");
         fails("carousel:cmapctl -s totem.token u32 10", "Failed to set key totem.token. Error CS_ERR_INVALID_PARAM");
         fails("carousel:cmapctl -s totem.version u32 2", "Failed to set key totem.version. Error CS_ERR_ACCESS");
         assertEquals("2500\n", output("carousel:cmapctl -q -g totem.token"));
         output("carousel:cmapctl -s totem.interface.1.knet_link_priority u8 9");
-        Await.until("link 1 carries the traffic", NamespaceRing.TIMEOUT, () -> {
+        Await.until("link 1 carries the traffic", () -> {
             String links = output("carousel:links");
             if (!isActive(links, "10.77.1.1")) {
                 throw new IllegalStateException(links);
@@ -208,7 +202,7 @@ class CmapIT {
 
     private static void awaitWindow(int size) throws InterruptedException {
         String line = "runtime.config.totem.window_size (u32) = " + size + "\n";
-        Await.until(line, NamespaceRing.TIMEOUT, () -> {
+        Await.until(line, () -> {
             String node = carousel("carousel:cmapctl runtime.config.totem.window_size")
                     .output();
             String daemon = real("corosync-cmapctl", "runtime.config.totem.window_size");
@@ -281,13 +275,13 @@ class CmapIT {
             awaitLines(output, lines);
             input.write("q\n");
         }
-        assertTrue(process.waitFor(20, TimeUnit.SECONDS));
+        Await.exit("the tool", process);
         assertEquals(0, process.exitValue());
         return Files.readString(output);
     }
 
     private static void awaitLines(Path file, int lines) throws InterruptedException {
-        Await.until(lines + " lines", NamespaceRing.TIMEOUT, () -> {
+        Await.until(lines + " lines", () -> {
             String text = Files.readString(file);
             if (text.lines().count() < lines) {
                 throw new IllegalStateException(text);
@@ -303,7 +297,6 @@ class CmapIT {
         ring.kill(1);
         Await.until(
                 "node 1 has left",
-                NamespaceRing.TIMEOUT,
                 () -> output("carousel:cmapctl -q -g runtime.members.1.status").equals("left\n"));
         ring.start(1);
         ring.awaitRing(1, 2);
@@ -335,7 +328,7 @@ class CmapIT {
         output("felix:stop carousel.service.cmap");
         fails("carousel:cmapctl -g totem.version", "Failed to initialize the cmap API. Error CS_ERR_LIBRARY");
         output("felix:start " + number.group(1)); // takes no names
-        Await.until("the keys exist again", NamespaceRing.TIMEOUT, () -> {
+        Await.until("the keys exist again", () -> {
             TreeSet<String> missing = new TreeSet<>(before);
             missing.removeAll(MapText.of(carousel("carousel:cmapctl").output()).keys());
             if (!missing.isEmpty()) {

@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -120,7 +119,7 @@ class QuorumtoolIT {
     }
 
     private static void awaitReal(String arguments, String text) throws InterruptedException {
-        Await.until(text, NamespaceRing.TIMEOUT, () -> {
+        Await.until(text, () -> {
             String output = real(arguments).output();
             if (!output.contains(text)) {
                 throw new IllegalStateException(output);
@@ -149,14 +148,10 @@ class QuorumtoolIT {
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         Process monitor = builder.start();
         try {
-            Await.until(
-                    "the first line",
-                    NamespaceRing.TIMEOUT,
-                    () -> Files.readString(output).contains("\"quorate\": true"));
+            Await.until("the first line", () -> Files.readString(output).contains("\"quorate\": true"));
             ring.cluster().run("kill", "1", "2");
             Await.until(
                     "quorum is lost",
-                    NamespaceRing.TIMEOUT,
                     () -> Files.readAllLines(output).stream()
                             .anyMatch(
                                     line -> line.contains("\"quorate\": false")
@@ -164,7 +159,7 @@ class QuorumtoolIT {
                                                     "\"members\": [{\"node_id\": 3, \"names\": [\"node3\"], \"local\": true,")));
         } finally {
             monitor.destroy();
-            assertTrue(monitor.waitFor(20, TimeUnit.SECONDS), "the monitor does not end");
+            Await.exit("the monitor", monitor);
         }
         ProgramRun status = carousel("-s");
         assertEquals(2, status.status());

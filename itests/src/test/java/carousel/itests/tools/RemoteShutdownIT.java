@@ -34,10 +34,7 @@ class RemoteShutdownIT {
     }
 
     private void awaitLine(int id, String line) throws InterruptedException {
-        Await.until(
-                "node " + id + " logs: " + line,
-                NamespaceRing.TIMEOUT,
-                () -> ring.log(id).contains(line));
+        Await.until("node " + id + " logs: " + line, () -> ring.log(id).contains(line));
     }
 
     @Test

@@ -15,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(300)
 class ShellIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final Path DISTRIBUTION = Path.of(System.getProperty("full.dir"));
 
     /** The commands that only change something or transform text. Every other command must print JSON. */
@@ -85,12 +83,12 @@ class ShellIT {
         Files.writeString(file, Files.readString(file).replace("totem {", "totem {\nkeyfile: " + key));
         node = new NodeProcess(
                 DISTRIBUTION, directory.resolve("home"), List.of(), "--node", "one", "-c", file.toString());
-        node.awaitMembers(TIMEOUT, 1);
+        node.awaitMembers(1);
         output("keygen -k administration.key");
         Files.writeString(
                 directory.resolve("home/etc/carousel.administration.cfg"),
                 "key=" + directory.resolve("administration.key"));
-        Await.untilAsserted("the features start", TIMEOUT, () -> output("maglev; on all ring; console; satellites"));
+        Await.untilAsserted("the features start", () -> output("maglev; on all ring; console; satellites"));
     }
 
     @AfterAll
@@ -252,8 +250,7 @@ class ShellIT {
     @Test
     void logSetEnablesDebugLinesUntilAReload() throws Exception {
         output("log:set debug MAIN");
-        Await.untilAsserted(
-                "a debug line appears", TIMEOUT, () -> prints("log:display MAIN", "A shell connection was closed"));
+        Await.untilAsserted("a debug line appears", () -> prints("log:display MAIN", "A shell connection was closed"));
         prints("reload; log:get MAIN | tail -1", "MAIN       info");
     }
 
@@ -270,7 +267,7 @@ class ShellIT {
         ProgramRun installed = carousel("bundle:install", "--start", "my savings.jar");
         assertEquals(0, installed.status(), installed::toString);
         try {
-            Await.untilAsserted("the account is ready", TIMEOUT, () -> output("balance"));
+            Await.untilAsserted("the account is ready", () -> output("balance"));
             assertEquals(new ProgramRun(0, output("balance"), ""), carousel("balance"));
             assertEquals(2, carousel("ring; ring").status());
         } finally {

@@ -11,7 +11,6 @@ import carousel.itests.fixture.Clients;
 import carousel.itests.fixture.CorosyncCluster;
 import carousel.itests.fixture.Essential;
 import carousel.itests.fixture.MapText;
-import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.ProgramRun;
 import carousel.itests.fixture.ToolText;
 import carousel.itests.fixture.traffic.GroupPeer;
@@ -327,10 +326,10 @@ class ToolsIT {
             }
             members.add(clients.member(DAEMON, program, "be\u0001ta", "beta"));
             members.add(clients.member(NODE, program, "with space", "space"));
-            members.get(0).awaitMembers(3, NamespaceRing.TIMEOUT);
-            members.get(2).awaitMembers(3, NamespaceRing.TIMEOUT);
+            members.get(0).awaitMembers(3);
+            members.get(2).awaitMembers(3);
             for (int node : new int[] {DAEMON, NODE}) {
-                Await.until("node " + node + " knows all five members", NamespaceRing.TIMEOUT, () -> {
+                Await.until("node " + node + " knows all five members", () -> {
                     String all = run(node, "corosync-cpgtool", "-d,").output();
                     assertEquals(1 + 5, all.lines().count(), all);
                     return true;
@@ -371,7 +370,7 @@ class ToolsIT {
     void cfgtoolShowsLinksThatAreUp() throws Exception {
         for (String line : List.of("-s", "-sb", "-i 1 -s", "-s -i 10.77.1.1", "-n")) {
             String[] arguments = ("corosync-cfgtool " + line).split(" ", -1);
-            Await.untilAsserted("links are shown as up", NamespaceRing.TIMEOUT, () -> {
+            Await.untilAsserted("links are shown as up", () -> {
                 ProgramRun daemon = run(DAEMON, arguments);
                 ProgramRun node = run(NODE, arguments);
                 assertEquals(0, node.status());
@@ -380,7 +379,7 @@ class ToolsIT {
             });
         }
         for (int node : new int[] {DAEMON, NODE}) {
-            Await.untilAsserted("links are shown as up", NamespaceRing.TIMEOUT, () -> {
+            Await.untilAsserted("links are shown as up", () -> {
                 String links = run(node, "corosync-cfgtool", "-s").output();
                 assertEquals(2, links.split("LINK ID", -1).length - 1, links);
                 assertEquals(4, links.split(":\tconnected", -1).length - 1, links);
@@ -415,7 +414,7 @@ class ToolsIT {
         assertEquals(
                 new ProgramRun(0, "", ""), run(setter, ("corosync-quorumtool " + options).split(" ", -1)), options);
         for (int node : new int[] {setter, other}) {
-            Await.until(text, NamespaceRing.TIMEOUT, () -> {
+            Await.until(text, () -> {
                 String output = run(node, "corosync-quorumtool", "-s").output().replace(" (local)", "");
                 if (!output.contains(text)) {
                     throw new IllegalStateException(output);
