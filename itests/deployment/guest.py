@@ -12,9 +12,8 @@ from hosts import Hosts, Result
 from tasks import TIMEOUT_SECONDS, Failed
 
 HERE = Path(__file__).resolve().parent
+LAUNCHER = HERE.parent / "native/boot-guest"
 RESET_MESSAGE = "softdog: Initiating system reboot"
-# AVX-512 registers do not survive a signal handler in this kernel; see itests/native/sctp-kernel.
-GLIBC = "GLIBC_TUNABLES=glibc.cpu.hwcaps=" + ",".join(f"-AVX512{part}" for part in ("F", "VL", "BW", "DQ", "CD"))
 
 # Each process takes long to start, so the guest boots only what the node needs.
 UNITS = {
@@ -40,8 +39,6 @@ def convert(hosts: Hosts, name: str) -> None:
     shutil.copy(HERE / "guest-init", hosts.file(name, "/init"))
     for unit, text in UNITS.items():
         hosts.write(name, f"/etc/systemd/system/{unit}", text)
-    settings = f"[Manager]\nShowStatus=no\nDefaultEnvironment={GLIBC} JDK_JAVA_OPTIONS=-XX:UseAVX=2\n"
-    hosts.write(name, "/etc/systemd/system.conf", settings)
     hosts.write(name, "/etc/systemd/journald.conf", "[Journal]\nStorage=none\nForwardToConsole=yes\nReadKMsg=no\n")
 
 
@@ -60,40 +57,32 @@ class Guest:
         self._boots = 0
         self._kernel: subprocess.Popen[bytes] | None = None
         self._in_switch = ["nsenter", f"--net=/run/netns/{hosts.control('network', 'switch')}"]
-        self._environment = {"PATH": os.environ["PATH"], "TMPDIR": str(hosts.directory)}
+        self._options: list[str] = []
         links = f"tuntap add {self._port} mode tap\nlink set {self._port} master switch up\n"
         subprocess.run([*self._in_switch, "ip", "-batch", "-"], input=links, text=True, check=True)
-        if "amx_tile" in Path("/proc/cpuinfo").read_text():
-            self.preload("uml-xstate")
 
     def preload(self, name: str) -> None:
         """Adds a library from itests/native to the kernel."""
-        library = str(self._hosts.directory / f"{self.name}-{name}.so")
-        source = str(HERE.parent / f"native/{name}.c")
-        subprocess.check_call(["gcc", "-O2", "-shared", "-fPIC", "-Wl,-z,now", "-o", library, source, "-ldl"])
-        self._environment["LD_PRELOAD"] = f"{self._environment.get('LD_PRELOAD', '')} {library}".strip()
+        self._options += ["--preload", name]
 
     def boot(self) -> None:
         self.power_off()
         self._boots += 1
         directory = self._hosts.directory
         arguments = (
-            f"mem=1G root=none rootfstype=hostfs hostfs={self._root} ro init=/init ubdbc={directory}/disk"
-            f" uml_dir={directory} vec0:transport=tap,ifname={self._port},gro=1 con=null ssl=null"
-            f" con0=null,fd:1 printk.time=1 ADDRESS={self.address} HOST={self.name} STORAGE={self.storage} {GLIBC}"
+            f"{directory}/{self.name}.guest {self._root} /init vec0:transport=tap,ifname={self._port},gro=1"
+            f" printk.time=1 ADDRESS={self.address} HOST={self.name} STORAGE={self.storage}"
             # The kernel's built-in watchdog would otherwise take /dev/watchdog.
             " initcall_blacklist=harddog_miscdev_init"
         )
-        if self.storage == "iscsi":
-            arguments = arguments.replace(f" ubdbc={directory}/disk", "")
-        # The kernel and its processes take turns at each system call, which is much faster on one CPU. They also need
-        # priority, because the watchdog's time passes while they wait for that CPU.
-        prefix = f"setpriv --pdeathsig TERM nice -n -15 taskset -c {self.cpu}"
+        if self.storage != "iscsi":
+            arguments += f" ubdbc={directory}/disk"
+        # The guest needs priority, because the watchdog's time passes while it waits for its CPU.
+        prefix = [*self._in_switch, "setpriv", "--pdeathsig", "TERM", "nice", "-n", "-15"]
         with self._console_file().open("wb") as console:
             self._kernel = subprocess.Popen(
-                [*self._in_switch, *prefix.split(), "linux.uml", *arguments.split()],
-                env=self._environment,
-                stdin=subprocess.DEVNULL,
+                [*prefix, LAUNCHER, "--cpu", str(self.cpu), *self._options, *arguments.split()],
+                env={"PATH": os.environ["PATH"], "TMPDIR": str(directory)},
                 stdout=console,
                 stderr=console,
                 start_new_session=True,

@@ -1,5 +1,5 @@
 /*
- * Lets User Mode Linux 6.1 run on CPUs with AMX; sctp-kernel preloads it there.
+ * Lets User Mode Linux 6.1 run on CPUs with AMX; boot-guest preloads it there.
  *
  * That kernel restores the registers of its processes from a buffer that ends before the AMX state, and the host
  * rejects a partial buffer with EFAULT. This wrapper pads it with zeros, which is the state of unused AMX registers.
