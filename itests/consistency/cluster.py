@@ -9,10 +9,13 @@ import subprocess
 import time
 import zipfile
 from collections import Counter
+from collections.abc import Awaitable, Callable
+from functools import partial
 from pathlib import Path
 
 import network
 from history import Operation, Outcome
+from waiting import Failed, tail, until_async
 
 ROOT = Path(__file__).resolve().parents[2]
 LIBRARY = ROOT / "samples/java/target/samples.jar"
@@ -24,6 +27,7 @@ CLOCK_TICKS = os.sysconf("SC_CLK_TCK")
 NODES = (1, 2, 3, 4, 5, 6)
 FIRST_MEMBERS = NODES[:5]
 MAX_PENDING_PER_NODE = 10
+POLL_SECONDS = 0.25
 
 # The library derives the size of its log from the heap, so a small heap makes snapshots frequent.
 JAVA_OPTIONS = (
@@ -31,10 +35,6 @@ JAVA_OPTIONS = (
     " -XX:+DisplayVMOutputToStderr -Xlog:disable -Dorg.slf4j.simpleLogger.showDateTime=true"
     " -Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS"
 ).split()
-
-
-class Failure(Exception):
-    """The cluster did not behave as documented."""
 
 
 def prepare_java(directory: Path) -> list[str]:
@@ -107,6 +107,10 @@ class Cluster:
         with (self._directory / "faults.log").open("a") as file:
             print(f"{time.strftime('%T')} {self.now():.3f} {text}", file=file)
 
+    async def until(self, description: str, condition: Callable[[], Awaitable[bool]]) -> None:
+        logs = {f"node {node}": partial(tail, self._log_file(node)) for node in self.members}
+        await until_async(description, condition, POLL_SECONDS, logs=logs)
+
     def enlist(self, node: int) -> None:
         """Gives a node's builder the present members and addresses, including its own."""
         self.members[node] = {each: self.addresses[each] for each in sorted({*self.members, node})}
@@ -122,7 +126,7 @@ class Cluster:
                 return
             members = [f"{member}={address}" for member, address in self.members[node].items()]
             command = [*network.inside(node), *self._java, str(self._data(node)), *members]
-            with (self._directory / f"node{node}.log").open("a") as log:
+            with self._log_file(node).open("a") as log:
                 print(f"=== started at {self.now():.3f}", file=log, flush=True)
                 # The kernel kills the member, even a paused one, if the driver dies.
                 process = await asyncio.create_subprocess_exec(
@@ -181,6 +185,9 @@ class Cluster:
         await done.wait()
         return operation
 
+    def _log_file(self, node: int) -> Path:
+        return self._directory / f"node{node}.log"
+
     def _data(self, node: int) -> Path:
         return self._directory / f"data{node}"
 
@@ -199,7 +206,7 @@ class Cluster:
                     outcome = Outcome.UNKNOWN  # Any call can fail with an OutOfMemoryError or its consequences.
                 self._complete(jvm, int(number), Outcome(outcome), result)
         if not jvm.is_stopping:
-            raise Failure(f"Node {node} exited by itself with the status {await jvm.process.wait()}.")
+            raise Failed(f"Node {node} exited by itself with the status {await jvm.process.wait()}.")
         for pending in list(jvm.pending):
             self._complete(jvm, pending, Outcome.UNKNOWN, "The process was stopped.")
 

@@ -17,7 +17,7 @@ from cluster import NODES, Cluster
 from history import ABSENT
 from lifecycle import Lifecycle
 from restores import Restores
-from workload import Workload, until
+from workload import Workload
 
 FAULTS_PER_ROUND = 5
 MIN_STEP_SECONDS = 0.2
@@ -115,8 +115,8 @@ class Injector:
             # After a short step, the next fault should find the cluster still recovering.
             if seconds > LONG_STEP_SECONDS:
                 await self._await_effect()
-        await until("the change of the members is complete", self._is_replaced)
-        await until("a backup has succeeded", self._is_backed_up)
+        await self._cluster.until("the change of the members is complete", self._is_replaced)
+        await self._cluster.until("a backup has succeeded", self._is_backed_up)
         clients.cancel()
         await self._workload.await_recovery()
         self._cluster.log("recovered")
@@ -135,7 +135,7 @@ class Injector:
         async def have_started() -> bool:
             return all(jvm.is_ready or jvm.is_paused for jvm in self._cluster.jvms.values())
 
-        await until("all JVMs have started", have_started)
+        await self._cluster.until("all JVMs have started", have_started)
         if majority := self._healthy_majority():
             await self._workload.await_writes(majority)
             self._cluster.counts["majorities that had to write between faults"] += 1
@@ -202,7 +202,7 @@ class Injector:
                 await cluster.stop(fault.victims, number, gap_seconds)
                 return True
 
-            await until(f"the nodes {fault.victims} have exited", stop)
+            await cluster.until(f"the nodes {fault.victims} have exited", stop)
 
     async def _find_leader(self) -> list[int]:
         """Returns the node that a running member regards as the leader, if there is one."""

@@ -1,14 +1,15 @@
 """The faults that come from the application around a member: a stop during its work, and its full heap."""
 
-import asyncio
+import contextlib
 import itertools
 import random
 
 from cluster import Cluster
-from workload import Workload, until
+from waiting import TimedOut, until_async
+from workload import Workload
 
 WORK_MILLIS = 8000
-START_POLLS = 40
+START_SECONDS = 2
 START_POLL_SECONDS = 0.05
 MAX_FILLS = 3
 
@@ -28,10 +29,12 @@ class Lifecycle:
         pending = cluster.jvms[node].pending
         name = f"job{next(self._numbers)}"
         self._workload.spawn(cluster.call(node, "work", name, self._rng.choice(["handle", "reentrant"]), WORK_MILLIS))
-        for _ in range(START_POLLS):
-            await asyncio.sleep(START_POLL_SECONDS)
-            if any(each.began_while_held and each.arguments[0] == name for each, _ in pending.values()):
-                break
+
+        async def has_begun() -> bool:
+            return any(each.began_while_held and each.arguments[0] == name for each, _ in pending.values())
+
+        with contextlib.suppress(TimedOut):
+            await until_async(f"node {node} has begun {name}", has_begun, START_POLL_SECONDS, START_SECONDS)
         for waiter in waiters:
             self._workload.spawn(cluster.call(waiter, "work", name, "handle", 0))
 
@@ -58,11 +61,11 @@ class Lifecycle:
 
         for _ in range(MAX_FILLS):
             self._workload.burst()
-            await until(f"node {node} has filled its heap", fill)
-            await until(f"node {node} gets a free lock or reports FAILED", has_settled)
+            await cluster.until(f"node {node} has filled its heap", fill)
+            await cluster.until(f"node {node} gets a free lock or reports FAILED", has_settled)
             if result == "FAILED":
                 cluster.counts["full heaps that ended a member"] += 1
-                await until(f"node {other} no longer counts on node {node}", has_left)
+                await cluster.until(f"node {other} no longer counts on node {node}", has_left)
                 break
             cluster.counts["full heaps that a member survived"] += 1
         # The application itself may have lost requests, which only its exit completes.

@@ -4,8 +4,8 @@ import asyncio
 import itertools
 import random
 
-from cluster import NODES, Cluster
-from workload import LOCKS, POLL_SECONDS, Workload, until
+from cluster import NODES, POLL_SECONDS, Cluster
+from workload import LOCKS, Workload
 
 
 class Restores:
@@ -45,7 +45,7 @@ class Restores:
             # All attempts use one node, so that none with an unknown outcome can take effect after the last.
             return (await cluster.call(caller, "restore", self._file)).is_ok
 
-        await until("the restore succeeds", has_restored)
+        await cluster.until("the restore succeeds", has_restored)
         cluster.log(f"restored {self._file}")
         await cluster.start(absent)
         if grant:

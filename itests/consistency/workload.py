@@ -4,17 +4,13 @@ import asyncio
 import contextlib
 import itertools
 import random
-from collections.abc import Awaitable, Callable, Coroutine
+from collections.abc import Coroutine
 
-from cluster import Cluster, Failure
+from cluster import Cluster
 from history import ABSENT, Operation, pairs
 from holders import ELECTION, Holders
 from linearizability import observed_value, written_value
 from transactions import KEYS, terms
-
-# The limit for every wait. It only detects a cluster that is stuck, so it is far above what a busy machine needs.
-TIMEOUT_SECONDS = 180
-POLL_SECONDS = 0.25
 
 BURST_SIZE = 16
 BURST_INTERVAL_SECONDS = 2.0
@@ -24,15 +20,6 @@ LOCKS = ("invoices", "reports")
 # The lock that the victim of a fault holds while another node waits for it.
 CONTESTED_LOCK = "contested"
 WEIGHTS = {"put": 3, "cas": 3, "get": 3, "transact": 3, "snapshot": 2, "increment": 2, "count": 1, "lock": 3}
-
-
-async def until(description: str, condition: Callable[[], Awaitable[bool]]) -> None:
-    try:
-        async with asyncio.timeout(TIMEOUT_SECONDS):
-            while not await condition():
-                await asyncio.sleep(POLL_SECONDS)
-    except TimeoutError:
-        raise Failure(f"Timed out after {TIMEOUT_SECONDS} s waiting until {description}.") from None
 
 
 class Workload:
@@ -146,7 +133,7 @@ class Workload:
             remaining.difference_update(put.node for put in puts if put.is_ok)
             return not remaining
 
-        await until(f"the nodes {nodes} acknowledge a write", has_written)
+        await self._cluster.until(f"the nodes {nodes} acknowledge a write", has_written)
 
     async def _results(self, kind: str, *arguments: str) -> set[str | None]:
         """Sends a request to all members, and returns the distinct results. None stands for a failure."""
@@ -164,7 +151,7 @@ class Workload:
             expected = f"AVAILABLE {members} {members} {addresses} "
             return all(each and each.startswith(expected) for each in await self._results("status"))
 
-        await until(f"the nodes {addresses} are available and are the voters", all_vote)
+        await self._cluster.until(f"the nodes {addresses} are available and are the voters", all_vote)
 
     async def await_recovery(self) -> None:
         """Waits for everything that must hold after the faults have ended and the bursts have stopped."""
@@ -187,11 +174,11 @@ class Workload:
         self.holders.hurry.set()
         await self.await_voters()
         await self.await_writes(members)
-        await until("all operations have completed", is_idle)
-        await until("all locks are free", are_locks_free)
-        await until("all members get a free lock", all_get_locks)
-        await until("all replicas are equal", have_converged)
-        await until("the reads after the last grants have completed", is_idle)
+        await self._cluster.until("all operations have completed", is_idle)
+        await self._cluster.until("all locks are free", are_locks_free)
+        await self._cluster.until("all members get a free lock", all_get_locks)
+        await self._cluster.until("all replicas are equal", have_converged)
+        await self._cluster.until("the reads after the last grants have completed", is_idle)
 
     async def read_everything(self) -> None:
         """Reads all keys and the counter on every member, so that the checker sees any write that was lost."""
@@ -200,4 +187,4 @@ class Workload:
             # The counter comes first because a scan is large, and should be repeated only if it fails itself.
             return None not in await self._results("count", self._counter) and None not in await self._results("scan")
 
-        await until("all members have read the whole state", has_read)
+        await self._cluster.until("all members have read the whole state", has_read)

@@ -5,14 +5,13 @@ import shlex
 import shutil
 import socket
 import threading
-import time
 from collections.abc import Iterator, Sequence
 from functools import partial
 from pathlib import Path
 
 from hosts import Hosts
 from package import install
-from tasks import Failed, Tasks
+from tasks import Tasks
 
 # The directory that make-root fills.
 ROOT = Path("/var/cache/carousel-cts")
@@ -147,16 +146,19 @@ class Lab:
         done.unlink(missing_ok=True)
         script = f"{shlex.join([*CTS_LAB, *arguments])} >> /root/cts.out 2>&1; touch /root/cts.done"
         self.hosts.run(EXERCISER, shlex.join(["systemd-run", "--setenv=HOME=/root", "sh", "-c", script]))
-        count, last_line_time, is_done = 0, time.monotonic(), False
+        count, is_done = 0, False
+
+        def new_lines() -> list[str]:
+            return output.read_text(errors="replace").split("\n")[count:-1]
+
         while not is_done:
-            self._tasks.sleep(0.5)
+            self._tasks.until("cts-lab prints a line", lambda: done.exists() or new_lines(), 0.5, SILENCE_SECONDS)
+            self._tasks.sleep(0)
             is_done = done.exists()
-            for line in output.read_text(errors="replace").split("\n")[count:-1]:
-                count, last_line_time = count + 1, time.monotonic()
+            for line in new_lines():
+                count += 1
                 if not line.endswith("profiled by valgrind"):
                     yield line.partition("\t")[2] or line
-            if time.monotonic() - last_line_time > SILENCE_SECONDS:
-                raise Failed(f"cts-lab has printed nothing for {SILENCE_SECONDS} s")
 
     def save_logs(self, directory: Path) -> None:
         self.hosts.save_logs(directory)

@@ -14,7 +14,8 @@ from driver import Fault, Kind
 from namespaces import port
 from pairs import CarouselPair, KeepalivedPair, Observation, Pair
 from setups import OUTER, SERVERS, SetUp, peer_of
-from tasks import TIMEOUT_SECONDS, Failed, Tasks
+from tasks import TIMEOUT_SECONDS, Tasks
+from waiting import Wait
 
 # The absence of a takeover has no event to wait for. Both systems need about 4 s for one.
 QUIET_SECONDS = 5.0
@@ -259,6 +260,7 @@ class Comparison:
         """Waits until the rings have formed, neither system changes any more, and Carousel does not do worse."""
         steps, seen = -1, None
         step_time = ring_time = change_time = 0.0
+        wait = Wait("both systems have settled and Carousel does not do worse", self._tasks.node_logs)
         while True:
             keepalived, carousel = observations = self._observe()
             with self._lock:
@@ -280,8 +282,10 @@ class Comparison:
                     return observations
                 if now - ring_time > self._timeout_seconds or now - step_time > TIMEOUT_SECONDS + self._timeout_seconds:
                     problem = "the expected rings do not form" if ring_time == now else problem or "nothing settles"
-                    raise Failed(f"{problem} with the faults: {self._describe_conditions()}. {state}")
+                    problem += f" with the faults: {self._describe_conditions()}. {state}"
+                    break
             self._tasks.sleep(POLL_SECONDS)
+        raise wait.timed_out(lambda: problem)
 
     def _record(self, keepalived: Observation, carousel: Observation, limit: str) -> None:
         self._compared_steps = self._steps

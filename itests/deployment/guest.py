@@ -60,6 +60,7 @@ class Guest:
         self._options: list[str] = []
         links = f"tuntap add {self._port} mode tap\nlink set {self._port} master switch up\n"
         subprocess.run([*self._in_switch, "ip", "-batch", "-"], input=links, text=True, check=True)
+        hosts.tasks.node_logs[name] = self.console
 
     def preload(self, name: str) -> None:
         """Adds a library from itests/native to the kernel."""

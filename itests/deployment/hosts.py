@@ -10,10 +10,12 @@ import threading
 import time
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
+from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
-from tasks import TIMEOUT_SECONDS, Failed, Tasks
+from tasks import Failed, Tasks
+from waiting import LOG_LINES, tail
 
 SCRIPT = Path(__file__).resolve().parents[1] / "native/booted-hosts"
 CANNOT_BOOT_STATUS = 77
@@ -63,6 +65,7 @@ class Hosts:
         self._power_locks = {name: threading.Lock() for name in addresses}
         self._cuts: Counter[tuple[str, str]] = Counter()
         self._cuts_lock = threading.Lock()
+        tasks.node_logs.update({host: partial(self._last_log_lines, host) for host in addresses})
 
     def boot(self, client_address: str) -> None:
         """Boots the hosts, and gives the switch an address for clients."""
@@ -100,8 +103,12 @@ class Hosts:
                 start_new_session=True,
             )
             try:
-                if not self.tasks.within(TIMEOUT_SECONDS, lambda: process.poll() is not None, 0.02):
-                    raise Failed(f"{' '.join(arguments)} did not end within {TIMEOUT_SECONDS:.0f} s")
+                self.tasks.until(
+                    f'"{" ".join(arguments)}" has exited',
+                    lambda: process.poll() is not None,
+                    0.02,
+                    state=partial(tail, Path(f"/proc/self/fd/{output.fileno()}")),
+                )
             finally:
                 if process.poll() is None:
                     os.killpg(process.pid, signal.SIGKILL)
@@ -197,6 +204,13 @@ class Hosts:
         directory.mkdir(parents=True, exist_ok=True)
         (directory / "run.log").write_text("\n".join(self.tasks.lines) + "\n")
         for host in self.names:
-            journal = ["journalctl", "--directory", str(self.file(host, "/var/log/journal")), "--output=short-precise"]
             with (directory / f"{host}.log").open("w") as log:
-                subprocess.run([*journal, f"--since=@{self._boot_time:.0f}"], stdout=log, stderr=log, check=False)
+                command = [*self._journalctl(host), f"--since=@{self._boot_time:.0f}"]
+                subprocess.run(command, stdout=log, stderr=log, check=False)
+
+    def _last_log_lines(self, host: str) -> str:
+        command = [*self._journalctl(host), f"--lines={LOG_LINES}"]
+        return subprocess.check_output(command, stderr=subprocess.STDOUT, errors="replace")
+
+    def _journalctl(self, host: str) -> list[str]:
+        return ["journalctl", "--directory", str(self.file(host, "/var/log/journal")), "--output=short-precise"]

@@ -18,7 +18,6 @@ from database import (
 )
 from hosts import Result
 from package import install
-from tasks import TIMEOUT_SECONDS, Failed
 
 MOUNT_UNIT = "srv-db.mount"
 CHECK = "carousel cluster status --check"
@@ -127,8 +126,12 @@ class Nodes:
         return self._hosts.attempt(host, CHECK)
 
     def await_report(self, host: str, pattern: str) -> None:
-        if not self._tasks.within(TIMEOUT_SECONDS, lambda: re.search(pattern, self.check(host).output), 1):
-            raise Failed(f'{host} does not report "{pattern}", but:\n{self.check(host).output}')
+        self._tasks.until(
+            f'{host} reports "{pattern}"',
+            lambda: re.search(pattern, self.check(host).output),
+            poll_seconds=1,
+            state=lambda: self.check(host).output,
+        )
 
     def await_no_fault(self) -> None:
         """Waits until all nodes have joined and the monitoring check is OK."""
@@ -143,5 +146,4 @@ class Nodes:
             status, last = self.check(SERVERS[0])
             return status == 0
 
-        if not self._tasks.within(TIMEOUT_SECONDS, is_ok, poll_seconds=0.5):
-            raise Failed(f"the cluster still has a fault after {TIMEOUT_SECONDS:.0f} s:\n{last}")
+        self._tasks.until("the cluster has no fault", is_ok, poll_seconds=0.5, state=lambda: last)

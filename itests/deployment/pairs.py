@@ -6,11 +6,13 @@ import re
 import signal
 import subprocess
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
 from namespaces import Network, run
 from setups import OUTER, SERVERS, SetUp, host_address
 from tasks import Failed, Tasks
+from waiting import tail
 
 # This is the file of "carousel cluster init" and "join", apart from the path of the key and the target of the log.
 COROSYNC_CONF = """\
@@ -73,6 +75,7 @@ class Pair(abc.ABC):
         for server in SERVERS:
             (self.directory / server).mkdir(parents=True)
             self._file(server, "keepalived.conf").write_text(self._set_up.keepalived_conf(server))
+            self._tasks.node_logs[f"{self.name} on {server}"] = partial(tail, self._file(server, "log"))
         self.network.create()
 
     @abc.abstractmethod

@@ -1,23 +1,21 @@
 """The threads of a run. The first failure in any of them ends the waits of all others."""
 
 import threading
-import time
 import traceback
 from collections.abc import Callable, Iterable
 from datetime import datetime
 
-# No correct step takes this long, even on a busy machine.
-TIMEOUT_SECONDS = 180.0
+from waiting import POLL_SECONDS, TIMEOUT_SECONDS, Failed, until, within
 
-
-class Failed(Exception):
-    """A check or a step has failed. The message is printed without a stack trace."""
+__all__ = ["TIMEOUT_SECONDS", "Failed", "Tasks"]
 
 
 class Tasks:
     def __init__(self, is_quiet: bool = False, prefix: str = "") -> None:
         self.failure = ""
         self.lines: list[str] = []
+        # A fixture adds its nodes here, so that every timeout of the run shows their logs.
+        self.node_logs: dict[str, Callable[[], str]] = {}
         self._is_quiet = is_quiet
         self._prefix = prefix
         self._is_over = threading.Event()
@@ -40,24 +38,21 @@ class Tasks:
         if self._is_over.wait(seconds):
             raise Failed(self.failure)
 
-    def within(self, seconds: float, condition: Callable[[], object], poll_seconds: float = 0.1) -> bool:
+    def within(self, seconds: float, condition: Callable[[], object], poll_seconds: float = POLL_SECONDS) -> bool:
         """Returns whether the condition became true in time."""
-        deadline = time.monotonic() + seconds
-        while not condition():
-            if time.monotonic() > deadline:
-                return False
-            self.sleep(poll_seconds)
-        return True
+        return within(seconds, condition, poll_seconds, self.sleep)
 
     def until(
         self,
         description: str,
         condition: Callable[[], object],
-        poll_seconds: float = 0.1,
-        timeout_seconds: float = TIMEOUT_SECONDS,
+        poll_seconds: float = POLL_SECONDS,
+        timeout_seconds: float | None = None,
+        state: Callable[[], object] | None = None,
     ) -> None:
-        if not self.within(timeout_seconds, condition, poll_seconds):
-            raise Failed(f"timed out after {timeout_seconds:.0f} s waiting until {description}")
+        """Calls waiting.until with the nodes' logs. A script may raise this module's TIMEOUT_SECONDS, the default."""
+        seconds = TIMEOUT_SECONDS if timeout_seconds is None else timeout_seconds
+        until(description, condition, poll_seconds, seconds, state=state, logs=self.node_logs, sleep=self.sleep)
 
     def start(self, task: Callable[[], object]) -> threading.Thread:
         def run() -> None:

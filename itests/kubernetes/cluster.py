@@ -12,11 +12,13 @@ import socket
 import ssl
 import subprocess
 import urllib.request
+from functools import partial
 from pathlib import Path
 from typing import Any, BinaryIO
 
 import images
 from tasks import Failed, Tasks
+from waiting import tail
 
 NODE_ADDRESS = "10.63.0.1"
 API_SERVER = "https://127.0.0.1:6443"
@@ -56,6 +58,7 @@ class Cluster:
         self._start_kubelet()
         self._start_dns(dns_ttl_seconds)
         self._tasks.until("the machine is ready for pods", self._is_schedulable, 0.5)
+        self._tasks.node_logs.clear()  # From here on, the daemons' lines would bury those of the pods.
 
     def _write(self, name: str, content: str | Json) -> Path:
         file = self._work / name
@@ -67,6 +70,7 @@ class Cluster:
         arguments = [f"--{name.replace('_', '-')}={value}" for name, value in options.items()]
         with (self._logs / f"{program}.log").open("w") as log:
             self._daemons[program] = subprocess.Popen([program, *arguments], stdout=log, stderr=log, cwd=self._work)
+        self._tasks.node_logs[program] = partial(tail, Path(log.name))
 
     def _supervise(self) -> None:
         """Notices a daemon's exit, and opens each pod's log before the kubelet deletes it."""
@@ -77,6 +81,8 @@ class Cluster:
             try:
                 for file in set(Path("/var/log/pods").glob("*/*/*.log")) - set(self._pod_logs):
                     self._pod_logs[file] = file.open("rb")
+                    pod = file.parent.parent.name.rpartition("_")[0]  # A successor differs only in the omitted UID.
+                    self._tasks.node_logs[pod] = partial(tail, Path(f"/proc/self/fd/{self._pod_logs[file].fileno()}"))
             except FileNotFoundError:
                 pass  # A pod was deleted during the search, and the next one finds the others.
             self._tasks.sleep(0.5)

@@ -1,12 +1,14 @@
 """Keeps Kubernetes away from this machine: its processes, network, mounts, cgroups and kernel settings are private."""
 
+import contextlib
 import os
 import signal
 import subprocess
 import sys
 import tempfile
-import time
 from pathlib import Path
+
+from waiting import until
 
 CGROUPS = Path("/sys/fs/cgroup")
 CONTROLLERS = ("blkio", "cpu", "cpuacct", "cpuset", "devices", "freezer", "memory", "pids", "name=systemd")
@@ -43,15 +45,14 @@ def create_cgroup(group: Path) -> None:
 
 def remove_cgroup(group: Path) -> None:
     """The kernel needs a moment to end the processes of a PID namespace."""
-    deadline = time.monotonic() + 15
-    while group.exists():
-        try:
+
+    def is_removed() -> bool:
+        with contextlib.suppress(OSError):
             for directory, _, _ in os.walk(group, topdown=False):
                 os.rmdir(directory)
-        except OSError:
-            if time.monotonic() > deadline:
-                raise
-            time.sleep(0.2)
+        return not group.exists()
+
+    until(f"the cgroup {group} can be removed", is_removed)
 
 
 def run_again_in_namespaces() -> int:

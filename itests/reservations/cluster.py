@@ -8,7 +8,7 @@ import package
 from hosts import Hosts, Result
 from iscsi import MULTIPATH_DEVICE, IscsiServers
 from records import Client, DataDamaged, Record
-from tasks import TIMEOUT_SECONDS, Failed
+from tasks import Failed
 
 SERVERS = {"server1": "10.79.0.1", "server2": "10.79.0.2"}
 ADDRESSES = {**SERVERS, "witness": "10.79.0.3"}
@@ -93,11 +93,18 @@ class Cluster:
     def command(self, arguments: str) -> None:
         """Runs a command that a witness cannot."""
         server, script = self.servers["server1"], f"carousel cluster {arguments}"
-        if not self.tasks.within(TIMEOUT_SECONDS, lambda: server.attempt(script).status == 0, 1):
-            raise Failed(f'"{arguments}" keeps failing: {server.attempt(script).output}')
+        self.tasks.until(
+            f'"{script}" succeeds',
+            lambda: server.attempt(script).status == 0,
+            poll_seconds=1,
+            state=lambda: server.attempt(script).output,
+        )
+
+    def _status(self) -> str:
+        return self.attempt("status").output
 
     def await_problem(self, text: str) -> None:
-        self.tasks.until(f'the status shows "{text}"', lambda: text in self.attempt("status").output, 1)
+        self.tasks.until(f'the status shows "{text}"', lambda: text in self._status(), 1, state=self._status)
 
     def boot(self, name: str) -> None:
         self.storage.boot(name, START_NODE)
@@ -124,8 +131,7 @@ class Cluster:
                     self.boot(name)
             return self.attempt("status --check").status == 0
 
-        if not self.tasks.within(TIMEOUT_SECONDS, is_healthy, 1):
-            raise Failed(f"the cluster does not recover: {self.attempt('status').output}")
+        self.tasks.until("the cluster has recovered", is_healthy, 1, state=self._status)
         record = self.client.await_record("the singleton serves")
         count = len(self.client.records)
         # The read passes the owner's cache, which would hide a former owner's writes.

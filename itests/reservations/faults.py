@@ -8,7 +8,7 @@ from records import Record
 from tasks import Failed
 
 # A late write of the former owner must find records of the successor to overwrite.
-SUCCESSOR_SECONDS = 3
+SUCCESSOR_RECORDS = 15
 
 
 def expect_same_instance(cluster: Cluster, owner: Record) -> None:
@@ -30,7 +30,10 @@ def pause(cluster: Cluster, owner: Record) -> None:
     with cluster.hosts.cut((peer, owner.server) for peer in peers):
         with server.paused():
             cluster.await_takeover(owner)
-            cluster.tasks.sleep(SUCCESSOR_SECONDS)
+            cluster.tasks.until(
+                f"the successor has synced {SUCCESSOR_RECORDS} records",
+                lambda: sum(each.token > owner.token for each in cluster.client.records) >= SUCCESSOR_RECORDS,
+            )
         is_released = "test ! -e /run/carousel-sam/units/store.parts"
         cluster.tasks.until(
             f"{owner.server} has released the disk",

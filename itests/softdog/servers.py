@@ -7,7 +7,7 @@ from pathlib import Path
 import package
 from guest import Guest
 from hosts import Hosts, Result
-from tasks import TIMEOUT_SECONDS, Failed
+from tasks import Failed
 
 ADDRESSES = {"guest": "10.78.0.1", "spare": "10.78.0.2", "witness": "10.78.0.3"}
 WATCHDOG_SECONDS = 15
@@ -84,8 +84,12 @@ class Servers:
         return self.hosts.attempt("spare", f"carousel cluster {arguments}")
 
     def command(self, arguments: str) -> None:
-        if not self.tasks.within(TIMEOUT_SECONDS, lambda: self.cluster(arguments).status == 0, 1):
-            raise Failed(f'"{arguments}" keeps failing: {self.cluster("status").output}')
+        self.tasks.until(
+            f'"cluster {arguments}" succeeds',
+            lambda: self.cluster(arguments).status == 0,
+            poll_seconds=1,
+            state=lambda: self.cluster("status").output,
+        )
 
     def await_problem(self, text: str) -> None:
         self.tasks.until(f'the status shows "{text}"', lambda: text in self.cluster("status --check").output, 1)

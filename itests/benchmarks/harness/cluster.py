@@ -5,6 +5,7 @@ import re
 import shutil
 import subprocess
 from collections.abc import Iterable, Iterator, Sequence
+from functools import partial
 from pathlib import Path
 
 from harness import builds, processes
@@ -22,6 +23,7 @@ class Cluster:
         self.system = system
         self.nodes = range(1, size + 1)
         self.namespaces = Namespaces()
+        self.node_logs = {f"node {node}": partial(self.log, node) for node in self.nodes}
         self._home = home
         self._directory = directory / self.namespaces.name
         self._processes: dict[int, subprocess.Popen[str]] = {}
@@ -79,7 +81,8 @@ class Cluster:
             self.require_running()
             return self.system.is_daemon(node) or (self.state_directory(node) / "ready").exists()
 
-        await_true(f"node {node} of {self.system.name} is ready", is_ready, self._start_seconds(), poll_seconds)
+        description = f"node {node} of {self.system.name} is ready"
+        await_true(description, is_ready, self._start_seconds(), poll_seconds, self.node_logs)
 
     def await_ring(self) -> None:
         def is_complete() -> bool:
@@ -88,7 +91,8 @@ class Cluster:
 
         for node in self.nodes:
             self.await_ready(node)
-        await_true(f"all nodes of {self.system.name} are in one ring", is_complete, self._start_seconds())
+        description = f"all nodes of {self.system.name} are in one ring"
+        await_true(description, is_complete, self._start_seconds(), logs=self.node_logs)
 
     @contextlib.contextmanager
     def stable(self) -> Iterator[None]:

@@ -1,7 +1,12 @@
 """The error that ends a benchmark."""
 
-import time
+import sys
 from collections.abc import Callable
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[2] / "deployment"))
+
+from waiting import Logs, TimedOut, until  # noqa: E402
 
 TIMEOUT_SECONDS = 150
 POLL_SECONDS = 0.05
@@ -16,9 +21,9 @@ def await_true(
     condition: Callable[[], object],
     seconds: float = TIMEOUT_SECONDS,
     poll_seconds: float = POLL_SECONDS,
+    logs: Logs | None = None,
 ) -> None:
-    deadline = time.monotonic() + seconds
-    while not condition():
-        if time.monotonic() > deadline:
-            raise Failure(f"timed out after {seconds:.0f} s waiting until {description}")
-        time.sleep(poll_seconds)
+    try:
+        until(description, condition, poll_seconds, seconds, logs=logs)
+    except TimedOut as timeout:
+        raise Failure(str(timeout)) from None

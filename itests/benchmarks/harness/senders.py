@@ -82,5 +82,6 @@ class InProcessSender:
         await_true(
             f"all members of {self.cluster.system.name} have received {self._sent} messages",
             lambda: all(int(shell.ask("bench:count")) == self._sent for shell in self._receivers),
+            logs=self.cluster.node_logs,
         )
         return flood

@@ -64,5 +64,5 @@ def await_owner(cluster: Cluster) -> list[int]:
         cluster.require_running()
         return len(owners(cluster)) == 1
 
-    await_true(f"one node of {cluster.system.name} has the address", has_one_owner, 180, poll_seconds=0.2)
+    await_true(f"one node of {cluster.system.name} has the address", has_one_owner, 180, 0.2, cluster.node_logs)
     return owners(cluster)
