@@ -58,7 +58,8 @@ class Hosts:
             "SYSTEMD_NSPAWN_API_VFS_WRITABLE": "network",
             **hardware,
         }
-        self._switch = ""
+        # The name of the switch's network namespace, after the boot.
+        self.switch = ""
         self._boot_time = time.time()
         # Faults overlap, so a host or a path works again only when the last of its faults has ended.
         self._power_losses: Counter[str] = Counter()
@@ -72,8 +73,8 @@ class Hosts:
         status, output = self._call("up", str(os.getpid()))
         if status != 0:
             raise (CannotBoot if status == CANNOT_BOOT_STATUS else Failed)(output)
-        self._switch = self.control("network", "switch")
-        subprocess.check_call(["ip", "-n", self._switch, "address", "add", f"{client_address}/24", "dev", "switch"])
+        self.switch = self.control("network", "switch")
+        subprocess.check_call(["ip", "-n", self.switch, "address", "add", f"{client_address}/24", "dev", "switch"])
         for host in self.names:
             if dangers := self.run(host, LIST_DANGERS):
                 raise Failed(f"{host} could reset this machine: {dangers}")
@@ -83,7 +84,7 @@ class Hosts:
 
     def enter_client_network(self) -> None:
         """Moves the calling thread to the switch, from where it reaches every host that has power."""
-        self.enter_network(self._switch)
+        self.enter_network(self.switch)
 
     def enter_network(self, name: str) -> None:
         """Moves the calling thread to a network namespace that the command "network" has named."""
@@ -129,6 +130,10 @@ class Hosts:
 
     def run(self, host: str, script: str) -> str:
         return self.control("exec", host, "sh", "-ec", script)
+
+    def prefix(self, host: str) -> list[str]:
+        """Returns the command that enters a host, for a program that needs input or keeps running."""
+        return [str(SCRIPT), str(self.directory), "exec", host]
 
     def file(self, host: str, path: str) -> Path:
         return self.directory / host / path.lstrip("/")
@@ -197,7 +202,7 @@ class Hosts:
         drops = "".join(f'iifname "{sender}*" oifname "{receiver}*" drop; ' for sender, receiver in self._cuts)
         chain = f"chain cuts {{ type filter hook forward priority 0; {drops}}}"
         rules = f"flush ruleset; table bridge cuts {{ {chain}; }}\n"
-        subprocess.run(["ip", "netns", "exec", self._switch, "nft", "-f", "-"], input=rules, text=True, check=True)
+        subprocess.run(["ip", "netns", "exec", self.switch, "nft", "-f", "-"], input=rules, text=True, check=True)
 
     def save_logs(self, directory: Path) -> None:
         """Saves the journals of all boots. This works while a host is off, and after a failure."""

@@ -2,7 +2,6 @@
 
 import re
 import shutil
-from pathlib import Path
 
 from machines import ADDRESSES, PREPARE_SSH, SERVICE_ADDRESS, SKIP_CACHES, Machines
 from page import Commands, Step
@@ -77,10 +76,10 @@ def check_upgrades(machines: Machines, control: Shell) -> None:
 
 
 def run_role(machines: Machines, steps: list[Step]) -> None:
-    directory: Path = machines.roots["node1"].parent.with_name("control")
+    directory = machines.work / "control"
     directory.mkdir()
     expect(shutil.which("ansible-lint") is not None, "ansible-lint is missing")
-    enter = ["ip", "netns", "exec", machines.switch(), "env", f"HOME={directory}", "LC_ALL=C.UTF-8", "no_proxy=*"]
+    enter = ["ip", "netns", "exec", machines.hosts.switch, "env", f"HOME={directory}", "LC_ALL=C.UTF-8", "no_proxy=*"]
     control = Shell("control", enter, str(directory))
     control.run("ip link set lo up")  # for the web server in the same network
     key = control.run(SETTINGS)

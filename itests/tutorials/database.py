@@ -8,13 +8,7 @@ from page import Action, Commands, Step
 from shell import expect
 
 WITNESS = "node3"
-HARDWARE = (
-    "BOOTED_DISK=/dev/sdb",
-    "BOOTED_WATCHDOG=6",
-    "BOOTED_FRESH_NETWORK=yes",
-    "BOOTED_OPTIONS=--drop-capability=CAP_SYS_BOOT",
-    "SYSTEMD_NSPAWN_API_VFS_WRITABLE=network",  # lets a node change the sysctls of its own network namespace
-)
+HARDWARE = {"BOOTED_DISK": "/dev/sdb", "BOOTED_WATCHDOG": "6"}
 
 # The machines have the packages of this host, which an empty witness would lack.
 PREPARE_WITNESS = """
@@ -27,8 +21,8 @@ PREPARE_SERVER = "systemctl enable --now postgresql"
 
 
 class DatabaseMachines(Machines):
-    def __init__(self, native: Path, work: Path) -> None:
-        super().__init__(native, work, HARDWARE)
+    def __init__(self, work: Path) -> None:
+        super().__init__(work, HARDWARE)
 
     def boot(self, release: Path) -> None:
         super().boot(release)
@@ -55,6 +49,6 @@ class DatabaseMachines(Machines):
         for condition in ("mountpoint /srv/db", "pgrep -x postgres", f"ip -brief address | grep -F {SERVICE_ADDRESS}/"):
             holder = self.only_machine(condition).name
             expect(holder == name, f'"{condition}" must hold on {name}, but holds on {holder}')
-        resets = [file.stem for file in self.roots[name].parent.glob("*.resets")]
+        resets = [host for host in self.hosts.names if self.hosts.resets(host)]
         expect(not resets, f"the watchdog has reset {resets}")
         self.check_no_restart_is_advised()

@@ -7,9 +7,7 @@ from pathlib import Path
 from machines import SERVICE_ADDRESS, SKIP_CACHES, Machines
 from page import Action, Commands, File, Step
 from shell import StepFailed, expect
-from traffic import await_condition
 
-HARDWARE = ("SYSTEMD_NSPAWN_API_VFS_WRITABLE=network",)  # lets a node change the sysctls of its own network namespace
 OWNER = "node1"
 PRIORITIES = {OWNER: 150, "node2": 100}
 ROUNDS_PER_CHECK = 20
@@ -59,8 +57,8 @@ systemctl enable --now haproxy keepalived
 
 
 class KeepalivedMachines(Machines):
-    def __init__(self, native: Path, work: Path) -> None:
-        super().__init__(native, work, HARDWARE, len(PRIORITIES))
+    def __init__(self, work: Path) -> None:
+        super().__init__(work, count=len(PRIORITIES))
         self.responses = work / "responses"
         self.client: subprocess.Popen[str] | None = None
 
@@ -71,7 +69,7 @@ class KeepalivedMachines(Machines):
             text = KEEPALIVED_CONF.format(priority=priority, address=SERVICE_ADDRESS)
             self.perform(File(name, "/etc/keepalived/keepalived.conf", text))
             self.perform(Commands(name, PREPARE_SERVER))
-        await_condition("keepalived has an owner", lambda: "MASTER" in self.states(OWNER, "keepalived"))
+        self.tasks.until("keepalived has an owner", lambda: "MASTER" in self.states(OWNER, "keepalived"))
         self.start_client()
 
     def start_client(self) -> None:
@@ -79,7 +77,7 @@ class KeepalivedMachines(Machines):
         program = [sys.executable, str(Path(__file__).with_name("web_client.py")), SERVICE_ADDRESS]
         with self.responses.open("w") as output:
             self.client = subprocess.Popen(
-                ["ip", "netns", "exec", self.switch(), *program],
+                ["ip", "netns", "exec", self.hosts.switch, *program],
                 stdin=subprocess.PIPE,
                 stdout=output,
                 stderr=subprocess.PIPE,
@@ -109,13 +107,13 @@ class KeepalivedMachines(Machines):
         return self.responses.read_text().split("\n")[:-1]
 
     def states(self, name: str, unit: str) -> list[str]:
-        file = self.roots[name] / "root/states"
+        file = self.hosts.file(name, "/root/states")
         lines = file.read_text().split("\n")[:-1] if file.exists() else []
         return [line.split()[1] for line in lines if line.split()[0] == unit]
 
     def check_owner(self, unit: str) -> None:
         """Checks that this unit now serves the address, and that neither the client nor a script has seen a fault."""
-        await_condition(f"{unit} has reported MASTER", lambda: self.states(OWNER, unit)[-1:] == ["MASTER"])
+        self.tasks.until(f"{unit} has reported MASTER", lambda: self.states(OWNER, unit)[-1:] == ["MASTER"])
         holder = self.only_machine(f"ip -brief address | grep -F {SERVICE_ADDRESS}/")
         expect(holder.name == OWNER, f"{holder.name} has the address")
         routes = holder.run(f"ip route show table local {SERVICE_ADDRESS} dev lo")
@@ -126,7 +124,7 @@ class KeepalivedMachines(Machines):
             self.check_client()
             return len(self.rounds()) >= wanted
 
-        await_condition("the client has made further requests", has_continued)
+        self.tasks.until("the client has made further requests", has_continued)
         expect(set(self.rounds()) == {f"{OWNER} {OWNER}"}, f"the responses came from {set(self.rounds())}")
         for name in PRIORITIES:
             states = self.states(name, "corosync") + self.states(name, "keepalived")

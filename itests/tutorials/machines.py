@@ -1,19 +1,19 @@
 """Runs the steps of a tutorial on booted containers, including the actions that its comments name."""
 
-import os
 import re
-import subprocess
 import time
-from collections.abc import Sequence
+from collections.abc import Mapping
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from dataclasses import replace
 from itertools import repeat
 from pathlib import Path
 
+from hosts import Hosts
 from page import Action, Commands, Step
 from release import SERVER_ADDRESS, SERVER_PORT, URL, serve, with_url
 from shell import Shell, StepFailed, expect
+from tasks import Tasks
 from traffic import Traffic
 
 ADDRESSES = {"node1": "192.0.2.1", "node2": "192.0.2.2", "node3": "192.0.2.3"}
@@ -44,14 +44,13 @@ ufw allow ssh
 
 
 class Machines:
-    def __init__(self, native: Path, work: Path, hardware: Sequence[str] = (), count: int = len(ADDRESSES)) -> None:
-        """Takes the directory itests/native, an empty directory, variables for booted-hosts and the number of hosts."""
-        names = list(ADDRESSES)[:count]
-        hosts = " ".join(f"{name}={ADDRESSES[name]}" for name in names)
-        self.script = ["env", f"BOOTED_HOSTS={hosts}", *hardware, str(native / "booted-hosts"), str(work / "hosts")]
-        self.roots = {name: work / "hosts" / name for name in names}
-        self.shells = {name: Shell(name, [*self.script, "exec", name], "/root") for name in names}
-        self.traffic = Traffic(native / "cpgpeer.c")
+    def __init__(self, work: Path, hardware: Mapping[str, str] | None = None, count: int = len(ADDRESSES)) -> None:
+        """Takes an empty directory, variables for booted-hosts and the number of hosts."""
+        self.work = work
+        self.tasks = Tasks()
+        self.hosts = Hosts(self.tasks, dict(list(ADDRESSES.items())[:count]), hardware or {})
+        self.shells = {name: Shell(name, self.hosts.prefix(name), "/root", self.tasks) for name in self.hosts.names}
+        self.traffic = Traffic(self.hosts)
         self.servers = ExitStack()
         self.join_tokens: list[str] = []
         self.powered_off = ""
@@ -60,18 +59,10 @@ class Machines:
         self.first_fencing_token = 0
         self.first_keys: set[bytes] = set()
 
-    def control(self, *arguments: str) -> None:
-        subprocess.run([*self.script, *arguments], check=True)
-
-    def switch(self) -> str:
-        """Returns the name of the switch's network namespace."""
-        return subprocess.check_output([*self.script, "network", "switch"], text=True).strip()
-
     def boot(self, release: Path) -> None:
-        self.control("up", str(os.getpid()))
-        switch = self.switch()
-        subprocess.run(["ip", "-n", switch, "address", "add", f"{SERVER_ADDRESS}/24", "dev", "switch"], check=True)
-        self.servers.enter_context(serve(release, SERVER_ADDRESS, SERVER_PORT, ["ip", "netns", "exec", switch]))
+        self.hosts.boot(SERVER_ADDRESS)
+        in_switch = ["ip", "netns", "exec", self.hosts.switch]
+        self.servers.enter_context(serve(release, SERVER_ADDRESS, SERVER_PORT, in_switch))
         self.perform(Commands("each machine", PREPARE_MACHINE))
         # Debian starts Corosync with an example file when it installs it. The other machines cover a stopped service.
         self.shells["node2"].run("systemctl start corosync")
@@ -87,7 +78,7 @@ class Machines:
     def close(self) -> None:
         self.traffic.stop_sending()
         self.servers.close()
-        self.control("down")
+        self.hosts.close()
 
     def running(self) -> list[Shell]:
         return [shell for shell in self.shells.values() if shell.name != self.powered_off]
@@ -149,7 +140,7 @@ class Machines:
     def power_off(self, name: str) -> None:
         self.powered_off = name
         self.power_off_time = time.monotonic()
-        self.control("power-off", self.powered_off)
+        self.hosts.control("power-off", self.powered_off)
 
     def check_new_owner(self) -> None:
         if self.powered_off:
@@ -159,15 +150,15 @@ class Machines:
         expect(token > self.first_fencing_token, f"fencing token {token} follows {self.first_fencing_token}")
 
     def power_on(self) -> None:
-        self.control("power-on", self.powered_off)
+        self.hosts.control("power-on", self.powered_off)
         self.powered_off = ""
 
     def keys(self) -> set[bytes]:
-        return {(root / "etc/corosync/authkey").read_bytes() for root in self.roots.values()}
+        return {self.hosts.file(name, "/etc/corosync/authkey").read_bytes() for name in self.hosts.names}
 
     def start_traffic(self) -> None:
         self.first_keys = self.keys()
-        self.traffic.start([(shell, self.roots[shell.name] / "root") for shell in self.running()])
+        self.traffic.start(self.running())
 
     def check_new_key(self) -> None:
         keys = self.keys()

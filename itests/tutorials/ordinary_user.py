@@ -10,6 +10,7 @@ from pathlib import Path
 
 from page import Commands, Step
 from shell import Shell, StepFailed
+from tasks import Failed
 
 CLONE = Path(__file__).resolve().parents[2]
 USER_ID = 64002
@@ -60,7 +61,7 @@ def as_ordinary_user(steps: list[Step], release: Path, work: Path) -> None:
                     path = shlex.quote(str(work / "release"))
                     step = replace(step, script=step.script.replace("RELEASE_DIRECTORY", path))
                 Shell("project", [*enter, *network, *user], str(project)).perform(step)
-        except StepFailed:
+        except Failed:
             for log in sorted([*project.glob("*.log"), *project.glob("*/target/failsafe-reports/*.txt")]):
                 print(f"{log.relative_to(project)}:\n{log.read_text(errors='replace')[-20_000:]}", file=sys.stderr)
             raise

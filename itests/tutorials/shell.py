@@ -2,18 +2,17 @@
 
 import shlex
 import subprocess
-import time
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from page import Commands, File, LogLines, Query, Step
+from tasks import Failed, Tasks
 
 COMMAND_TIMEOUT_SECONDS = 600
-OUTPUT_TIMEOUT_SECONDS = 90
 RETRY_DELAY_SECONDS = 1
 
 
-class StepFailed(Exception):
+class StepFailed(Failed):
     pass
 
 
@@ -29,6 +28,7 @@ class Shell:
     name: str
     prefix: Sequence[str]
     directory: str
+    tasks: Tasks = field(default_factory=Tasks)
 
     def attempt(self, script: str, text: str = "") -> subprocess.CompletedProcess[str]:
         return subprocess.run(
@@ -46,23 +46,24 @@ class Shell:
             raise StepFailed(f"{self.name}: exit status {result.returncode} from:\n{script}\n{result.stdout}")
         return result.stdout
 
-    def mismatch(self, command: str, expected: str, output: str) -> StepFailed:
-        return StepFailed(f"{self.name}: {command}\nExpected:\n{expected}\nThe output was:\n{output}")
-
     def await_output(self, command: str, matches: Callable[[str], bool], expected: str) -> None:
         """Repeats a command until it prints what the page shows, as a reader does who waits for the cluster."""
-        deadline = time.monotonic() + OUTPUT_TIMEOUT_SECONDS
-        while not matches(output := self.attempt(command).stdout):
-            if time.monotonic() > deadline:
-                raise self.mismatch(command, expected, output)
-            time.sleep(RETRY_DELAY_SECONDS)
+        output = ""
+
+        def has_matched() -> bool:
+            nonlocal output
+            output = self.attempt(command).stdout
+            return matches(output)
+
+        description = f'"{command}" prints on {self.name}:\n{expected}'
+        self.tasks.until(description, has_matched, RETRY_DELAY_SECONDS, state=lambda: output)
 
     def perform(self, step: Step) -> str:
         """Performs a step, and returns the output if the step consists of commands."""
         if isinstance(step, Commands):
             output = self.run(step.script)
             if not step.matches(output):
-                raise self.mismatch(step.script, step.output, output)
+                raise StepFailed(f"{self.name}: {step.script}\nExpected:\n{step.output}\nThe output was:\n{output}")
             return output
         if isinstance(step, Query):
             self.await_output(step.command, step.matches, step.output)

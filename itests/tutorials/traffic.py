@@ -1,24 +1,17 @@
 """Sends numbered messages from every machine through Corosync's libcpg, and checks what the machines deliver."""
 
 import subprocess
-import time
-from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 from threading import Event, Thread
 
-from shell import OUTPUT_TIMEOUT_SECONDS, Shell, expect
+from hosts import Hosts
+from shell import Shell, expect
 
+SOURCE = Path(__file__).resolve().parents[1] / "native/cpgpeer.c"
 SEND_INTERVAL_SECONDS = 0.02
 POLL_INTERVAL_SECONDS = 0.2
 MAX_MESSAGES = 30_000
-
-
-def await_condition(description: str, condition: Callable[[], bool]) -> None:
-    deadline = time.monotonic() + OUTPUT_TIMEOUT_SECONDS
-    while not condition():
-        expect(time.monotonic() < deadline, f"timed out waiting until {description}")
-        time.sleep(POLL_INTERVAL_SECONDS)
 
 
 class Member:
@@ -56,39 +49,41 @@ class Member:
         return [int(length) for node, _, length, _ in self.events("M") if int(node) == sender.node_id]
 
 
-def await_delivery(members: list[Member], further_messages: int) -> None:
-    """Waits until all members have delivered what each has sent so far, and the given number of further messages."""
-    numbers = {sender: sender.sent + further_messages for sender in members}
-    await_condition(
-        f"every member has delivered the messages {list(numbers.values())}",
-        lambda: all(numbers[sender] in member.received_from(sender) for sender in members for member in members),
-    )
-
-
 class Traffic:
-    def __init__(self, source: Path, group: str = "traffic") -> None:
+    def __init__(self, hosts: Hosts, group: str = "traffic") -> None:
         self.group = group
-        self.source = source
+        self.hosts = hosts
+        self.tasks = hosts.tasks
         self.members: list[Member] = []
         self.stop = Event()
 
-    def start(self, machines: list[tuple[Shell, Path]]) -> None:
-        """Takes each machine's shell and the path of its working directory on this host, ordered by node id."""
-        for node_id, (shell, home) in enumerate(machines, start=1):
-            subprocess.run(["cc", "-o", home / "cpgpeer", self.source, "-lcpg", "-lcorosync_common"], check=True)
+    def start(self, machines: list[Shell]) -> None:
+        """Takes each machine's shell, ordered by node id."""
+        for node_id, shell in enumerate(machines, start=1):
+            home = self.hosts.file(shell.name, shell.directory)
+            subprocess.run(["cc", "-o", home / "cpgpeer", SOURCE, "-lcpg", "-lcorosync_common"], check=True)
             self.members.append(Member(node_id, shell, home, self.stop, self.group))
-        await_condition(
+        self.tasks.until(
             "all members have joined", lambda: all(len(machines) in member.group_sizes() for member in self.members)
         )
         for member in self.members:
             member.sender.start()
-        await_delivery(self.members, 10)
+        self.await_delivery(self.members, 10)
+
+    def await_delivery(self, members: list[Member], further_messages: int) -> None:
+        """Waits until all members have delivered what each has sent so far, and this number of further messages."""
+        numbers = {sender: sender.sent + further_messages for sender in members}
+        self.tasks.until(
+            f"every member has delivered the messages {list(numbers.values())}",
+            lambda: all(numbers[sender] in member.received_from(sender) for sender in members for member in members),
+            POLL_INTERVAL_SECONDS,
+        )
 
     def stop_sending(self) -> None:
         self.stop.set()
 
     def check_undisturbed(self) -> None:
-        await_delivery(self.members, 10)
+        self.await_delivery(self.members, 10)
         for member in self.members:
             sizes = member.group_sizes()
             expect(sizes == sorted(sizes), f"node {member.node_id} saw a member leave; group sizes: {sizes}")
@@ -106,11 +101,11 @@ class Traffic:
     def check_after_stop_of(self, node_id: int) -> None:
         removed = self.members[node_id - 1]
         remaining = [member for member in self.members if member is not removed]
-        await_condition("the removed node has disconnected its client", lambda: removed.process.poll() is not None)
-        await_delivery(remaining, 10)
+        self.tasks.until("the removed node has disconnected its client", lambda: removed.process.poll() is not None)
+        self.await_delivery(remaining, 10)
         self.stop_sending()
-        await_condition("the senders have stopped", lambda: not any(member.sender.is_alive() for member in remaining))
-        await_delivery(remaining, 0)
+        self.tasks.until("the senders have stopped", lambda: not any(member.sender.is_alive() for member in remaining))
+        self.await_delivery(remaining, 0)
         order = remaining[0].events("M")
         for member in remaining:
             expect(member.events("M") == order, f"node {member.node_id} delivered other messages, or in another order")

@@ -6,7 +6,7 @@ from machines import JOIN_TOKEN, SKIP_CACHES, Machines
 from page import Commands, Step
 from previous import PREVIOUS_VERSION
 from shell import Shell, expect
-from traffic import Traffic, await_condition, await_delivery
+from traffic import Traffic
 
 INSTALL = "apt install carousel"
 
@@ -18,7 +18,7 @@ RUNNING_VERSION = r"grep -aoP 'carousel/lib/carousel\.launcher-\K[0-9.]*[0-9]' /
 
 def await_all_votes(shell: Shell) -> None:
     votes = "corosync-quorumtool -s | grep -E 'Total votes: +3'"
-    await_condition(f"{shell.name} counts three votes", lambda: shell.attempt(votes).returncode == 0)
+    shell.tasks.until(f"{shell.name} counts three votes", lambda: shell.attempt(votes).returncode == 0, 0.2)
 
 
 def form_cluster(machines: Machines, steps: list[Step]) -> None:
@@ -42,16 +42,16 @@ def upgrade_cluster(machines: Machines, steps: list[Step]) -> None:
     form_cluster(machines, steps)
     for upgraded in machines.running():
         # The restart disconnects the upgraded node's client, so each round has new clients.
-        traffic = machines.traffic = Traffic(machines.traffic.source, f"traffic-{upgraded.name}")
-        traffic.start([(shell, machines.roots[shell.name] / "root") for shell in machines.running()])
+        traffic = machines.traffic = Traffic(machines.hosts, f"traffic-{upgraded.name}")
+        traffic.start(machines.running())
         upgraded.run(UPGRADE)
         expect(upgraded.run(RUNNING_VERSION).strip() != PREVIOUS_VERSION, f"{upgraded.name} was not restarted")
         for shell in machines.running():
             await_all_votes(shell)
         traffic.check_after_stop_of(machines.running().index(upgraded) + 1)
         traffic.close()
-    traffic = machines.traffic = Traffic(machines.traffic.source)
-    traffic.start([(shell, machines.roots[shell.name] / "root") for shell in machines.running()])
-    await_delivery(traffic.members, 10)
+    traffic = machines.traffic = Traffic(machines.hosts)
+    traffic.start(machines.running())
+    traffic.await_delivery(traffic.members, 10)
     for shell in machines.running():
         shell.await_output("carousel cluster status --check", lambda output: "CAROUSEL OK" in output, "CAROUSEL OK")
