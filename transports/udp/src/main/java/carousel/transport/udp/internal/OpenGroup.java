@@ -43,7 +43,9 @@ final class OpenGroup {
             return false;
         }
         boolean endsWithFullPacket = open.readableBytes() % packetSizeBytes == 0;
-        return endsWithFullPacket && (sizeBytes == packetSizeBytes || bytes <= packetSizeBytes);
+        // The kernel splits only at this group's packet size, so several shorter packets would become one datagram.
+        boolean isOneLastPacket = bytes <= sizeBytes && bytes <= packetSizeBytes;
+        return endsWithFullPacket && (sizeBytes == packetSizeBytes || isOneLastPacket);
     }
 
     void begin(ByteBuf first, int sizeBytes) {

@@ -89,6 +89,15 @@ class DatagramSenderTest {
         assertEquals(List.of("34/10", "10", "28/20", "45/20", "20"), socket.taken);
     }
 
+    /** A message has such fragments while path MTU discovery sends its probes. */
+    @Test
+    void keepsSmallFragmentsApartAfterALargerPacket() {
+        link.send(ByteBuffer.allocate(1400), 1400);
+        link.send(ByteBuffer.allocate(608), 496);
+        socket.runPendingTasks();
+        assertEquals(List.of("1400", "608/496"), socket.taken);
+    }
+
     @Test
     void keepsSeparateGroupPerLink() {
         UdpLink other = new UdpLink(sender, reports, new InetSocketAddress("127.0.0.2", 5405));
