@@ -28,11 +28,16 @@ class KnetCryptoLiveIT extends KnetPairFixture {
     private static final int BLOCK_BYTES = 16;
     private static final int IP_AND_UDP_BYTES = 28;
     private static final int MAX_HEADER_BYTES = 26;
+    private static final int PROBE_REPLY_BYTES = 9;
+
+    /** No test here cuts a link, and a link that goes down during a pause of the machine loses messages. */
+    private static final long PING_TIMEOUT_MILLIS = 30_000;
 
     private KnetPair pair(CryptoSettings ours, List<CryptoProvider> providers, String libknetModel) {
         KnetPair pair = pair();
         pair.settings = KnetSettings.defaults(KnetPair.OURS).withCrypto(ours);
         pair.cryptos = providers;
+        pair.pingTimeoutMillis = PING_TIMEOUT_MILLIS;
         pair.libknetModel = libknetModel;
         return pair;
     }
@@ -158,9 +163,25 @@ class KnetCryptoLiveIT extends KnetPairFixture {
         assertEquals(0, pair.libknet.status(KnetPair.OURS, 0).get("rx_pong_packets"));
     }
 
+    /** A busy machine may make either side search twice. Each search over this path is one probe and its reply. */
+    private static void assertSameProbeSizes(KnetPair pair) {
+        var ours = pair.ours.status(KnetPair.LIBKNET, 0).statistics().pathMtu();
+        Values libknet = pair.libknet.status(KnetPair.OURS, 0);
+        long ourProbes = ours.txPackets();
+        long libknetProbes = libknet.get("tx_pmtu_packets");
+        assertEquals(ourProbes + libknetProbes, ours.rxPackets());
+        assertEquals(ourProbes + libknetProbes, libknet.get("rx_pmtu_packets"));
+        assertEquals(libknet.get("tx_pmtu_bytes") / libknetProbes, ours.txBytes() / ourProbes);
+        assertEquals(
+                (libknet.get("rx_pmtu_bytes") - libknetProbes * PROBE_REPLY_BYTES) / ourProbes,
+                (ours.rxBytes() - ourProbes * PROBE_REPLY_BYTES) / libknetProbes);
+    }
+
     @Test
     void statisticsMatchThoseOfLibknet() throws Exception {
         KnetPair pair = pair(settings("aes256", "sha256", 1), CarouselPeer.cryptos(), "openssl");
+        // libknet starts first. With a static link, it would count pings that it sends before Carousel listens.
+        pair.libknetDynamic = true;
         pair.start().awaitUp();
         pair.awaitDataMtu(loopbackDataMtu(pair.settings.crypto()));
         KnetMessages messages = KnetMessages.noise(0, 100, 1, 65_536);
@@ -172,15 +193,8 @@ class KnetCryptoLiveIT extends KnetPairFixture {
         assertEquals(ours.data().rxPackets(), libknet.get("tx_data_packets"));
         assertEquals(ours.data().txBytes(), libknet.get("tx_data_bytes"));
         assertEquals(ours.data().rxBytes(), libknet.get("rx_data_bytes"));
-        // a busy machine may make either side search twice; each search over this path is one packet and its answer
-        assertEquals(
-                ours.pathMtu().txBytes() * libknet.get("tx_pmtu_packets"),
-                libknet.get("tx_pmtu_bytes") * ours.pathMtu().txPackets());
-        assertEquals(
-                ours.pathMtu().rxBytes() * libknet.get("rx_pmtu_packets"),
-                libknet.get("rx_pmtu_bytes") * ours.pathMtu().rxPackets());
-        assertTrue(ours.pathMtu().txPackets() > 0 && libknet.get("tx_pmtu_packets") > 0);
         // compare both sides while no packet is in flight
+        Await.untilAsserted("MTU probes agree", () -> assertSameProbeSizes(pair));
         Await.until("pings and pongs agree", () -> {
             LinkStatistics here = pair.ours.status(KnetPair.LIBKNET, 0).statistics();
             Values libknetStatus = pair.libknet.status(KnetPair.OURS, 0);

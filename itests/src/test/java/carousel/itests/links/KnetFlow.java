@@ -15,8 +15,9 @@ final class KnetFlow {
     private static final int INTERVAL_MICROS = 1000;
 
     /**
-     * Below the minimum MTU, which applies for a moment after a link change. Both implementations discard a fragmented
-     * message if another link is read far ahead of it, as happens with round robin on a busy machine.
+     * Below the minimum MTU without encryption, which applies for a moment after a link change. Both implementations
+     * discard a fragmented message if another link is read far ahead of it, as happens with round robin on a busy
+     * machine.
      */
     private static final int BYTES = 400;
 

@@ -31,7 +31,6 @@ final class KnetPair implements AutoCloseable {
     static final int LIBKNET = 2;
 
     static final long PING_INTERVAL_MILLIS = 200;
-    static final long PING_TIMEOUT_MILLIS = 600;
     private static final int PING_PRECISION = 2048;
     private static final int PONG_COUNT = 1;
     private static final int PORT = 5405;
@@ -51,6 +50,7 @@ final class KnetPair implements AutoCloseable {
 
     boolean ipv6;
     int links = 1;
+    long pingTimeoutMillis = 600;
     LinkPolicy policy = LinkPolicy.PASSIVE;
     KnetSettings settings = KnetSettings.defaults(OURS);
     List<CryptoProvider> cryptos = CarouselPeer.cryptos();
@@ -109,7 +109,7 @@ final class KnetPair implements AutoCloseable {
         InetSocketAddress remote = relay == null ? address(OURS, link) : relay.addressFor(OURS);
         libknet.command("link " + OURS + " " + link + " " + arguments(address(LIBKNET, link)) + " "
                 + (libknetDynamic ? "dynamic 0" : arguments(remote)) + " "
-                + priority(link) + " " + PING_INTERVAL_MILLIS + " " + PING_TIMEOUT_MILLIS + " " + PONG_COUNT);
+                + priority(link) + " " + PING_INTERVAL_MILLIS + " " + pingTimeoutMillis + " " + PONG_COUNT);
         libknet.command("enable " + OURS + " " + link + " 1");
     }
 
@@ -133,7 +133,7 @@ final class KnetPair implements AutoCloseable {
                 oursDynamic ? null : relay == null ? address(LIBKNET, link) : relay.addressFor(LIBKNET),
                 priority(link),
                 PING_INTERVAL_MILLIS,
-                PING_TIMEOUT_MILLIS,
+                pingTimeoutMillis,
                 PING_PRECISION,
                 PONG_COUNT);
     }
