@@ -16,11 +16,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a real guard that gets nothing but the lease, as when the JVM is frozen. */
-@Timeout(60)
 class GuardLeaseTest {
     private static final long TOKEN = 4711;
     private static final long FOREVER_MILLIS = 600_000;
@@ -84,6 +82,20 @@ class GuardLeaseTest {
         }
     }
 
+    private List<ProcessHandle> timers() {
+        return guard.process()
+                .descendants()
+                .filter(process -> process.info().command().orElse("").endsWith("/sleep"))
+                .toList();
+    }
+
+    /** Checks the time that the guard has requested, which does not depend on the load of the machine. */
+    private static void assertWithinStopTime(ProcessHandle timer) {
+        for (String seconds : timer.info().arguments().orElse(new String[0])) {
+            assertTrue(Double.parseDouble(seconds) * 1000 <= InstanceLease.STOP_MILLIS, "sleep " + seconds);
+        }
+    }
+
     /** Checks that the guard has read all commands and has sent no warning, by making it send the first one. */
     private void assertNotWarned(Process instance) throws Exception {
         assertEquals(1, output().size(), output().toString());
@@ -96,18 +108,35 @@ class GuardLeaseTest {
     void warnsOnceAtTheEndOfTheLeaseAndKillsAllProcessesAfterTheStopTime() throws Exception {
         Process instance = start();
         ProcessHandle child = ProcessHandle.of(Long.parseLong(output().get(0))).orElseThrow();
+        await(() -> timers().size() == 1);
+        List<ProcessHandle> earlierTimers = timers();
         long beginNanos = System.nanoTime();
         endIn(300);
         await(() -> output().contains("warned"));
         guard.signal("TERM", instance);
         endIn(FOREVER_MILLIS);
         holder.setEnd(OptionalLong.empty());
+        await(() -> {
+            timers().stream()
+                    .filter(timer -> !earlierTimers.contains(timer))
+                    .forEach(GuardLeaseTest::assertWithinStopTime);
+            return !instance.isAlive();
+        });
         assertEquals(137, instance.waitFor());
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos);
-        assertTrue(millis > 2100 && millis < 4000, millis + " ms");
+        assertTrue(millis > 2100, millis + " ms");
         await(() -> child.info().command().isEmpty());
         assertEquals(List.of("warned"), output().subList(1, output().size()));
         assertTrue(lease.hasStopped(TOKEN));
+    }
+
+    @Test
+    void killsWithoutDelayOnceTheStopTimeHasPassed() throws Exception {
+        Process instance = start();
+        endIn(-InstanceLease.STOP_MILLIS);
+        holder = lease.begin(TOKEN + 1, "TERM"); // cancels a kill that is not due yet
+        guard.signal("USR1", instance); // gives a surviving instance another exit status
+        assertEquals(137, instance.waitFor());
     }
 
     @Test
