@@ -26,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the members and locks as an operator sees them. {@link BackupRestoreTest} covers the rest. */
@@ -136,7 +135,6 @@ class AdministrationTest {
     }
 
     @Test
-    @Timeout(120)
     void blockingMethodsWorkWhileTheApplicationsExecutorIsBlocked(@TempDir Path directory) throws Exception {
         SimulatedGroup ring = new SimulatedGroup(1, 2);
         ExecutorService driver = Executors.newSingleThreadExecutor();

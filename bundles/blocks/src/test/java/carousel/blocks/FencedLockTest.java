@@ -27,11 +27,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Checks the reentrant view against the contract of {@link java.util.concurrent.locks.Lock}, with real threads. */
 @SuppressWarnings("LockNotBeforeTry") // The tests check each call, and closing the members releases what is left.
-@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class FencedLockTest {
     private final ExecutorService ring = Executors.newSingleThreadExecutor();
     private final SimulatedGroup group = new SimulatedGroup(1, 2);

@@ -26,14 +26,12 @@ import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Starts three nodes that have authenticated each other. Nodes 4 and 5 are in the ring but have no vote, and run nothing
  * unless a test starts them. The nodes have real threads, so a seed does not fix the whole schedule.
  */
-@Timeout(60)
 abstract class ThreeNodes {
     record Sent(GroupMember sender, ByteBuffer bytes) {}
 

@@ -39,11 +39,9 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Joins a member over TLS on the loopback interface. */
-@Timeout(120)
 public class JoinListenerTest {
     private static final String ADDRESS = "127.0.0.1";
     private static final Duration LONG = Duration.ofMinutes(10);

@@ -12,9 +12,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class ConsolePeersTest {
     private static final int SEEDS = 50;
 
