@@ -12,17 +12,12 @@ import carousel.itests.fixture.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -38,19 +33,21 @@ import org.junit.jupiter.api.io.TempDir;
 @Soak.Slice3
 @Timeout(900)
 class RollingRebootIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final List<String> NODES = List.of("node1", "node2", "node3");
     private static final String CLIENT = "client";
     private static final String EVENTS = "root/events";
 
-    /** The longest interruption beyond the application's own stop and start time. */
-    private static final long MAX_OVERHEAD_MILLIS = 1000;
+    private static final String HOME = "usr/share/carousel";
+
+    /** The client never asks for an address again, so it reaches a new owner only if that owner announces itself. */
+    private static final String KEEP_ARP_ENTRIES =
+            "ip ntable change name arp_cache dev eth0 base_reachable 3600000 delay_probe 3600000";
 
     private static final String INSTALL = """
             set -e
             rm -rf /var/lib/apt/lists/* /etc/corosync/authkey
             sed -i 's/^hosts:.*/hosts: files/' /etc/nsswitch.conf
-            apt-get --yes install /root/carousel.deb
+            apt-get --yes "$@" install /root/carousel.deb
             mkdir -p /srv/www
             echo "Hello from $(hostname)" > /srv/www/index.html
             """;
@@ -73,7 +70,7 @@ class RollingRebootIT {
     }
 
     @Test
-    void rollingRebootWithStandbyHasOneOwnerAndShortInterruptions() throws Exception {
+    void rollingRebootWithStandbyHasOneOwnerAndOnlyPlannedMoves() throws Exception {
         Packages.assumeInstalled("/usr/bin/systemd-nspawn", "/usr/bin/apt-get", "/usr/bin/python3");
         hosts = new BootedHosts(
                 directory,
@@ -95,7 +92,7 @@ class RollingRebootIT {
             cluster(other, "standby", node);
             owners.add(awaitAnswer(node));
             reboot(node);
-            Await.untilAsserted(node + " is back, and still in standby", TIMEOUT, () -> {
+            Await.untilAsserted(node + " is back, and still in standby", () -> {
                 ProgramRun move = hosts.run(node, "carousel", "cluster", "move", "web", node);
                 assertTrue(move.errors().contains("that node is in standby"), move::toString);
             });
@@ -107,11 +104,12 @@ class RollingRebootIT {
         assertEquals(owners, runs.stream().map(Run::node).toList(), "Only the planned moves start the service");
         List<List<Answer>> answers = answersByRun(runs);
         for (int next = 1; next < runs.size(); next++) {
-            checkMove(runs.get(next - 1), answers.get(next - 1), runs.get(next), answers.get(next));
+            printMove(runs.get(next - 1), answers.get(next - 1), runs.get(next), answers.get(next));
         }
     }
 
-    private static void checkMove(Run from, List<Answer> before, Run to, List<Answer> after) {
+    /** These times depend on the machine. {@code MaintenanceTest} limits the interruption in simulated time. */
+    private static void printMove(Run from, List<Answer> before, Run to, List<Answer> after) {
         String move = "The move from " + from.node() + " to " + to.node();
         long firstMillis = after.get(0).connectedMillis();
         long stopMillis = Math.max(0, from.exitedMillis() - from.closedMillis());
@@ -120,25 +118,37 @@ class RollingRebootIT {
         String result = "%s interrupted the service for %d ms; the stop took %d ms, and the start %d ms"
                 .formatted(move, outageMillis, stopMillis, startMillis);
         System.out.println(result);
-        assertTrue(outageMillis <= stopMillis + startMillis + MAX_OVERHEAD_MILLIS, result);
     }
 
     // ---- the hosts
 
+    /** The start-up caches take most of an installation's CPU time, so only the first host creates them. */
     private void install() throws Exception {
         Path archive = Packages.buildFull("1.0.0", directory.resolve("carousel.deb"));
-        List<Callable<String>> installations = new ArrayList<>();
         for (String node : NODES) {
             Files.copy(archive, hosts.file(node, "root/carousel.deb"));
-            installations.add(() -> hosts.done(node, "sh", "-c", INSTALL));
         }
-        ExecutorService threads = Executors.newCachedThreadPool();
-        try {
-            for (Future<String> installation : threads.invokeAll(installations)) {
-                installation.get();
-            }
-        } finally {
-            threads.shutdown();
+        String first = NODES.get(0);
+        hosts.done(first, "sh", "-c", INSTALL);
+        for (String node : NODES.subList(1, NODES.size())) {
+            hosts.done(
+                    node,
+                    "sh",
+                    "-c",
+                    INSTALL,
+                    "sh",
+                    "-oDPkg::Options::=--path-exclude=/" + HOME + "/bin/carousel-archive");
+            ProgramRun copy = ProgramRun.of(
+                    directory,
+                    List.of(
+                            "cp",
+                            "--archive",
+                            "--update",
+                            hosts.file(first, HOME) + "/.",
+                            hosts.file(node, HOME) + "/."));
+            assertEquals(0, copy.status(), copy::toString);
+            // A node ignores caches that are older than the installation of its jars.
+            hosts.done(node, "sh", "-c", "cd /" + HOME + " && touch bundle-cache/home *.jsa");
         }
     }
 
@@ -152,6 +162,7 @@ class RollingRebootIT {
         for (String node : NODES) {
             watchServer(node);
         }
+        hosts.done(CLIENT, "sh", "-c", KEEP_ARP_ENTRIES);
         watch(CLIENT, "request", "192.0.2.100", "8080");
         Matcher service = Pattern.compile("(?s)```\n(sam \\{.*?)```")
                 .matcher(Files.readString(Path.of(System.getProperty("docs.dir"), "tutorials/getting-started.md")));
@@ -189,7 +200,7 @@ class RollingRebootIT {
                 "systemd-run", "--property=StandardOutput=append:/" + EVENTS, "python3", "/root/service-watch"));
         command.addAll(List.of(arguments));
         hosts.done(host, command.toArray(String[]::new));
-        Await.until(host + " is watched", TIMEOUT, () -> Files.exists(hosts.file(host, EVENTS)));
+        Await.until(host + " is watched", () -> Files.exists(hosts.file(host, EVENTS)));
     }
 
     /** Returns the fields of each complete line that a host has recorded. */
@@ -212,7 +223,7 @@ class RollingRebootIT {
     private String awaitAnswer(String excluded) throws Exception {
         int known = answers().size();
         List<String> found = new ArrayList<>();
-        Await.until("the service answers, but not from \"" + excluded + "\"", TIMEOUT, () -> {
+        Await.until("the service answers, but not from \"" + excluded + "\"", () -> {
             answers().stream()
                     .skip(known)
                     .map(Answer::node)

@@ -134,6 +134,17 @@ class MaintenanceTest {
     }
 
     @Test
+    void moveAndStandbyInterruptTheSingletonOnlyBriefly() {
+        var move = begin(3, Action.MOVE, 2);
+        assertTrue(outageMillisUntilOwner(2) <= 200);
+        await(move);
+        request(1, Action.STANDBY, 1);
+        var standby = begin(1, Action.STANDBY, 2);
+        assertTrue(outageMillisUntilOwner(3) <= 200);
+        await(standby);
+    }
+
+    @Test
     void plannedMoveKeepsTheInstanceRunningDuringATakeoverDelay() {
         cluster.node(3).setJoined(false);
         cluster.advance(SETTLE_MILLIS);
