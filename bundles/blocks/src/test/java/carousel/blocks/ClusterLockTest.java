@@ -3,6 +3,7 @@ package carousel.blocks;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.itest.doubles.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the lock under random partitions, merges and member crashes. */
 @SuppressWarnings("deprecation")
 class ClusterLockTest {
-    private static final int SEEDS = 150;
+    private static final int SEEDS = Seeds.count(150);
     private static final int NODES = 3;
 
     private static final long SETTLE_MILLIS = 3000;

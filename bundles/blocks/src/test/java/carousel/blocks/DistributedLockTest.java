@@ -274,7 +274,7 @@ class DistributedLockTest {
             }
             granted += tokens.size();
         }
-        assertTrue(Seeds.isExploring() || granted > 300, granted + " granted");
+        assertTrue(!Seeds.areComplete() || granted > 300, granted + " granted");
     }
 
     private static void releaseAll(List<LockHandle> handles) {

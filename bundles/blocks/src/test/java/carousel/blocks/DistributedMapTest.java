@@ -199,6 +199,6 @@ class DistributedMapTest {
             }
         }
         Set<Class<?>> outcomes = Set.of(Long.class, NotAppliedException.class, OutcomeUnknownException.class);
-        assertTrue(Seeds.isExploring() ? outcomes.containsAll(seen) : outcomes.equals(seen), seen::toString);
+        assertTrue(Seeds.areComplete() ? outcomes.equals(seen) : outcomes.containsAll(seen), seen::toString);
     }
 }

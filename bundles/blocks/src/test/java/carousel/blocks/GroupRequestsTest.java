@@ -13,6 +13,7 @@ import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.requests.ResponseParts;
 import carousel.blocks.internal.requests.ThrottledSender;
 import carousel.common.log.Futures;
+import carousel.itest.doubles.Seeds;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
@@ -28,7 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class GroupRequestsTest {
-    private static final int SEEDS = 500;
+    private static final int SEEDS = Seeds.count(500);
     private static final int NODES = 3;
 
     private static GroupRequests join(TimedGroup group, int node) {

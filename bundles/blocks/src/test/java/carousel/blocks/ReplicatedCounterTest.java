@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
+import carousel.itest.doubles.Seeds;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 @SuppressWarnings("deprecation")
 class ReplicatedCounterTest {
-    private static final int SEEDS = 200;
+    private static final int SEEDS = Seeds.count(200);
     private static final List<Set<Integer>> ALL_NODES = List.of(Set.of(1, 2, 3));
 
     private static List<ReplicatedCounter> joinAll(TimedGroup group) {

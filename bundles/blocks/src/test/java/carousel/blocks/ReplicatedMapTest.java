@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.blocks.internal.callbacks.Callbacks;
 import carousel.blocks.internal.machines.MapTable;
 import carousel.common.log.Futures;
+import carousel.itest.doubles.Seeds;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -86,7 +87,7 @@ class ReplicatedMapTest {
     @Test
     void membersAndListenersConvergeAfterRandomPartitions() {
         int changes = 0;
-        for (long seed = 1; seed <= 200; seed++) {
+        for (long seed = 1; seed <= Seeds.count(200); seed++) {
             group = new TimedGroup(seed, 3);
             maps.clear();
             notifications.clear();
@@ -102,7 +103,7 @@ class ReplicatedMapTest {
             }
             changes += notifications.size();
         }
-        assertTrue(changes > 1000, "changes reported: " + changes);
+        assertTrue(changes > Seeds.count(1000), "changes reported: " + changes);
     }
 
     private void changeWhileRingsChange(Random random) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.cpg.GroupMember;
+import carousel.itest.doubles.Seeds;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the replication under random partitions and merges. */
 class ReplicatedStateTest {
-    private static final int SEEDS = 100;
+    private static final int SEEDS = Seeds.count(100);
 
     /** Long enough for an election that needs a second attempt, and for the datagrams that a partition has lost. */
     private static final long RETRY_MILLIS = 2500;

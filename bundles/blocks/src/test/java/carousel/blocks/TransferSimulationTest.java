@@ -63,7 +63,7 @@ class TransferSimulationTest {
             }
         }
         for (String event : List.of("transfer", "fenced", "restore", "failed restore", "forced release", "crash")) {
-            assertTrue(Seeds.isExploring() || events.containsKey(event), event + " is missing from " + events);
+            assertTrue(!Seeds.areComplete() || events.containsKey(event), event + " is missing from " + events);
         }
     }
 

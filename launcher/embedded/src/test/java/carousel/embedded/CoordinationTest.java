@@ -29,6 +29,7 @@ import java.util.concurrent.Semaphore;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,7 @@ class CoordinationTest {
     }
 
     @Test
+    @Tag("long")
     void majorityWorksAfterStartAndKeepsItsDataAcrossARestartOfAll() throws InterruptedException {
         IntFunction<NodeBuilder> builders = id ->
                 cluster.builder(id, 3).failureTimeout(Duration.ofSeconds(6)).dataDirectory(directory.resolve("" + id));

@@ -26,6 +26,7 @@ import javax.management.JMException;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
@@ -84,6 +85,7 @@ class RingMembersTest {
     }
 
     @Test
+    @Tag("long")
     void mistypedMemberDelaysNoStartAndCanBeCorrectedOrRemoved() {
         cluster.start(id -> durable(id, 3), 1, 2, 3);
         cluster.node(3).close();
@@ -160,6 +162,7 @@ class RingMembersTest {
     }
 
     @Test
+    @Tag("long")
     void editedAddressesKeepTheOtherIdsAndCannotShrinkTheVoters() {
         cluster.start(own -> automatic(own, 1, 2, 3), 1, 2, 3);
         assertEquals(1, increment(1));
@@ -208,6 +211,7 @@ class RingMembersTest {
     }
 
     @Test
+    @Tag("long")
     void usersOfLocksContinueAfterAMajorityHasRestarted() {
         IntFunction<NodeBuilder> builders =
                 id -> cluster.builder(id, 3).failureTimeout(FAILURE_TIMEOUT).autoContinueAfterLoss(true);

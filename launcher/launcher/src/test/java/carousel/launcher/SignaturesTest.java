@@ -23,10 +23,12 @@ import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Jars signed by the JDK's own tools. */
+@Tag("long")
 class SignaturesTest {
     private static final String PASSWORD = "changeit";
 

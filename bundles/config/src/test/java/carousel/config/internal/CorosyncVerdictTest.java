@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,7 @@ class CorosyncVerdictTest {
 
     /** Checks the expected results themselves against an installed Corosync. */
     @Test
+    @Tag("long")
     void installedCorosyncGivesExpectedResult() throws IOException, InterruptedException {
         assumeTrue(Files.isExecutable(COROSYNC), "corosync is not installed");
         Matcher version = VERSION.matcher(run("-v").text());

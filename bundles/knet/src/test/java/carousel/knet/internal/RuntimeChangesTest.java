@@ -11,6 +11,7 @@ import carousel.api.knet.Knet;
 import carousel.api.knet.KnetSettings;
 import carousel.api.knet.LinkPolicy;
 import carousel.api.transport.TransportProvider;
+import carousel.itest.doubles.Seeds;
 import carousel.itest.doubles.VirtualClock;
 import carousel.itest.doubles.VirtualNetwork;
 import carousel.knet.internal.wire.Header;
@@ -24,7 +25,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Randomly changes links, keys, compression, policies and providers on a network that loses, duplicates, delays and
@@ -133,8 +134,12 @@ class RuntimeChangesTest {
         }
     }
 
+    static Iterable<Integer> seeds() {
+        return Seeds.range(1, 8);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @MethodSource("seeds")
     void changesUnderLoadCauseNoAdditionalLoss(long seed) throws Exception {
         VirtualNetwork network = new VirtualNetwork(clock, seed);
         network.isRecording = true;

@@ -7,12 +7,27 @@ import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.List;
+import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SeedsTest {
-    @Test
-    void appendsRegressionSeeds() {
-        assertIterableEquals(List.of(1, 2, 3, 8100), Seeds.range(1, 3, 8100));
+    @ParameterizedTest
+    @CsvSource({"false, '[1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 8100]'", "true, '[1, 2, 8100]'"})
+    void quickRunHasATenthOfTheSeedsAndAllRegressionSeeds(boolean isQuick, String seeds) {
+        String before = System.getProperty("carousel.quick", "false");
+        System.setProperty("carousel.quick", String.valueOf(isQuick));
+        try {
+            assertEquals(
+                    seeds,
+                    StreamSupport.stream(Seeds.range(1, 11, 8100).spliterator(), false)
+                            .toList()
+                            .toString());
+            assertEquals(!isQuick, Seeds.areComplete());
+        } finally {
+            System.setProperty("carousel.quick", before);
+        }
     }
 
     @Test

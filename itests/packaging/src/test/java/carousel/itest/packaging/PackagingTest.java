@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,6 +61,7 @@ class PackagingTest {
     }
 
     @Test
+    @Tag("long")
     void nodesRunWithoutEpollJars() throws Exception {
         compile("--class-path", path(compileScope), TWO_NODES);
         List<String> jars = runtimeScope.stream()
@@ -71,6 +73,7 @@ class PackagingTest {
 
     /** Netty cannot extract its library, as in a container with a read-only file system. */
     @Test
+    @Tag("long")
     void nodesRunWhenNativeLibraryCannotBeLoaded() throws Exception {
         compile("--class-path", path(compileScope), TWO_NODES);
         String output =

@@ -13,6 +13,7 @@ import carousel.config.internal.grammar.GrammarParser;
 import carousel.config.internal.grammar.MainFileSections;
 import carousel.config.internal.grammar.Problems;
 import carousel.config.internal.host.LocalHostSystem;
+import carousel.itest.doubles.Seeds;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.util.ArrayList;
@@ -164,7 +165,7 @@ class SettingsDiffTest {
     @Test
     void filesWithDifferentEffectsNeverGiveAnEmptyPreview() throws IOException {
         int different = 0;
-        for (int seed = 0; seed < 2000; seed++) {
+        for (int seed = 0; seed < Seeds.count(2000); seed++) {
             Random random = new Random(seed);
             Charset charset = random.nextInt(4) == 0 ? ISO_8859_1 : UTF_8;
             String before = random.nextBoolean() ? FILE : mutate(FILE, random);
@@ -187,7 +188,7 @@ class SettingsDiffTest {
                 assertTrue(isShown || before.contains(value) || key.startsWith("uidgid"), key + " in " + context);
             });
         }
-        assertTrue(different > 500, "only " + different + " pairs had different effects");
+        assertTrue(different > Seeds.count(500), "only " + different + " pairs had different effects");
     }
 
     @Test

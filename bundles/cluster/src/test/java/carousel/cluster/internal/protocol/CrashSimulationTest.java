@@ -115,7 +115,7 @@ class CrashSimulationTest {
             }
         }
         assertTrue(
-                Seeds.isExploring() || applied > SEEDS,
+                !Seeds.areComplete() || applied > SEEDS,
                 "the faults must let some changes succeed, but only " + applied + " did");
     }
 
@@ -182,7 +182,7 @@ class CrashSimulationTest {
             }
         }
         assertTrue(
-                Seeds.isExploring() || applied > SEEDS,
+                !Seeds.areComplete() || applied > SEEDS,
                 "the partitions must let some changes succeed, but only " + applied + " did");
     }
 

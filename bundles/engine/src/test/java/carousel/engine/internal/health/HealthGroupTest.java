@@ -10,6 +10,7 @@ import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.Problem.Severity;
 import carousel.api.node.NodeNames;
 import carousel.common.wire.Encoder;
+import carousel.itest.doubles.Seeds;
 import carousel.itest.doubles.SimulatedGroup;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -143,7 +144,7 @@ class HealthGroupTest {
     @Test
     void neverOmitsAFaultyMemberSilently() {
         set(3, own(List.of(FAILED)));
-        for (long seed = 0; seed < 200; seed++) {
+        for (long seed = 0; seed < Seeds.count(200); seed++) {
             Random random = new Random(seed);
             group = new SimulatedGroup(seed, 3);
             HealthGroup asker = start(3);

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.os.SharedMemory;
+import carousel.itest.doubles.Seeds;
 import carousel.os.internal.LibCSharedMemory;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -304,7 +305,7 @@ class MessageRingTest {
         ring.close();
         open(12_328);
         Random random = new Random(2);
-        for (int i = 0; i < 20_000; i++) {
+        for (int i = 0; i < Seeds.count(20_000); i++) {
             byte[] message = new byte[random.nextInt(12_328)];
             random.nextBytes(message);
             write(message);

@@ -35,6 +35,7 @@ class FaultTableTest {
     }
 
     @Test
+    @Tag("long")
     void fiveNodesMeetEveryLimit() {
         succeed("--fault-table --no-baseline");
     }

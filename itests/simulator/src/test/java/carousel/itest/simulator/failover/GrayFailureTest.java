@@ -11,12 +11,14 @@ import carousel.totem.internal.TotemComponent;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares tolerant times with Corosync's timing while one member is slow or flaps. */
+@Tag("long")
 class GrayFailureTest {
     private static final String TOLERANT = "set failure_detection tolerant; seconds 80; nodes ";
 

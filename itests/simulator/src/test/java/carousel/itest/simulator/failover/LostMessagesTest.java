@@ -8,11 +8,13 @@ import carousel.api.totem.QuarantinedNode.Reason;
 import carousel.itest.simulator.plan.PlanFormatException;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs filters that drop the messages of node 3, but no token or probe. Each run also checks all properties. */
+@Tag("long")
 class LostMessagesTest {
     private static final Map<Integer, Reason> NODE_3 = Map.of(3, Reason.LOSES_MESSAGES);
 

@@ -16,12 +16,14 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each property of singletons holds in a scenario, and fails in the same scenario after a deliberate bug. */
+@Tag("long")
 class SingletonMutationTest {
     /** Node 1 starts first and is part of the first quorate ring, so it becomes the owner. */
     private static final String CLUSTER = "nodes 3; links 1; traffic 1/s; seconds 45; at 0 start 1; at 1 start all; ";

@@ -39,7 +39,7 @@ class MemberSimulationTest {
                 throw new AssertionError("Seed " + seed + ": " + e, e);
             }
         }
-        if (!Seeds.isExploring()) {
+        if (Seeds.areComplete()) {
             assertEquals(Set.of("call of a stranger", "healthy end", "two majorities"), events.keySet());
         }
     }

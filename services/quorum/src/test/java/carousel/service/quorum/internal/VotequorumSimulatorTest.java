@@ -3,6 +3,7 @@ package carousel.service.quorum.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import carousel.itest.doubles.Seeds;
 import carousel.service.quorum.internal.VotequorumSimulator.Seen;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>Its device asks when it likes, also for rings that are gone: it is not compared.
  */
 class VotequorumSimulatorTest {
-    private static final int SCRIPTS = Integer.getInteger("carousel.vqsim.scripts", 30);
+    private static final int SCRIPTS = Integer.getInteger("carousel.vqsim.scripts", Seeds.count(30));
     private static final int EVENTS = 8;
     private static final int ATTEMPTS = Integer.getInteger("carousel.vqsim.attempts", 3);
     private static final long SHOWN_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(2);

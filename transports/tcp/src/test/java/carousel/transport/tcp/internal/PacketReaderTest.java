@@ -2,6 +2,7 @@ package carousel.transport.tcp.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import carousel.itest.doubles.Seeds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
@@ -25,7 +26,7 @@ class PacketReaderTest {
     @Test
     void reassemblesPacketsFromArbitraryChunks() {
         Random random = new Random(7);
-        for (int round = 0; round < 300; round++) {
+        for (int round = 0; round < Seeds.count(300); round++) {
             List<ByteBuffer> sent = new ArrayList<>();
             ByteBuf stream = Unpooled.directBuffer();
             for (int i = 0; i < 20; i++) {

@@ -40,7 +40,7 @@ class FaultSimulationTest {
                 "disk has space again",
                 "voter removed",
                 "continued after a loss");
-        assertTrue(Seeds.isExploring() || counts.keySet().containsAll(expected), counts::toString);
+        assertTrue(!Seeds.areComplete() || counts.keySet().containsAll(expected), counts::toString);
     }
 
     @Test

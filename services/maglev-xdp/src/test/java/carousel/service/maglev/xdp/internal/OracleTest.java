@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * identical output. The packets belong to a few hundred flows, and half of them are corrupted. Set {@code
  * -Dcarousel.maglev.packets=20000000} for a longer run, and {@code -Dcarousel.maglev.seed} for other packets.
  */
+@Tag("long")
 class OracleTest {
     private static final int PACKETS = Integer.getInteger("carousel.maglev.packets", 200_000);
     private static final long SEED = Long.getLong("carousel.maglev.seed", 20);

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -261,6 +262,7 @@ class TwoServersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {PlaneHost.V4, PlaneHost.V6})
+    @Tag("long")
     void pinnedProgramContinuesWithoutTheNode(String address) throws Exception {
         lan.run(
                 "a",

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.config.NodeConfiguration;
 import carousel.api.maglev.Backend;
+import carousel.itest.doubles.Seeds;
 import carousel.service.maglev.internal.control.TestCluster.Node;
 import carousel.service.maglev.internal.packet.Packets;
 import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
@@ -127,7 +128,7 @@ class VoteWeightTest {
     void votesComeToRestAndRecoverAfterRandomFaults() {
         start(3, FIRST, SECOND, THIRD);
         Random random = new Random(1);
-        for (int round = 0; round < 30; round++) {
+        for (int round = 0; round < Seeds.count(30); round++) {
             for (Node node : cluster.nodes.values()) {
                 node.canRunChecks = random.nextInt(4) > 0;
                 node.unreachable.clear();

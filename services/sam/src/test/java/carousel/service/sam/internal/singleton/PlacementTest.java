@@ -95,13 +95,14 @@ class PlacementTest {
         int seeds = 33;
         simulate(seeds, each -> each.guarantee = Guarantee.LEASE);
         simulate(seeds, each -> each.guarantee = Guarantee.TIMEOUTS);
-        if (!Seeds.isExploring()) {
+        if (Seeds.areComplete()) {
             assertTrue(completedRequests > 2L * seeds, completedRequests + " requests have completed");
             assertTrue(frozenStarts > seeds / 4, frozenStarts + " frozen singletons have started");
         }
     }
 
     @Test
+    @Tag("long")
     void simulationFindsAForbiddenStartIfNodesLoseTheirModes() {
         hasMaintenance = true;
         losesModes = true;
@@ -110,6 +111,7 @@ class PlacementTest {
     }
 
     @Test
+    @Tag("long")
     void simulationFindsTwoInstancesIfTheDelayIgnoresTheOverlap() {
         assertFindsTwoInstances(each -> {
             each.guarantee = Guarantee.TIMEOUTS;
@@ -118,6 +120,7 @@ class PlacementTest {
     }
 
     @Test
+    @Tag("long")
     void simulationFindsTwoInstancesIfTheGuardIsLate() {
         assertFindsTwoInstances(each -> each.guardStopMillis += 1500);
     }
@@ -134,6 +137,7 @@ class PlacementTest {
     }
 
     @Test
+    @Tag("long")
     void simulationFindsTwoInstancesIfTheDelayIgnoresTheWatchdog() {
         assertFindsTwoInstances(each -> {
             each.watchdogMillis = 6000;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.itest.doubles.Seeds;
 import carousel.service.satellite.internal.config.Satellite;
 import carousel.service.satellite.internal.roster.Roster;
 import carousel.service.satellite.internal.roster.TestRosters;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class MovePlannerTest {
     @Test
     void evensOutAnyLoadWithFewMoves() {
-        for (int seed = 0; seed < 200; seed++) {
+        for (int seed = 0; seed < Seeds.count(200); seed++) {
             Random random = new Random(seed);
             int parents = 2 + random.nextInt(6);
             Roster roster = TestRosters.of(parents, 1 + random.nextInt(60));
