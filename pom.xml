@@ -12,6 +12,7 @@
 
   <modules>
     <module>cnf/compiler</module>
+    <module>cnf/incremental</module>
     <module>cnf</module>
     <module>launcher/bom</module>
     <module>bundles/api</module>
@@ -217,11 +218,14 @@
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version>
           <configuration>
             <showWarnings>true</showWarnings>
+            <proc>none</proc>
             <compilerArgs>
               <arg>-Xlint:all,-processing,-classfile,-path</arg>
               <arg>-Werror</arg>
               <!-- Strings are put together by StringBuilder: linking a call site at its first use takes a node's start longer. -->
               <arg>-XDstringConcat=inline</arg>
+              <!-- Error Prone needs this policy. All builds use it, so that they give the same classes. -->
+              <arg>-XDcompilePolicy=simple</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -285,17 +289,28 @@
           </java>
           <upToDateChecking><enabled>true</enabled></upToDateChecking>
         </configuration>
-        <executions><execution><id>style</id><phase>process-sources</phase><goals><goal>check</goal></goals></execution></executions>
       </plugin>
     </plugins>
   </build>
   <profiles>
     <profile>
-      <!-- Every module with sources is compiled by cnf/compiler, but that one itself. -->
-      <id>checked</id>
+      <id>format</id>
+      <activation><property><name>carousel.lint</name></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId>
+            <executions><execution><id>style</id><phase>process-sources</phase><goals><goal>check</goal></goals></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- "./carousel lint" compiles every module with cnf/compiler, except that module itself. -->
+      <id>lint</id>
       <activation>
         <file><missing>src/main/java/carousel/compiler</missing></file>
-        <property><name>!m2e.version</name></property>
+        <property><name>carousel.lint</name></property>
       </activation>
       <build>
         <pluginManagement>
@@ -304,9 +319,7 @@
               <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
               <configuration>
                 <compilerId>checking</compilerId>
-                <proc>none</proc>
                 <compilerArgs combine.children="append">
-                  <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-XepOpt:NullAway:OnlyNullMarked=true</arg>
                   <arg>-Xep:NullAway:ERROR</arg>
@@ -319,31 +332,6 @@
             </plugin>
           </plugins>
         </pluginManagement>
-      </build>
-    </profile>
-    <profile>
-      <!-- Deletes the classes that cnf/compiler has compiled without its checks, because Maven would consider them up to date. -->
-      <id>recheck</id>
-      <activation>
-        <file><exists>target/unchecked</exists></file>
-        <property><name>carousel.unchecked</name><value>!true</value></property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId>
-            <executions><execution><id>unchecked</id><phase>initialize</phase><goals><goal>clean</goal></goals>
-              <configuration>
-                <excludeDefaultDirectories>true</excludeDefaultDirectories>
-                <filesets>
-                  <fileset><directory>${project.build.outputDirectory}</directory></fileset>
-                  <fileset><directory>${project.build.testOutputDirectory}</directory></fileset>
-                  <fileset><directory>${project.build.directory}</directory><includes><include>unchecked</include></includes></fileset>
-                </filesets>
-              </configuration>
-            </execution></executions>
-          </plugin>
-        </plugins>
       </build>
     </profile>
     <profile>
@@ -412,25 +400,15 @@
       <properties><carousel.unit.excluded>nothing</carousel.unit.excluded></properties>
     </profile>
     <profile>
-      <!-- "./carousel test MODULE" names one test source of that module. The modules that lack it skip their tests. -->
-      <id>dependency-of-tested-module</id>
-      <activation>
-        <property><name>carousel.tested.source</name></property>
-        <file><missing>${basedir}/${carousel.tested.source}</missing></file>
-      </activation>
-      <properties><maven.test.skip>true</maven.test.skip></properties>
-    </profile>
-    <profile>
       <!-- Eclipse and its language server set this property. They have a compiler of their own, which rejects our options. -->
       <id>eclipse</id>
       <activation><property><name>m2e.version</name></property></activation>
-      <properties><spotless.check.skip>true</spotless.check.skip></properties>
       <build>
         <pluginManagement>
           <plugins>
             <plugin>
               <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
-              <configuration><proc>none</proc><compilerArgs combine.self="override"/></configuration>
+              <configuration><compilerArgs combine.self="override"/></configuration>
             </plugin>
             <plugin>
               <!-- These goals need or build jars, but Eclipse only writes classes. -->
@@ -468,10 +446,10 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
             <executions>
-              <execution><id>test-class-path</id><phase>package</phase><goals><goal>build-classpath</goal></goals>
+              <execution><id>explored-class-path</id><phase>pre-integration-test</phase><goals><goal>build-classpath</goal></goals>
                 <configuration><includeScope>test</includeScope><outputFile>${project.build.directory}/test-class-path</outputFile></configuration>
               </execution>
-              <execution><id>junit-console</id><inherited>false</inherited><phase>package</phase><goals><goal>copy</goal></goals>
+              <execution><id>junit-console</id><inherited>false</inherited><phase>pre-integration-test</phase><goals><goal>copy</goal></goals>
                 <configuration>
                   <artifactItems><artifactItem><groupId>org.junit.platform</groupId><artifactId>junit-platform-console-standalone</artifactId><version>${junit.version}</version></artifactItem></artifactItems>
                   <outputDirectory>${project.build.directory}</outputDirectory>

@@ -92,10 +92,10 @@
               <target>
                 <!-- The temporary nodes all use the same ports. java-alone separates them, or makes them take turns. -->
                 <parallel threadCount="2">
-                  <exec executable="${project.basedir}/bin/java-alone"><env key="TEST_JAVA" value="${distributions}/full/target/node/bin/carousel-archive"/><env key="JAVA_HOME" value="${java.home}"/></exec>
-                  <exec executable="${project.basedir}/bin/java-alone"><env key="TEST_JAVA" value="${distributions}/standard/target/node/bin/carousel-archive"/><env key="JAVA_HOME" value="${java.home}"/></exec>
-                  <exec executable="${project.basedir}/bin/java-alone"><env key="TEST_JAVA" value="${distributions}/satellite/target/node/bin/carousel-archive"/><env key="JAVA_HOME" value="${java.home}"/></exec>
-                  <exec executable="${project.basedir}/bin/java-alone"><env key="TEST_JAVA" value="${distributions}/minimal/target/node/bin/carousel-archive"/><env key="JAVA_HOME" value="${java.home}"/></exec>
+                  <exec executable="${project.basedir}/bin/java-alone"><env key="TEST_JAVA" value="${project.basedir}/../cnf/archive-classes"/><arg value="${distributions}/full/target/node"/><env key="JAVA_HOME" value="${java.home}"/></exec>
+                  <exec executable="${project.basedir}/bin/java-alone"><env key="TEST_JAVA" value="${project.basedir}/../cnf/archive-classes"/><arg value="${distributions}/standard/target/node"/><env key="JAVA_HOME" value="${java.home}"/></exec>
+                  <exec executable="${project.basedir}/bin/java-alone"><env key="TEST_JAVA" value="${project.basedir}/../cnf/archive-classes"/><arg value="${distributions}/satellite/target/node"/><env key="JAVA_HOME" value="${java.home}"/></exec>
+                  <exec executable="${project.basedir}/bin/java-alone"><env key="TEST_JAVA" value="${project.basedir}/../cnf/archive-classes"/><arg value="${distributions}/minimal/target/node"/><env key="JAVA_HOME" value="${java.home}"/></exec>
                 </parallel>
               </target>
             </configuration>
@@ -115,7 +115,8 @@
               <argLine>@{argLine} -XX:TieredStopAtLevel=4 ${carousel.optimising}</argLine>
             </configuration>
           </execution>
-          <execution><id>verify</id><goals><goal>verify</goal></goals></execution>
+          <!-- "./carousel test" stops before the phase verify, which builds the jars of sources and Javadoc. -->
+          <execution><id>verify</id><phase>post-integration-test</phase><goals><goal>verify</goal></goals></execution>
         </executions>
         <configuration>
           <!-- a JVM for every test class: frameworks must not meet -->
@@ -170,12 +171,6 @@
       <id>soak</id>
       <activation><property><name>it.test</name></property></activation>
       <properties><carousel.tests.excluded>nothing</carousel.tests.excluded></properties>
-    </profile>
-    <profile>
-      <!-- Adds one slice of the long tests. -->
-      <id>slice</id>
-      <activation><property><name>carousel.slice</name></property></activation>
-      <properties><carousel.tests.excluded>soak &amp; !slice${carousel.slice}</carousel.tests.excluded></properties>
     </profile>
   </profiles>
 </project>

@@ -28,7 +28,7 @@
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
-            <executions><execution><id>released-api</id><phase>package</phase><goals><goal>run</goal></goals>
+            <executions><execution><id>released-api</id><phase>pre-integration-test</phase><goals><goal>run</goal></goals>
               <configuration>
                 <target>
                   <macrodef name="copy-api">

@@ -8,7 +8,6 @@
   <version>0.7.0</version>
   <packaging>pom</packaging>
   <modules>
-    <module>../compiler</module>
     <module>../../cnf</module>
     <module>../../bundles/api</module>
     <module>../../itests/doubles</module>

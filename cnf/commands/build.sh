@@ -3,8 +3,8 @@
 
 MINIMUM_MAVEN=3.8.7
 
-# Folders of what goes into a distribution.
-SOURCES='crypto-providers compression-providers transports services launcher samples'
+# Everything that a build reads.
+SOURCES='pom.xml .mvn CHANGELOG.md LICENSE bundles cnf compression-providers crypto-providers docs itests launcher samples services transports'
 
 # Whether the first version is at least the second.
 at_least() {
@@ -48,14 +48,12 @@ run_maven() {
     result=$instances/build.status
     {
         status=0
-        (cd "$root" && "$maven" -B --color=never -f "$reactor_pom" "$@" 2>&1 9>&-) || status=$?
+        MAVEN=$maven "$root/cnf/maven" -B --color=never -f "$reactor_pom" "$@" 2>&1 9>&- || status=$?
         echo "$status" > "$result"
     } | tee "$log" | while IFS= read -r line; do
         case $line in
-            "[INFO] Building "*"["*"]")
-                module=${line#"[INFO] Building "}
-                progress "building ${module%% [0-9]*} [${line##*"["}"
-                ;;
+            "[INFO] Out of date: "*) progress "building ${line#*: }" ;;
+            *"Tests run: 0, Failures: 0, Errors: 0, Skipped: 0") ;;
             *"Tests run: "*)
                 if [ "$command" = test ]; then
                     progress_end
@@ -70,7 +68,7 @@ run_maven() {
     if [ "$status" -ne 0 ]; then
         explain_resolution
         # The first error lines say what; behind "[Help 1]" Maven explains itself.
-        sed -n -e '/\[Help 1\] http/q' -e '/^\[ERROR\] To see the full stack trace/q' -e '/^\[ERROR\] *$/d' -e '/^\[ERROR\]/p' "$log" | head -n 40 >&2
+        sed -n -e '/\[Help 1\] http/q' -e '/^\[ERROR\] To see the full stack trace/q' -e '/^\[ERROR\] *$/d' -e '/^\[ERROR\]/p' -e '/^\[WARNING\] .*\.java:/p' "$log" | head -n 40 >&2
         fail 1 "the build failed; Maven's full output is in $log"
     fi
 }
@@ -84,7 +82,7 @@ explain_resolution() {
     # in a shell of its own: where this fails, what Maven said is still to be told
     (
         log=$instances/explain.log
-        (cd "$root" && "$maven" -B -q -f "$reactor_pom" package -Dmaven.test.skip=true -Dspotless.check.skip=true -Dcarousel.unchecked=true -pl launcher/distributor -am) > "$log" 2>&1
+        MAVEN=$maven "$root/cnf/maven" -B -q -f "$reactor_pom" package -Dmaven.test.skip=true -pl launcher/distributor -am > "$log" 2>&1
     ) || return 0
     status=0
     find_java java
@@ -94,29 +92,27 @@ explain_resolution() {
         fail 1 "the distribution $distribution_name cannot be resolved; edit $distributions/$distribution_name/node.bndrun (Maven's full output is in $failed)"
 }
 
-# is_stale STAMP FOLDER...: whether what the stamp stands for is missing, older than something in these folders, or was built
-# in another place.
-is_stale() {
-    stamp=$1
-    shift
-    [ ! -f "$stamp" ] || [ "$(cat "$stamp")" != "$root" ] || [ -n "$(cd "$root" && find pom.xml cnf bundles "$@" \
-        -name target -prune -o \( -type f -o -type d -path '*/src/*' \) -newer "$stamp" -print | head -n 1)" ]
+# Prints a checksum that changes when a source is written, renamed or deleted, whatever its modification time says.
+state_of_sources() {
+    # shellcheck disable=SC2086 # one path per word
+    (cd "$root" && pwd && find $SOURCES \( -name target -o -name __pycache__ \) -prune -o ! -type d -printf '%p %s %C@\n') | cksum
 }
 
-# build_module MODULE STAMP FOLDER...: packages the module, and what it needs, if it is stale.
+# is_stale MODULE: whether any source has changed since the module was built. This only saves the start of Maven, in
+# which cnf/incremental decides what must be built.
+is_stale() {
+    [ ! -f "$root/$1/target/built" ] || [ "$(cat "$root/$1/target/built")" != "$(state_of_sources)" ]
+}
+
+# build_module MODULE: packages the module, and what it needs, if it is stale.
 build_module() {
-    module=$1
-    stamp=$2
-    shift 2
     lock_build
-    if is_stale "$stamp" "$module" "$@"; then
+    if is_stale "$1"; then
         [ -d "$root/bundles/api/target" ] ||
             echo "building Carousel; the first build takes a few minutes and downloads up to 150 MB, later builds take seconds" >&2
-        begin=$instances/build.begin
-        echo "$root" > "$begin"
-        # "./carousel test" runs the tests, the formatter and the linters.
-        run_maven package -Dmaven.test.skip=true -Dspotless.check.skip=true -Dcarousel.unchecked=true -pl "$module" -am
-        mv -f "$begin" "$stamp"
+        sources_before=$(state_of_sources)
+        run_maven package -Dmaven.test.skip=true -pl "$1" -am
+        echo "$sources_before" > "$root/$1/target/built"
     fi
     unlock_build
 }
@@ -126,7 +122,7 @@ run_tool() {
     module=$1
     main=$2
     shift 2
-    build_module "$module" "$root/$module/target/built" crypto-providers compression-providers transports services samples itests
+    build_module "$module"
     find_java java
     exec "$JAVA" -cp "$root/$module/target/classes:$(cat "$root/$module/target/class-path")" "$main" "$@"
 }
@@ -135,8 +131,7 @@ run_tool() {
 use_any_distribution() {
     for distribution_name in standard full minimal; do
         distribution=$distributions/$distribution_name/target/node
-        # shellcheck disable=SC2086 # one folder a word
-        if ! is_stale "$distributions/$distribution_name/target/built" "launcher/distributions/$distribution_name" $SOURCES; then
+        if ! is_stale "launcher/distributions/$distribution_name"; then
             return
         fi
     done
@@ -149,22 +144,28 @@ build_distribution() {
     distribution_name=$1
     distribution=$distributions/$1/target/node
     built=$distributions/$1/target/built
-    is_of_this_commit "$distribution" || rm -f "$built"
-    # shellcheck disable=SC2086 # one folder a word
-    if keeps_no_list "$1" && is_stale "$built" "launcher/distributions/$1" $SOURCES; then
-        drop_list "$distributions/$1/node.bndrun"
+    record=$distributions/$1/target/build-record
+    is_of_this_commit "$distribution" || rm -f "$built" "$record"
+    # A custom distribution may include any file.
+    if custom_distributions | grep -q -x -F "$1" && is_stale "launcher/distributions/$1"; then
+        rm -f "$record"
+        ! keeps_no_list "$1" || drop_list "$distributions/$1/node.bndrun"
     fi
-    # shellcheck disable=SC2086
-    build_module "launcher/distributions/$1" "$built" $SOURCES
+    build_module "launcher/distributions/$1"
     if keeps_no_list "$1"; then
-        touch "$built" # younger than the list that was just written
+        state_of_sources > "$built" # with the list that was just written
     fi
     archive_classes
 }
 
 # is_of_this_commit DISTRIBUTION: a commit changes no file, but it changes the version.
 is_of_this_commit() {
-    [ -f "$1/lib/VERSION" ] && [ "$(sed 's/\.dirty.*//' "$1/lib/VERSION")" = "$("$root/cnf/build-version" | sed 's/\.dirty.*//')" ]
+    [ -f "$1/lib/VERSION" ] || return 1
+    built_version=$(cat "$1/lib/VERSION")
+    case $("$root/cnf/build-version") in
+        "$built_version" | "${built_version%.dirty*}".dirty*) ;;
+        *) return 1 ;;
+    esac
 }
 
 # Whether the distribution's list of bundles is made anew at each build.
@@ -180,13 +181,12 @@ drop_list() {
 
 # Nodes start faster with it; where it cannot be made they start as well.
 archive_classes() {
-    archive=$distribution/classes.jsa
-    if [ "$archive" -nt "$distribution/lib" ] && [ "$archive" -nt "$distribution/bundles" ]; then
+    if "$root/cnf/archive-classes" --check "$distribution"; then
         return
     fi
     lock_build
     progress "preparing classes"
-    "$distribution/bin/carousel-archive" > "$instances/archive.log" 2>&1 ||
+    "$root/cnf/archive-classes" "$distribution" > "$instances/archive.log" 2>&1 ||
         echo "carousel: the class archive could not be created, so nodes will start more slowly; see $instances/archive.log" >&2
     progress_end
     unlock_build

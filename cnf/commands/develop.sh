@@ -1,121 +1,5 @@
 # shellcheck shell=sh disable=SC2154 # variables are those of ./carousel
-# The commands for work on Carousel itself: test, explore, simulate, verify, fuzz and bench. Part of ./carousel.
-
-help_test() {
-    cat << 'END'
-./carousel test [--all | --slice N | --soak]
-./carousel test MODULE [CLASS[#METHOD]]
-./carousel test --mutations [AREA...]
-Builds everything and runs the unit tests, without the long simulations, and the essential integration tests.
-
-MODULE is a directory such as bundles/totem, or its last part. The command then builds only that module and its
-dependencies, and runs all tests of that module. CLASS selects among them, and may contain the wildcard *.
-
-  --all      also the long simulations and the other integration tests, such as packages on hosts with systemd
-  --slice N  as --all, and also slice N (1 to 17) of the long tests
-  --soak     as --all, and also all long tests: 1,000 satellites, 100 bundle swaps, and further variants of the
-             tests of rings, reloads, links and load balancers; then the release criterion and "./carousel explore"
-  --mutations
-             checks with PIT that the tests of the safety rules notice changes to the code; the areas are lease,
-             singletons, raft, changes, modes, release, watchdog and system (default: all)
-
-A test is skipped if it needs root, Corosync daemons or another program that is missing. The last lines of the output
-give the reasons. Exit status: 0 all tests passed, 1 a test or the build failed, 2 usage error.
-END
-}
-
-test_all() {
-    scope=${1:-}
-    case $#,$scope in
-        *,--mutations)
-            shift
-            exec "$root/cnf/mutations/run" "$@"
-            ;;
-        [12],[!-]*)
-            test_module "$@"
-            return
-            ;;
-        0,) set -- ;;
-        1,--all) set -- -Pall ;;
-        1,--soak) set -- -Pall,soak ;;
-        *,--slice)
-            case $#,${2:-} in
-                2,[1-9] | 2,1[0-7]) set -- -Pall "-Dcarousel.slice=$2" ;;
-                *) misuse "--slice needs one number from 1 to 17" ;;
-            esac
-            ;;
-        *) misuse "unknown option \"$*\" for test" ;;
-    esac
-    lock_build
-    tests_begin=$instances/test.begin
-    echo "$root" > "$tests_begin"
-    (
-        # .mvn/jvm.config suits short builds. This one runs long enough for the optimising compiler.
-        export MAVEN_OPTS="-XX:TieredStopAtLevel=4 -XX:CompileThresholdScaling=3 -XX:MaxInlineLevel=6 \
-            -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 -XX:ReservedCodeCacheSize=500m ${MAVEN_OPTS:-}"
-        run_maven verify -T 1.5C -Dmaven.javadoc.skip=true "$@"
-    )
-    # What the other commands need has just been built.
-    for module in itests/simulator itests/verify itests/fuzz itests/reference launcher/distributor launcher/distributions/standard launcher/distributions/full launcher/distributions/satellite; do
-        cp -p "$tests_begin" "$root/$module/target/built"
-    done
-    unlock_build
-    tell_slowest "$tests_begin"
-    if [ "$scope" = --soak ]; then
-        "$root/carousel" simulate --release "$("$root/cnf/build-version")"
-        "$root/carousel" explore --minutes 50 --skip links
-    fi
-    echo "all tests passed"
-    tell_skipped "$tests_begin"
-}
-
-# find_module NAME: sets module to the one module whose directory is NAME, or ends with it.
-find_module() {
-    name=$(printf %s "$1" | tr -d '[:space:]' | tr '[:upper:]' '[:lower:]')
-    name=${name#./}
-    name=${name%/}
-    module=$(sed -n 's#.*<module>\(.*\)</module>.*#\1#p' "$root/pom.xml" | while read -r each; do
-        case /$each in */"$name") echo "$each" ;; esac
-    done | paste -s -d ' ' -)
-    case $module in
-        "") misuse "no module is named \"$1\"; pom.xml lists the modules" ;;
-        *" "*) misuse "\"$1\" matches several modules: $module" ;;
-    esac
-}
-
-# test_module NAME [CLASS]
-test_module() {
-    find_module "$1"
-    source=$(cd "$root/$module" && find src/test/java -name '*Test.java' -o -name '*IT.java' 2> /dev/null | sort | tail -n 1)
-    [ -n "$source" ] || misuse "$module has no tests in src/test/java"
-    case $module,${2:-} in
-        *,) set -- ;;
-        itests,*IT | itests,*IT#*) set -- "-Dit.test=$2" ;;
-        *) set -- "-Dtest=$2" ;;
-    esac
-    lock_build
-    tests_begin=$instances/test.begin
-    echo "$root" > "$tests_begin"
-    run_maven verify -Dmaven.javadoc.skip=true -Dcarousel.unit.excluded=nothing "-Dcarousel.tested.source=$source" \
-        -pl "$module" -am "$@"
-    unlock_build
-    echo "the tests of $module passed"
-    tell_skipped "$tests_begin"
-}
-
-# tell_slowest STAMP: where the time went of tests that were run since then.
-tell_slowest() {
-    echo "slowest test classes in seconds (classes run in parallel; build and tests took $(($(date +%s) - $(stat -c %Y "$1"))) s):"
-    find "$root" -path '*/target/*-reports/TEST-*.xml' -newer "$1" -exec sed -n 's/^<testsuite .* name="\([^"]*\)" time="\([^"]*\).*/\2 \1/p' {} + |
-        tr -d , | sort -rn | awk '{ all += $1 } NR <= 15 { printf "%8.1f  %s\n", $1, $2 } END { printf "%8.1f  all\n", all }'
-}
-
-# tell_skipped STAMP: what tests that were run since then would have needed, and how many they are.
-tell_skipped() {
-    reasons=$(find "$root" -path '*/target/*-reports/TEST-*.xml' -newer "$1" -exec sed -n 's/.*<skipped.*\[CDATA\[[^:]*: //p' {} + |
-        sed -e 's/^Assumption failed: //' -e 's/^skipped: //' | sort | uniq -c)
-    [ -z "$reasons" ] || printf 'some tests were skipped for these reasons:\n%s\n' "$reasons"
-}
+# The commands for work on Carousel itself: explore, simulate, verify, fuzz and bench. Part of ./carousel.
 
 explore() {
     command -v python3 > /dev/null || fail 127 "explore needs Python 3.11 or newer (Debian: apt-get install python3)."
@@ -126,7 +10,7 @@ explore() {
     modules=$("$explorer" --print-modules "$@")
     if [ -n "$modules" ]; then
         lock_build
-        run_maven package -Pexplore -DskipTests -Dspotless.check.skip=true -Dcarousel.unchecked=true -pl "$modules" -am
+        run_maven pre-integration-test -Pexplore -DskipTests "-Dcarousel.tested=$modules" -pl "$modules" -am
         unlock_build
     fi
     exec "$explorer" "$@"

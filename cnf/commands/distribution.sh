@@ -28,7 +28,7 @@ dist() {
     own_version=$(cat "$distribution/lib/VERSION")
     time=$(sed -n 's/.*<project.build.outputTimestamp>\(.*\)<.*/\1/p' "$root/pom.xml")
     output=$distributions/$1/target/carousel-$1-$own_version
-    build_module launcher/distributor "$root/launcher/distributor/target/built" launcher/distributor
+    build_module launcher/distributor
     find_java java
     classes=$root/launcher/distributor/target/classes:$(cat "$root/launcher/distributor/target/class-path")
     "$JAVA" -XX:TieredStopAtLevel=1 -Dslf4j.internal.verbosity=ERROR -cp "$classes" \

@@ -24,11 +24,9 @@ docs() {
     mkdocs build --help 2> /dev/null | grep -q -w material ||
         fail 127 "MkDocs or its Material theme was not found; install both (Debian: apt-get install mkdocs mkdocs-material)."
     if [ $# -eq 0 ]; then
-        # shellcheck disable=SC2086 # one directory per word
-        build_module itests/reference "$root/itests/reference/target/built" $SOURCES
+        build_module itests/reference
         "$root/cnf/generate-reference"
     fi
-    # A new file in cnf, such as Python's cache, would make every module look outdated.
     PYTHONDONTWRITEBYTECODE=1 mkdocs build --strict --config-file "$root/mkdocs.yml" >&2 ||
         fail 1 "the manual could not be built; correct the problems above"
     echo "$root/target/manual/index.html"

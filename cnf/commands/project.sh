@@ -17,7 +17,7 @@ new_project() {
 }
 
 find_api_jar() {
-    build_module bundles/api "$root/bundles/api/target/built"
+    build_module bundles/api
     jar=$root/bundles/api/target/carousel.api-$carousel_version.jar
 }
 

@@ -207,8 +207,7 @@ write_maven_repository() {
     modules=$(sed -n 's/.*<groupId>carousel<.groupId><artifactId>\([^<]*\)<.*/:\1,/p' "$root/launcher/bom/pom.xml" | tr -d '\n')
     modules=$modules:carousel.bom,:carousel.karaf,:carousel-maven-plugin,:carousel.distribution.minimal
     lock_build
-    run_maven deploy -Prelease -pl "$modules" -am -Dmaven.install.skip=true \
-        -Dmaven.test.skip=true -Dspotless.check.skip=true -Dcarousel.unchecked=true \
+    run_maven deploy -Prelease -pl "$modules" -am -Dmaven.install.skip=true -Dmaven.test.skip=true \
         "-DaltDeploymentRepository=release::file://$(printf '%s' "$staging" | sed 's/%/%25/g')/maven"
     unlock_build
 }

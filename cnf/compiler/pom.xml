@@ -12,12 +12,4 @@
     <!-- the version that maven-compiler-plugin has -->
     <dependency><groupId>org.codehaus.plexus</groupId><artifactId>plexus-compiler-javac</artifactId><version>2.17.0</version><scope>provided</scope></dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
-        <configuration><proc>none</proc></configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -5,7 +5,10 @@
   <parent><groupId>carousel</groupId><artifactId>carousel</artifactId><version>0.7.0</version><relativePath>../..</relativePath></parent>
   <!-- A library and a command (./carousel simulate), not a bundle. Its tests are the scenarios of docs/protocol/totem-checklist.md. -->
   <artifactId>carousel.itest.simulator</artifactId>
-  <properties><carousel.test.compilers>${carousel.optimising}</carousel.test.compilers></properties>
+  <properties>
+    <carousel.test.compilers>${carousel.optimising}</carousel.test.compilers>
+    <carousel.build.inputs>itests/src/test/resources itests/doubles/src/main/resources</carousel.build.inputs>
+  </properties>
   <dependencies>
     <dependency><groupId>carousel</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.knet</artifactId><version>${project.version}</version></dependency>

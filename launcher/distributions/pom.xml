@@ -10,6 +10,17 @@
     <fail.on.changes>true</fail.on.changes>
     <!-- the type of the unit: notify where the bundle carousel.native is, which tells systemd when the node is ready -->
     <service.type>exec</service.type>
+    <!-- The files of a distribution that cnf/incremental checks, in addition to its POM and its bndrun file. -->
+    <carousel.build.inputs>
+      launcher/distributions/common launcher/distributions/debian launcher/distributions/rpm
+      launcher/distributions/package-scripts launcher/distributions/archive.xml launcher/distributions/assembly.xml
+      launcher/distributions/files.xml launcher/distributions/jar.xml launcher/distributions/platform.xml
+      docs CHANGELOG.md LICENSE cnf/build-version
+    </carousel.build.inputs>
+    <carousel.build.outputs>
+      latest origins node/bin node/bundles node/defaults node/doc node/lib node/samples node/systemd node/templates
+      node/LICENSE node/README node/deploy/README node/etc/README
+    </carousel.build.outputs>
   </properties>
   <dependencies>
     <dependency><groupId>carousel</groupId><artifactId>carousel.repository</artifactId><version>${project.version}</version><type>pom</type></dependency>

@@ -79,7 +79,7 @@
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
-            <executions><execution><id>karaf</id><phase>package</phase><goals><goal>copy</goal></goals>
+            <executions><execution><id>karaf</id><phase>pre-integration-test</phase><goals><goal>copy</goal></goals>
               <configuration>
                 <artifactItems>
                   <artifactItem><groupId>org.apache.karaf</groupId><artifactId>apache-karaf</artifactId><version>${karaf.version}</version><type>tar.gz</type>

@@ -10,6 +10,7 @@
   <artifactId>carousel.runtime</artifactId>
   <name>Carousel Runtime</name>
   <description>The bundles and the OSGi framework of an embedded node</description>
+  <properties><carousel.build.inputs>launcher/distributions/common/defaults/start-levels.properties</carousel.build.inputs></properties>
   <dependencies>
     <!-- Everything in the scope "provided" is merged into the jar. -->
     <dependency><groupId>carousel</groupId><artifactId>carousel.text</artifactId><version>${project.version}</version><scope>provided</scope></dependency>

@@ -14,8 +14,7 @@ LOAD_MODULE = "itests/load"
 
 
 def maven(modules: Iterable[str]) -> None:
-    skips = ["-Dmaven.test.skip=true", "-Dspotless.check.skip=true", "-Dcarousel.unchecked=true"]
-    command = ["mvn", "-B", "-q", "package", *skips, "-pl", ",".join(modules), "-am"]
+    command = ["cnf/maven", "-B", "-q", "package", "-Dmaven.test.skip=true", "-pl", ",".join(modules), "-am"]
     processes.run(command, MAVEN_TIMEOUT_SECONDS, cwd=ROOT)
 
 

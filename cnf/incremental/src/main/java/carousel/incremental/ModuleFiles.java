@@ -1,0 +1,103 @@
+package carousel.incremental;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.maven.project.MavenProject;
+
+/**
+ * The files that the build of a module reads and writes. A POM names further ones in the properties {@code
+ * carousel.build.inputs}, relative to the root, and {@code carousel.build.outputs}, relative to its {@code target}.
+ */
+record ModuleFiles(MavenProject project) {
+    static final Path ROOT = Path.of(System.getProperty("maven.multiModuleProjectDirectory", ""));
+
+    static void delete(Path path) throws IOException {
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            for (Path entry : Fingerprint.entries(path)) {
+                delete(entry);
+            }
+        }
+        Files.deleteIfExists(path);
+    }
+
+    Path directory() {
+        return project.getBasedir().toPath();
+    }
+
+    Path target() {
+        return Path.of(project.getBuild().getDirectory());
+    }
+
+    boolean hasClasses() {
+        return !project.getPackaging().equals("pom");
+    }
+
+    /** Returns the fingerprint of the POM, which covers dependencies and plugins. */
+    String pom() throws IOException {
+        Fingerprint fingerprint = new Fingerprint();
+        // A new module does not change the others.
+        fingerprint.add(Files.readString(directory().resolve("pom.xml")).replaceAll("(?s)<modules>.*?</modules>", ""));
+        return fingerprint.toString();
+    }
+
+    /** Returns the fingerprint of all sources except the tests. */
+    String sources() throws IOException {
+        Fingerprint fingerprint = new Fingerprint();
+        fingerprint.add(pom());
+        for (Path entry : Fingerprint.entries(directory())) {
+            if (entry.toString().endsWith(".bnd") || entry.toString().endsWith(".bndrun")) {
+                fingerprint.add(entry);
+            } else if (entry.endsWith("src")) {
+                for (Path sourceSet : Fingerprint.entries(entry)) {
+                    if (!sourceSet.endsWith("test")) {
+                        fingerprint.add(sourceSet);
+                    }
+                }
+            }
+        }
+        for (Path input : named("carousel.build.inputs", ROOT).toList()) {
+            fingerprint.add(input);
+        }
+        return fingerprint.toString();
+    }
+
+    String testSources() throws IOException {
+        Fingerprint fingerprint = new Fingerprint();
+        fingerprint.add(Path.of(project.getBuild().getTestSourceDirectory()).resolveSibling(""));
+        return fingerprint.toString();
+    }
+
+    /** Returns the fingerprint of what other modules use. Jars are reproducible, so a rebuild alone changes nothing. */
+    String exports() throws IOException {
+        if (!hasClasses()) {
+            return sources();
+        }
+        Fingerprint fingerprint = new Fingerprint();
+        fingerprint.add(pom());
+        fingerprint.add(jar());
+        return fingerprint.toString();
+    }
+
+    List<Path> outputs() {
+        Stream<Path> usual = Stream.of(jar(), Path.of(project.getBuild().getOutputDirectory()));
+        return Stream.concat(usual, named("carousel.build.outputs", target())).toList();
+    }
+
+    List<Path> testOutputs() {
+        return List.of(Path.of(project.getBuild().getTestOutputDirectory()));
+    }
+
+    private Path jar() {
+        return target().resolve(project.getBuild().getFinalName() + ".jar");
+    }
+
+    private Stream<Path> named(String property, Path base) {
+        return Stream.of(project.getProperties().getProperty(property, "").split("\\s+"))
+                .filter(name -> !name.isEmpty())
+                .map(base::resolve);
+    }
+}

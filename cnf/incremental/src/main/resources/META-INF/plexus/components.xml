@@ -1,0 +1,15 @@
+<!-- Maven 3.8 silently ignores the annotation @Named on classes for Java 17. -->
+<component-set>
+  <components>
+    <component>
+      <role>org.apache.maven.execution.ProjectExecutionListener</role>
+      <role-hint>carousel</role-hint>
+      <implementation>carousel.incremental.IncrementalBuild</implementation>
+    </component>
+    <component>
+      <role>org.apache.maven.execution.MojoExecutionListener</role>
+      <role-hint>carousel</role-hint>
+      <implementation>carousel.incremental.RecordWriter</implementation>
+    </component>
+  </components>
+</component-set>
