@@ -1,44 +1,50 @@
-import re
 import unittest
 
-from plan import PARTS, ROOT, TESTS, Result, order
+from parts import TESTS, of_guarantees, of_kind
+from plan import TIME_MARGIN, UNMEASURED_SECONDS, expected_seconds, order
+from results import Result
+
+ROTATING = of_kind("packages", "script", "topic")
 
 
-def passed_all():
-    return {name: Result("old", number, True) for number, name in enumerate(PARTS)}
+def row(outcome="passed", product="old", seconds=100):
+    return Result(outcome, seconds, "2027-01-01", "abc", product)
+
+
+def planned(table, files=(), offset=0):
+    return order(table, "new", lambda _: files, offset)
 
 
 class PlanTest(unittest.TestCase):
-    def test_every_slice_is_a_part_and_every_path_exists(self):
-        slices = re.findall(r"@interface Slice(\d+)", (ROOT / TESTS / "fixture/Soak.java").read_text())
-        self.assertEqual([f"slice {number}" for number in slices], [name for name in PARTS if "slice" in name])
-        paths = [path for part in PARTS.values() for path in part.paths.split()]
-        self.assertEqual([], [path for path in paths if not (ROOT / path).exists()])
+    def test_has_each_rotating_part_once(self):
+        table = {"user": row("failed"), "hosts": row(product="new"), "removed": row()}
+        self.assertCountEqual(ROTATING, planned(table, ["services/sam/pom.xml"]))
 
-    def test_changed_module_comes_first(self):
-        self.assertEqual("slice 11", order({}, lambda _: ["samples/kubernetes/pom.xml"], 0)[0])
+    def test_each_run_begins_with_a_guarantee_and_all_get_their_turn(self):
+        first = {planned({}, ["samples/kubernetes/pom.xml"], offset)[0] for offset in range(len(of_guarantees()))}
+        self.assertEqual(of_guarantees() - {"test"}, first)
 
-    def test_changed_test_selects_its_slice(self):
-        first = order({}, lambda _: [TESTS + "distribution/KubernetesIT.java"], 0)[:2]
-        self.assertEqual({"hosts", "slice 11"}, set(first))
+    def test_changed_module_comes_second(self):
+        self.assertEqual("kubernetes", planned({}, ["samples/kubernetes/pom.xml"])[1])
 
-    def test_failed_part_precedes_changed_ones(self):
-        history = passed_all() | {"slice 7": Result("new", 99, False)}
-        self.assertEqual(["slice 7", "slice 11"], order(history, lambda _: ["samples/kubernetes/pom.xml"], 0)[:2])
+    def test_changed_test_selects_its_topic(self):
+        files = [TESTS + "distribution/KubernetesIT.java"]
+        self.assertEqual("kubernetes", planned({"hosts": row(product="new")}, files)[1])
 
-    def test_rotation_covers_all_parts_in_as_many_runs(self):
-        history = {}
-        for run in range(len(PARTS)):
-            history[order(history, lambda _: [], 7 * run)[0]] = Result("new", run + 1, True)
-        self.assertEqual(set(PARTS), set(history))
+    def test_failed_part_comes_first(self):
+        self.assertEqual("pacemaker", planned({"pacemaker": row("failed", "new")}, ["services/sam/pom.xml"])[0])
 
-    def test_a_change_counts_until_the_part_has_passed_with_it(self):
-        def changed(commit):
-            return ["samples/kubernetes/pom.xml"] if commit == "old" else []
+    def test_rotation_reaches_all_parts_without_new_results(self):
+        plans = [planned({}, ["services/sam/pom.xml"], offset) for offset in range(len(ROTATING))]
+        self.assertEqual(set(ROTATING), {name for plan in plans for name in plan[:3]})
 
-        self.assertEqual("slice 11", order(passed_all(), changed, 0)[0])
-        self.assertEqual("slice 11", order(passed_all() | {"slice 11": Result("new", 99, True)}, changed, 0)[-1])
+    def test_part_that_has_passed_on_this_code_comes_last(self):
+        self.assertEqual("kubernetes", planned({"kubernetes": row(product="new")}, ["samples/kubernetes/pom.xml"])[-1])
 
+    def test_expects_more_time_on_a_slower_machine_and_no_less_on_a_faster_one(self):
+        before = {"lint": row(), "hosts": row(seconds=300)}
+        self.assertEqual(600 * TIME_MARGIN, expected_seconds("hosts", before, {"lint": row(seconds=200)}))
+        self.assertEqual(300 * TIME_MARGIN, expected_seconds("hosts", before, {"lint": row(seconds=50)}))
 
-if __name__ == "__main__":
-    unittest.main()
+    def test_early_failure_is_no_measurement(self):
+        self.assertEqual(UNMEASURED_SECONDS * TIME_MARGIN, expected_seconds("hosts", {"hosts": row("failed")}, {}))

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With the default JVM options, floods of large messages cause no full garbage collection. */
-@Soak.Slice4
+@Soak.Corosync
 class LargeMessagesIT {
     private static final int[] NODES = {1, 2};
     private static final int[] MESSAGE_BYTES = {1_000_000, 4_000_000};

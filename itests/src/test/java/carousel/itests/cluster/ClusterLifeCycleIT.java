@@ -258,7 +258,7 @@ class ClusterLifeCycleIT {
     }
 
     @Test
-    @Soak.Slice2
+    @Soak.Management
     void adoptedClusterSurvivesTheInitiatorsDeathAtEachStep() throws Exception {
         growsWithoutLosingQuorum();
         for (int id = 1; id <= 3; id++) {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * docs/operating/nodes.md.
  */
 @Timeout(900)
-@Soak.Slice4
+@Soak.Management
 class ClusterRecoveryIT {
     @TempDir
     Path directory;

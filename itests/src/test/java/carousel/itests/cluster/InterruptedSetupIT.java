@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills {@code carousel cluster init} and {@code join} just before they replace a file. Afterwards, either the node
  * starts or the command can be repeated.
  */
-@Soak.Slice9
+@Soak.Management
 @Timeout(900)
 class InterruptedSetupIT {
     private static final Path STRACE = Path.of("/usr/bin/strace");

@@ -135,7 +135,7 @@ class FileIsTheTruthIT {
     }
 
     @Test
-    @Soak.Slice9
+    @Soak.Reload
     void allThreeWaysGiveTheSameResult() throws Exception {
         Random random = new Random(Long.getLong("carousel.seed", 1));
         Edit before = Edit.random(random);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reloads a Corosync daemon and two Carousel nodes under load (config reference 9.3, 9.4). */
-@Soak.Slice4
+@Soak.Reload
 class ReloadMoreIT {
     @TempDir
     Path directory;

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs Pacemaker's cluster test suite against the Debian package ({@code itests/cts/run}). All its tests take about
- * an hour, so the slices have those that depend most on membership and quorum.
+ * an hour, so the topics have those that depend most on membership and quorum.
  */
 @Timeout(CtsLabIT.TIMEOUT_SECONDS + 60)
 class CtsLabIT {
@@ -38,13 +38,13 @@ class CtsLabIT {
     }
 
     @Test
-    @Soak.Slice7
+    @Soak.Pacemaker
     void survivesPartitionsAndAKilledNode() throws Exception {
         assertPasses("SplitBrain ComponentFail");
     }
 
     @Test
-    @Soak.Slice8
+    @Soak.Fencing
     void survivesRestartsAndFencing() throws Exception {
         assertPasses("Restart NearQuorumPoint Stonithd");
     }

@@ -34,14 +34,14 @@ class DatabaseDeploymentIT {
     }
 
     @Test
-    @Soak.Slice15
+    @Soak.Database
     @Timeout(TIMEOUT_SECONDS + 60)
     void ownerThatCannotServeGivesWay(@TempDir Path directory) throws Exception {
         run(directory, "./run", "--rounds", "hung-path,failing-path,hung-storage,client-cables,mount-by-hand");
     }
 
     @Test
-    @Soak.Slice15
+    @Soak.Database
     @Timeout(TIMEOUT_SECONDS + 60)
     void releasesUnitsOnlyOnEvidenceAndReportsDangerousOnes(@TempDir Path directory) throws Exception {
         Packages.assumeInstalled("/usr/bin/podman", "/bin/busybox");

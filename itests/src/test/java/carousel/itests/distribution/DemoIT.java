@@ -74,7 +74,7 @@ class DemoIT {
     }
 
     @Test
-    @Soak.Slice1
+    @Soak.Console
     void balancesStayEqualAfterLinkCutPartitionAndRestart() throws Exception {
         Path output = temporary.resolve("output");
         String allEqual = "savings: equal on node1, node2, node3: ";
@@ -137,7 +137,7 @@ class DemoIT {
 
     /** Before full-screen mode, Ctrl-C is a signal, which the nodes ignore. */
     @Test
-    @Soak.Slice1
+    @Soak.Console
     void ctrlCDuringStartupExitsCleanly() throws Exception {
         String output = interrupt("trap : INT; ", "starting three nodes");
         assertFalse(output.contains("carousel-demo: "), output);

@@ -26,7 +26,7 @@ class EnduranceIT {
     }
 
     @Test
-    @Soak.Slice17
+    @Soak.Endurance
     @Timeout(TIMEOUT_SECONDS + 60)
     void findsEachPlantedLeakAndNoOther(@TempDir Path directory) throws Exception {
         Packages.assumeInstalled("/usr/bin/python3", "/usr/bin/systemd-nspawn");

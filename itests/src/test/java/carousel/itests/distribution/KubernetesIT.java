@@ -27,14 +27,14 @@ class KubernetesIT {
     }
 
     @Test
-    @Soak.Slice11
+    @Soak.Kubernetes
     @Timeout(TIMEOUT_SECONDS + 60)
     void keepsOneStateAndOneHolderWhilePodsChange() throws Exception {
         run("./run", "--seed", "1", "--steps", "10");
     }
 
     @Test
-    @Soak.Slice11
+    @Soak.Kubernetes
     @Timeout(TIMEOUT_SECONDS + 60)
     void restartsOnlyBrokenPodsAndKeepsOneHolderWithoutVolumes() throws Exception {
         run(

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Makes installations, upgrades and removals of the Debian package fail, and checks that the host keeps a working engine. */
-@Soak.Slice12
+@Soak.Packaging
 @Timeout(600)
 class PackageFailureIT {
     private static final String HOST = "alpha";

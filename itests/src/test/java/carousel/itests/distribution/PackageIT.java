@@ -106,7 +106,7 @@ class PackageIT {
     }
 
     @Test
-    @Soak.Slice12
+    @Soak.Packaging
     void clusterSurvivesTheSameOnDebian13() throws Exception {
         Packages.assumeInstalled("/usr/bin/systemd-nspawn");
         hosts = Packages.debian13(directory);

@@ -26,19 +26,19 @@ class ReservationIT {
     Path directory;
 
     @Test
-    @Soak.Slice16
+    @Soak.Reservations
     void diskRejectsFormerOwners() throws Exception {
         run("--only", "pause", "power-loss", "target-restart", "reboot");
     }
 
     @Test
-    @Soak.Slice16
+    @Soak.Reservations
     void pauseDamagesTheDataWithoutTheKey() throws Exception {
         run("--without-key");
     }
 
     @Test
-    @Soak.Slice17
+    @Soak.Multipath
     void serviceSurvivesFaultsOfItsPaths() throws Exception {
         run("--only", "path-loss", "late-path", "new-session", "hung-disk", "cleared", "crash");
     }

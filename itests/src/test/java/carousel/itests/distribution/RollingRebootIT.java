@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * docs/tutorials/getting-started.md. The script {@code service-watch} makes all observations, without asking Carousel.
  */
 @Alone
-@Soak.Slice3
+@Soak.Packaging
 @Timeout(900)
 class RollingRebootIT {
     private static final List<String> NODES = List.of("node1", "node2", "node3");

@@ -192,7 +192,7 @@ class RpmSandboxIT {
     }
 
     @Test
-    @Soak.Slice5
+    @Soak.Packaging
     void runningEngineKeepsWorkingUntilItIsRestarted() throws Exception {
         shell("systemctl start corosync");
         String daemon = shell("pidof corosync");

@@ -26,13 +26,13 @@ class SoftdogIT {
     Path directory;
 
     @Test
-    @Soak.Slice13
+    @Soak.Watchdog
     void resetsOnlyWhenTheManualSaysSo() throws Exception {
         run("taken", "hung", "busy", "cancel");
     }
 
     @Test
-    @Soak.Slice14
+    @Soak.WatchdogAccidents
     void noAccidentPostponesAReset() throws Exception {
         run("emulation", "lease", "crash", "upgrade", "bundles");
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the library as developers do: on Windows, with the network of macOS, and in a server that reloads it. */
 @Timeout(900)
-@Soak.Slice6
+@Soak.Embedding
 class DevelopmentIT {
     private static final int TIMEOUT_SECONDS = 400;
     private static final String JAVA =

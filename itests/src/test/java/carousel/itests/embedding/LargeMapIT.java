@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Starts a third member next to two that have a large map, with the heap that docs/java/locks-and-maps.md recommends.
  * Prints the times and the heap use; only completion and memory are asserted.
  */
-@Soak.Slice5
+@Soak.Embedding
 @Timeout(900)
 class LargeMapIT {
     @TempDir

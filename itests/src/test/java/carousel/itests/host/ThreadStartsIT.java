@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * thread-starts} has the scenarios and their assertions. This class checks that they reach every thread that the
  * product's sources name.
  */
-@Soak.Slice1
+@Soak.Endurance
 class ThreadStartsIT {
     private static final int TIMEOUT_SECONDS = 600;
     private static final Path NATIVE = Path.of(System.getProperty("native.dir"));

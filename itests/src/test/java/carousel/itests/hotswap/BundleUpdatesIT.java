@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * their names. With {@code -Dcarousel.together=true}, a round updates all bundles and refreshes them once, which takes
  * a tenth of the time.
  */
-@Soak.Slice2
+@Soak.Hotswap
 class BundleUpdatesIT {
     private static final int UPDATES = Integer.getInteger("carousel.updates", 2);
     private static final String UPDATED = System.getProperty("carousel.updated", ".*");

@@ -163,7 +163,7 @@ class HotTransportIT {
     }
 
     @Test
-    @Soak.Slice4
+    @Soak.Transports
     void tcpLinksDetectAKilledNode() throws Exception {
         start();
         for (int id = 1; id <= NODES; id++) {

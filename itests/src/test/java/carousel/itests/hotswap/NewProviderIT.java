@@ -125,7 +125,7 @@ class NewProviderIT {
     }
 
     @Test
-    @Soak.Slice12
+    @Soak.Hotswap
     void generatedTransportCarriesARing() throws Exception {
         Optional<String> missing = NamespaceRing.missing(0);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));

@@ -177,7 +177,7 @@ class SwapMatrixIT {
 
     /** These bundles are swapped in the same way as the quorum service and the configuration bundle. */
     @ParameterizedTest
-    @Soak.Slice3
+    @Soak.Hotswap
     @EnumSource(names = {"CMAP", "CFG", "SHELL"})
     void similarPartIsSwappedUnderLoad(SwapPart part) throws Exception {
         partIsSwappedUnderLoad(part);

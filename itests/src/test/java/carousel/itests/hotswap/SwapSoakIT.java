@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * because a node that is not scheduled for a token timeout leaves the ring and misses messages.
  */
 @Alone
-@Soak.Slice1
+@Soak.Hotswap
 class SwapSoakIT {
     private static final int SWAPS = Integer.getInteger("carousel.swaps", 100);
     private static final long SEED = Long.getLong("carousel.swap.seed", 1);

@@ -40,13 +40,13 @@ class SctpIT {
     }
 
     @Test
-    @Soak.Slice4
+    @Soak.Transports
     void bundleIsReplacedUnderLoad() throws Exception {
         assertScenarioPasses("theBundleIsReplacedUnderLoad");
     }
 
     @Test
-    @Soak.Slice4
+    @Soak.Transports
     void formsARingWithADaemonOverIpv6() throws Exception {
         assertScenarioPasses("clearTrafficOverIpv6");
     }

@@ -77,7 +77,7 @@ class TlsLinksIT {
     }
 
     @Test
-    @Soak.Slice3
+    @Soak.Transports
     void recoversFromAKilledNodeAndACutLinkUnderLoad() throws Exception {
         start((unused, id) -> {}, "--set", OVER_TLS);
         awaitLinks("tls", NODES - 1);
@@ -133,7 +133,7 @@ class TlsLinksIT {
      * which is ten times the configured one.
      */
     @Test
-    @Soak.Slice3
+    @Soak.Transports
     void failsOverBetweenUdpAndTlsLinks() throws Exception {
         List<String> options =
                 new ArrayList<>(List.of("--links", "2", "--crypto", "aes256/sha256", "--token", "10000"));

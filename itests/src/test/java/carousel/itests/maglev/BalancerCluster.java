@@ -259,7 +259,7 @@ abstract class BalancerCluster {
     }
 
     @Test
-    @Soak.Slice5
+    @Soak.Balancer
     void downloadsSurviveRestartOfAllBalancers() throws Exception {
         int[][] others = {{2, 3}, {1, 3}, {1, 2}};
         try (LongDownloads downloads = new LongDownloads(200)) {

@@ -371,7 +371,7 @@ class FloatingAddressIT {
     }
 
     /** The ring uses IPv4, so it does not notice the fault. */
-    @Soak.Slice3
+    @Soak.Keepalived
     @Test
     @Order(6)
     void ownerThatIsCutOffFromIpv6ClientsGivesUpItsAddress() throws Exception {
@@ -390,11 +390,11 @@ class FloatingAddressIT {
         awaitServedBy("2001:db8::60", 1);
     }
 
-    @Soak.Slice3
+    @Soak.Keepalived
     @Test
     @Order(7)
     void cutRingKeepsOneOwnerAndTwoOwnersResolveTheirConflict() throws Exception {
-        givePlainAddressesToServer1(); // a slice runs without the first test
+        givePlainAddressesToServer1(); // its topic runs without the first test
         filterInSwitch("udp dport 5405 drop");
         for (String address : PLAIN) {
             awaitStatus(2, address + ": This node waits, because server1");

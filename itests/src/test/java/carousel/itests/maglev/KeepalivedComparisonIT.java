@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Injects the same faults under keepalived and under Carousel, and compares which server a client reaches. */
-@Soak.Slice2
+@Soak.Keepalived
 class KeepalivedComparisonIT {
     /** Server 1 has the priority 200 and {@code firstState}; server 2 has 100 and the state BACKUP. */
     private record Instance(String name, String address, String firstState, String settings) {}

@@ -34,7 +34,7 @@ class KeepalivedFaultsIT {
     }
 
     @Test
-    @Soak.Slice2
+    @Soak.Keepalived
     @Timeout(TIMEOUT_SECONDS + 60)
     void doesNoWorseThanKeepalivedInALongRun() throws Exception {
         compare(2, 12);

@@ -5,7 +5,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 
 /** Balancers that forward in user space. */
-@Soak.Slice5
+@Soak.Balancer
 class MaglevClusterIT extends BalancerCluster {
     @BeforeAll
     static void start() throws Exception {

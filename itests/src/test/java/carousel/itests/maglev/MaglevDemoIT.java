@@ -61,7 +61,7 @@ class MaglevDemoIT {
     }
 
     @Test
-    @Soak.Slice1
+    @Soak.Console
     void keysKillAndRestartProcesses() throws Exception {
         Optional<String> missing = MaglevLab.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));

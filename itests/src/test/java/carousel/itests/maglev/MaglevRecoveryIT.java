@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Disturbs the system around one balancer in a seeded order ({@code -Dcarousel.seed}). Each time, the balancer must
  * forward again, or withdraw its address and say why. The test prints how long that takes.
  */
-@Soak.Slice3
+@Soak.Balancer
 class MaglevRecoveryIT {
     private static final long SEED = Long.getLong("carousel.seed", 1);
     private static final String ADDRESS = "192.0.2.10";

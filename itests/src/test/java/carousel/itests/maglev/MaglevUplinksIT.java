@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Runs {@code itests/native/maglev-uplinks} in User Mode Linux, whose kernel has VLANs and bonding. */
-@Soak.Slice2
+@Soak.Balancer
 class MaglevUplinksIT {
     private static final int TIMEOUT_SECONDS = 900;
 

@@ -272,7 +272,7 @@ class ConsoleIT {
     }
 
     @Test
-    @Soak.Slice4
+    @Soak.Console
     @Order(Order.DEFAULT + 1)
     void changesAndShowsTheMaintenanceModes() throws Exception {
         page.press("overview");
@@ -447,7 +447,7 @@ class ConsoleIT {
 
     /** Feeds one hour of views quickly. With {@code -Dcarousel.console.minutes=60}, uses real views in real time. */
     @Test
-    @Soak.Slice1
+    @Soak.Console
     @Order(2)
     void pageDoesNotGrowInAnHour() throws Exception {
         String feed = """
@@ -544,7 +544,7 @@ class ConsoleIT {
     }
 
     @Test
-    @Soak.Slice1
+    @Soak.Console
     @Order(LATE + 2)
     void everyPageIsAccessibleInTheOppositeThemes() throws Exception {
         inspectAllPages("dark", "light");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uses the consoles of a ring in which node 1 runs this release and node 2 runs release 0.5.0. */
-@Soak.Slice2
+@Soak.Upgrades
 class ConsoleUpgradeIT {
     @Test
     void bothReleasesShowAndControlEachOther(@TempDir Path directory) throws Exception {

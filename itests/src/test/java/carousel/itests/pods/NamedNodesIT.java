@@ -58,7 +58,7 @@ class NamedNodesIT {
         followsNames("standard", "knet", "udp");
     }
 
-    @Soak.Slice4
+    @Soak.Transports
     @ParameterizedTest
     @CsvSource({"standard, udpu, udp", "full, knet, tcp"})
     void followsNames(String name, String transport, String linkTransport) throws Exception {

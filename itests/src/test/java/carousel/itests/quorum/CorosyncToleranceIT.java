@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>{@code -Dcarousel.matrix=full} tries more lengths, and {@code -Dcarousel.tolerance.nodes=5} larger rings.
  */
-@Soak.Slice6
+@Soak.Corosync
 class CorosyncToleranceIT {
     private static final boolean IS_FULL = "full".equals(System.getProperty("carousel.matrix"));
     private static final int SIZE = Integer.getInteger("carousel.tolerance.nodes", 3);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dcarousel.quorum.lives=100} starts more often, {@code -Dcarousel.quorum.steps=30} does more after each start,
  * {@code -Dcarousel.quorum.seed=7} begins with another seed; a failure names its own.
  */
-@Soak.Slice2
+@Soak.Reload
 class QuorumReloadIT {
     private static final int SCENARIOS = Integer.getInteger("carousel.quorum.lives", 1);
     private static final int STEPS = Integer.getInteger("carousel.quorum.steps", 4);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a ring of a daemon (node 1) and two Carousel nodes (2, 3) whose settings differ where that is allowed. */
 @Alone
-@Soak.Slice2
+@Soak.Reload
 class DifferentSettingsIT {
     /** The shortest valid key, counting its terminating zero byte. */
     private static final String KEY = "k".repeat(126) + "!";

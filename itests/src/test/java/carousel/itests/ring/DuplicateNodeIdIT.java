@@ -103,7 +103,7 @@ class DuplicateNodeIdIT {
 
     /** The other nodes see a restart of node 3. The original stays alone until the duplicate stops. */
     @Test
-    @Soak.Slice1
+    @Soak.Corosync
     void duplicateIdAndAddressReplacesOriginalUntilItStops() throws Exception {
         List<GroupPeer> peers = joinAll("taken");
         in(4, "ip", "addr", "add", "10.77.0.3/24", "dev", "l0");

@@ -192,7 +192,7 @@ class MixedRingIT {
     }
 
     @Test
-    @Soak.Slice3
+    @Soak.Corosync
     void oneDaemonAndTwoCarouselNodesSurviveAnyCrash() throws Exception {
         startAll(1, 2, "--links", "2");
         dieAndReturn(2, 1);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the logs of a Carousel node (3) and a daemon (1) while another daemon (2) joins and leaves their ring. */
 @Alone
-@Soak.Slice3
+@Soak.Corosync
 class MixedRingLogIT {
     /** A link failure before this time would cause a ring change; see {@link ThreeNamespacesIT}. */
     private static final Duration LINK_SETTLING_TIME = Duration.ofSeconds(10);

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Runs {@code itests/native/sam-cgroups} in User Mode Linux, which has cgroup v2 and its own memory to exhaust. */
-@Soak.Slice1
+@Soak.Singletons
 class ApplicationCgroupsIT {
     private static final int TIMEOUT_SECONDS = 900;
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * tokens of other tests.
  */
 @Alone
-@Soak.Slice4
+@Soak.Console
 @Timeout(300)
 class SavingsIT {
     private static final int MEMBERS = 32;

@@ -261,7 +261,7 @@ class SingletonIT {
     }
 
     @Test
-    @Soak.Slice2
+    @Soak.Singletons
     void waitsForANodeWithRejectedSettingsAndMovesInAMixedRing() throws Exception {
         startNodes(1, 3, "");
         configure(3, SECTIONS.replace("singleton: yes", "").replace("sh program", "flock starts sleep 600"));

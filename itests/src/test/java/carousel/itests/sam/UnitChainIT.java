@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Moves a chain of units with a shared disk between two hosts. The deployment test covers the loss of a lease. */
-@Soak.Slice10
+@Soak.Singletons
 @Timeout(900)
 class UnitChainIT {
     private static final List<String> HOSTS = List.of("one", "two");

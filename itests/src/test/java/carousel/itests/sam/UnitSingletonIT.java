@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs Debian's nginx.service as a singleton with a floating address, on three hosts with systemd and the sandbox. */
-@Soak.Slice1
+@Soak.Singletons
 @Timeout(900)
 class UnitSingletonIT {
     private static final List<String> HOSTS = List.of("one", "two", "three");

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** A thousand satellites in one group: messages, the death of a parent, and its return. */
 @Alone
-@Soak.Slice5
+@Soak.Satellites
 class SatelliteThousandIT {
     private static final int COUNT = 1000;
     private static final int FIRST = 1001;

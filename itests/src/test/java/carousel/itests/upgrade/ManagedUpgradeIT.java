@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * have a history of changes, a backup, a cluster-wide bundle and setting, applications, maintenance modes, changed
  * backends, and locks, maps and transactions in data directories. From 0.5.0, they also have an entry that expires.
  */
-@Soak.Slice9
+@Soak.Upgrades
 @Timeout(600)
 class ManagedUpgradeIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

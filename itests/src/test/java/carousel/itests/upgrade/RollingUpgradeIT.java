@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Upgrades a cluster node by node, as docs/operating/upgrading.md describes, and rolls one node back.
  * The other nodes must stay quorate and lose no message.
  */
-@Soak.Slice10
+@Soak.Upgrades
 @Timeout(400)
 class RollingUpgradeIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

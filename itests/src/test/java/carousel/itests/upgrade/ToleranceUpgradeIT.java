@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Upgrades three nodes under load from release 0.4.0, and rolls all of them back. Their file has no {@code
  * failure_detection}, so the two releases derive different times from it. Quorums must never overlap meanwhile.
  */
-@Soak.Slice4
+@Soak.Upgrades
 @Timeout(600)
 class ToleranceUpgradeIT {
     private static final EarlierDistribution RELEASE = EarlierDistribution.FULL_0_4;
