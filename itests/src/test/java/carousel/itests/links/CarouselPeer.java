@@ -26,6 +26,9 @@ import java.util.function.Consumer;
 final class CarouselPeer implements KnetListener, AutoCloseable {
     private static final int FLOW_SEED = 7;
 
+    /** An event loop that is short of CPU time would otherwise only send, until its receive buffer overflows. */
+    private static final int MAX_OVERDUE_MESSAGES = 8;
+
     private static final List<CompressionProvider> COMPRESSIONS = ShippedProviders.of(CompressionProvider.class);
     private static final List<CryptoProvider> CRYPTOS = ShippedProviders.of(CryptoProvider.class);
 
@@ -128,7 +131,9 @@ final class CarouselPeer implements KnetListener, AutoCloseable {
     }
 
     private void flowOn() {
-        while (flowDueNanos - loop.nanoTime() <= 0) {
+        long nowNanos = loop.nanoTime();
+        flowDueNanos = nowNanos - Math.min(nowNanos - flowDueNanos, MAX_OVERDUE_MESSAGES * flowIntervalNanos);
+        while (flowDueNanos - nowNanos <= 0) {
             flow.write(flowCount++, message);
             sendWritten(flow.target());
             flowDueNanos += flowIntervalNanos;

@@ -42,12 +42,15 @@ class TlsLinksIT {
         }
     }
 
-    /** Uses a long token timeout for busy machines, because the tests check links and not timing. */
+    /**
+     * Uses a long token timeout, because the tests check links and not timing. The nodes of tests have only the quick
+     * compiler and so encrypt without the CPU's AES instructions, which stalls them for seconds on a busy machine.
+     */
     private void start(NamespaceRing.Preparation preparation, String... options) throws Exception {
         Optional<String> missing = NamespaceRing.missing(0);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         String[] all =
-                Stream.concat(Stream.of("--token", "3000"), Stream.of(options)).toArray(String[]::new);
+                Stream.concat(Stream.of("--token", "10000"), Stream.of(options)).toArray(String[]::new);
         ring = NamespaceRing.started(DISTRIBUTION, directory, 0, NODES, preparation, all);
         ring.awaitRing(1, 2, 3);
         load = new ReloadRing(ring, NODES);
@@ -135,8 +138,7 @@ class TlsLinksIT {
     @Test
     @Soak.Transports
     void failsOverBetweenUdpAndTlsLinks() throws Exception {
-        List<String> options =
-                new ArrayList<>(List.of("--links", "2", "--crypto", "aes256/sha256", "--token", "10000"));
+        List<String> options = new ArrayList<>(List.of("--links", "2", "--crypto", "aes256/sha256"));
         for (String setting : List.of(
                 "1.knet_transport=tls",
                 "0.knet_ping_interval=100",
@@ -164,12 +166,12 @@ class TlsLinksIT {
 
     /**
      * Node 3 follows three changes of the key during a flood, and misses the fourth. The token waits behind the flood in
-     * each connection, so the nodes need the CPUs for themselves.
+     * each connection, so the nodes need the CPUs for themselves. A long token timeout would hide an interruption.
      */
     @Test
     @Alone
     void aKeyChangeKeepsTheRingAndExcludesNodesWithTheOldKey() throws Exception {
-        start((unused, id) -> {}, "--set", OVER_TLS, "--set", "totem.ip_dscp=46");
+        start((unused, id) -> {}, "--set", OVER_TLS, "--set", "totem.ip_dscp=46", "--token", "3000");
         String sockets = ring.cluster()
                 .run(
                         "exec",
