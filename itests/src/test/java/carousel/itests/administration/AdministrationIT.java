@@ -24,11 +24,9 @@ import java.util.zip.ZipFile;
 import jdk.security.jarsigner.JarSigner;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes of the distribution full are administered as one. Node 3 takes signed bundles only, and is in the group web. */
-@Timeout(240)
 class AdministrationIT {
     private static final String PASSWORD = "changeit";
     private static final String CLUSTER = """

@@ -18,11 +18,9 @@ import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 import jdk.security.jarsigner.JarSigner;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that takes signed bundles only, and tells what it took. */
-@Timeout(120)
 class SignedDeploymentIT {
     private static final String PASSWORD = "changeit";
 

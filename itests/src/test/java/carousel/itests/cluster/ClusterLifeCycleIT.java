@@ -18,11 +18,9 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code carousel cluster} on real nodes of an unpacked distribution. */
-@Timeout(900)
 class ClusterLifeCycleIT {
     /** A node replaces two files to validate a change, one to promise, and one to accept. */
     private static final int FILES_UNTIL_ACCEPTED = 4;

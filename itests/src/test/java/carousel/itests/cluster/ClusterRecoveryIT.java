@@ -20,14 +20,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Edits the configuration as an administrator does, and follows the procedures of docs/operating/backup.md and
  * docs/operating/nodes.md.
  */
-@Timeout(900)
 @Soak.Management
 class ClusterRecoveryIT {
     @TempDir

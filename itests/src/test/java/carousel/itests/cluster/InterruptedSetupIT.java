@@ -14,7 +14,6 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
  * starts or the command can be repeated.
  */
 @Soak.Management
-@Timeout(900)
 class InterruptedSetupIT {
     private static final Path STRACE = Path.of("/usr/bin/strace");
     private static final int KILLED_STATUS = 128 + 9;

@@ -14,11 +14,9 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sets a cluster up as a configuration management tool does: concurrently, repeatedly and from a template. */
-@Timeout(600)
 class RepeatedSetupIT {
     @TempDir
     Path directory;

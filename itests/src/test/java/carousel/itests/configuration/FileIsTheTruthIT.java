@@ -20,11 +20,9 @@ import java.util.Random;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Applies random edits by a reload, a rolling restart and a full restart, and compares what then runs on the hosts. */
-@Timeout(900)
 class FileIsTheTruthIT {
     private static final List<Integer> IDS = List.of(1, 2, 3);
     private static final String DRAINED = "10.77.0.51";

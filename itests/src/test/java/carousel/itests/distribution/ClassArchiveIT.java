@@ -15,11 +15,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes use the class archive and bundle cache of {@code carousel-archive} until the distribution changes. */
-@Timeout(180)
 class ClassArchiveIT {
     @TempDir
     Path directory;

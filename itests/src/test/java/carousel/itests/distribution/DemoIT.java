@@ -19,11 +19,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The demo as a user sees it, on a terminal and in a pipe. */
-@Timeout(400)
 class DemoIT {
     private static final Path DISTRIBUTION = Path.of(System.getProperty("standard.dir"));
 

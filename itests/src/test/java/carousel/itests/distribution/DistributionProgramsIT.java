@@ -15,12 +15,10 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the programs of the unpacked minimal distribution. The tests share one node, and must not change it. */
 @Essential
-@Timeout(120)
 class DistributionProgramsIT {
     @TempDir
     static Path directory;

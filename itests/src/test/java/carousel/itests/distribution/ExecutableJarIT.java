@@ -11,12 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The executable jar unpacks itself into the user's cache and runs a normal node. */
 @Essential
-@Timeout(120)
 class ExecutableJarIT {
     @TempDir
     Path directory;

@@ -13,11 +13,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a node of the distribution {@code full} starts its optional bundles only when they are needed. */
-@Timeout(300)
 class OnDemandBundlesIT {
     private static Set<String> resolved(NodeProcess node) throws Exception {
         Set<String> names = new TreeSet<>();

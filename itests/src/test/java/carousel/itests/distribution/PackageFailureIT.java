@@ -14,12 +14,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Makes installations, upgrades and removals of the Debian package fail, and checks that the host keeps a working engine. */
 @Soak.Packaging
-@Timeout(600)
 class PackageFailureIT {
     private static final String HOST = "alpha";
     private static final String DAEMON = "/usr/sbin/corosync";

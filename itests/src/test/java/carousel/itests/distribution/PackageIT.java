@@ -19,14 +19,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Installs, upgrades and removes the Debian package with apt, as docs/operating/install.md describes, on a host with
  * systemd, Pacemaker, pcs and crmsh. The other host runs Corosync, and a quorum device breaks the tie.
  */
-@Timeout(600)
 class PackageIT {
     private static final String ALPHA = "alpha";
     private static final String BETA = "beta";

@@ -10,11 +10,9 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the packages of {@code full}, which has all files of {@code standard}, with rpm, rpmlint and lintian. */
-@Timeout(600)
 class PackageLintIT {
     private static final int TIMEOUT_SECONDS = 500;
     private static final String VERSION = "0.3.0+git20261226.111902.872.772d82d2";

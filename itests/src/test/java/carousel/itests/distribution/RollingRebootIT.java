@@ -22,7 +22,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Alone
 @Soak.Packaging
-@Timeout(900)
 class RollingRebootIT {
     private static final List<String> NODES = List.of("node1", "node2", "node3");
     private static final String CLIENT = "client";

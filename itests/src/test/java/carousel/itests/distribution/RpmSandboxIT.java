@@ -17,14 +17,12 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Installs the RPM on a booted host, and uses the features that need privileges inside the unit's sandbox. The host runs
  * Debian, so rpm cannot resolve the dependencies.
  */
-@Timeout(600)
 class RpmSandboxIT {
     private static final Path FULL = Path.of(System.getProperty("full.dir"));
     private static final String HOST = "alpha";

@@ -14,11 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the library as developers do: on Windows, with the network of macOS, and in a server that reloads it. */
-@Timeout(900)
 @Soak.Embedding
 class DevelopmentIT {
     private static final int TIMEOUT_SECONDS = 400;

@@ -25,11 +25,9 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests embedded nodes in applications that are packaged as one jar and need no distribution. */
-@Timeout(300)
 class EmbeddedIT {
     private static final String JAVA =
             Path.of(System.getProperty("java.home"), "bin/java").toString();

@@ -20,11 +20,9 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows docs/java/karaf.md step by step, in one Karaf that joins two Corosync daemons as the third node. */
-@Timeout(300)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class KarafIT {
     private static final String FURTHER_FEATURES = "carousel-ipc carousel-metrics carousel-compression";

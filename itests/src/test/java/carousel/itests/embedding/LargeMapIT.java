@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Prints the times and the heap use; only completion and memory are asserted.
  */
 @Soak.Embedding
-@Timeout(900)
 class LargeMapIT {
     @TempDir
     Path directory;

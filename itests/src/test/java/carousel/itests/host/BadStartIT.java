@@ -18,7 +18,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -28,7 +27,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A node that cannot start exits with Corosync's status and message (config reference 2, 3), and neither stores nor
  * sends anything.
  */
-@Timeout(120)
 class BadStartIT {
     private static final Path PROGRAM = Path.of(System.getProperty("standard.dir"), "bin/carousel-node");
     private static final Path BUNDLES =

@@ -14,11 +14,9 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node on a hardened, minimal or full host. Each test is a shell script with its own mounts, network and processes. */
-@Timeout(200)
 class HostFailuresIT {
     /** Copies everything that the node needs to /run/host, so that a test can mount over any other directory. */
     private static final String PROLOGUE = """

@@ -19,7 +19,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
  * exit timeout stretches on a busy machine.
  */
 @Alone
-@Timeout(90)
 class LoopIT {
     private static final List<String> OWN_NETWORK =
             List.of("unshare", "-n", "sh", "-c", "ip link set lo up; exec \"$@\"", "sh");

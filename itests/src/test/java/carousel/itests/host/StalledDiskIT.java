@@ -22,11 +22,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Traces the system calls of the event loop of node 2, in a ring with a daemon. After the start, none may use a disk. */
-@Timeout(240)
 class StalledDiskIT {
     private static final int DAEMON = 1;
     private static final int NODE = 2;

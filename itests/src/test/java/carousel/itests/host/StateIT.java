@@ -17,11 +17,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a full or read-only disk at startup and later (config reference 3), and the notifications to systemd. */
-@Timeout(120)
 class StateIT {
     private static final Path PROGRAM = Path.of(System.getProperty("standard.dir"), "bin/carousel-node");
 

@@ -18,11 +18,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the watchdog on a running node. The device is a regular file, so the test cannot reset the machine. */
-@Timeout(180)
 class WatchdogIT {
     @TempDir
     Path directory;

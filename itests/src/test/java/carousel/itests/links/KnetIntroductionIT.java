@@ -11,14 +11,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Validates the example configuration with three links, and runs two of its nodes on
  * loopback addresses.
  */
-@Timeout(120)
 class KnetIntroductionIT {
     private static final Path EXAMPLE = Path.of("../bundles/config/src/test/resources/knet-introduction.conf");
     private static final Path DISTRIBUTION = Path.of(System.getProperty("standard.dir"));

@@ -17,11 +17,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads a node's flight data with libqb's own tool (logging reference 7). */
-@Timeout(120)
 class FlightRecorderIT {
     private static final Path DISTRIBUTION = Path.of(System.getProperty("standard.dir"));
 

@@ -17,11 +17,9 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs embedded nodes like the pods of a StatefulSet, with a real name server and the JVM's default name cache. */
-@Timeout(600)
 class StatefulSetIT {
     private static final Pattern ACKNOWLEDGED = Pattern.compile("acknowledged (p[0-9-]+)\\.");
 

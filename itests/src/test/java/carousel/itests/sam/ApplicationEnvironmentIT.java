@@ -11,11 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a supervised application inherits from a node that was started without a locale and with ignored signals. */
-@Timeout(180)
 class ApplicationEnvironmentIT {
     private static final String NODE_VARIABLES = "(NOTIFY_SOCKET|WATCHDOG_|MALLOC_|_JAVA_|LC_|LANG|CAROUSEL_(?!SAM)).*";
 

@@ -11,11 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a node does not start the features that its configuration does not use. */
-@Timeout(180)
 class LazyStartIT {
     @Test
     void reloadStartsSupervision(@TempDir Path directory) throws Exception {

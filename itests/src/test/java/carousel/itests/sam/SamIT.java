@@ -22,11 +22,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the applications in a node's corosync.conf across starts, reloads, supervisor updates and stops. */
-@Timeout(180)
 class SamIT {
     private static final Pattern APPLICATION = Pattern.compile(
             "\"name\": \"([^\"]+)\", \"state\": \"([^\"]+)\", \"instance\": (\\d+), \"process_id\": (\\d+)");

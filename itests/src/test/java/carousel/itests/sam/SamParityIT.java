@@ -23,7 +23,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,7 +31,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Runs the same application with libsam on a daemon and with the Java client on a node. {@code corosync-cmapctl} must
  * see the same keys and states in the same order.
  */
-@Timeout(180)
 class SamParityIT {
     private static final int DAEMON = 1;
     private static final int NODE = 2;

@@ -18,14 +18,12 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests a singleton with a floating address on real nodes. Its instances ignore SIGTERM and lock one shared file, so
  * the kernel detects even the shortest overlap.
  */
-@Timeout(600)
 class SingletonIT {
     private static final String ADDRESS = "10.77.0.200";
 

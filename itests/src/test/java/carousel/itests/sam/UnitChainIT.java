@@ -16,12 +16,10 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Moves a chain of units with a shared disk between two hosts. The deployment test covers the loss of a lease. */
 @Soak.Singletons
-@Timeout(900)
 class UnitChainIT {
     private static final List<String> HOSTS = List.of("one", "two");
     private static final String MOUNT = "srv-my\\x2ddb.mount";

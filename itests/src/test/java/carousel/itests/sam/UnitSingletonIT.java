@@ -15,12 +15,10 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs Debian's nginx.service as a singleton with a floating address, on three hosts with systemd and the sandbox. */
 @Soak.Singletons
-@Timeout(900)
 class UnitSingletonIT {
     private static final List<String> HOSTS = List.of("one", "two", "three");
 

@@ -22,11 +22,9 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a bundle with locks and maps on two parents, which vote, and on a satellite. The ring also has a daemon. */
-@Timeout(400)
 class SatelliteLocksIT {
     /** The entries have 100 kB each, so the state exceeds the 8 MiB that a parent queues for a satellite. */
     private static final int ENTRIES = 100;

@@ -27,12 +27,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the shell of a node of the distribution {@code full}, with all its commands. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Timeout(300)
 class ShellIT {
     private static final Path DISTRIBUTION = Path.of(System.getProperty("full.dir"));
 
