@@ -34,9 +34,10 @@
         <executions><execution><id>older-release</id><phase>generate-resources</phase><goals><goal>run</goal></goals>
           <configuration>
             <target>
-              <untar src="${project.basedir}/../src/test/resources/full-8cd4b17b.tar.gz" compression="gzip" overwrite="false"
+              <property file="${project.basedir}/../doubles/src/main/resources/previous-release.properties"/>
+              <untar src="${project.basedir}/../src/test/resources/full-${previous.release}.tar.gz" compression="gzip" overwrite="false"
                      dest="${project.build.outputDirectory}/carousel/itest/simulator">
-                <patternset includes="bundles/carousel.knet-0.4.0.jar,bundles/carousel.totem-0.4.0.jar"/>
+                <patternset includes="bundles/carousel.knet-*.jar,bundles/carousel.totem-*.jar"/>
                 <flattenmapper/>
               </untar>
             </target>

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.replication.Environment;
+import carousel.itest.doubles.PreviousRelease;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Proxy;
@@ -187,8 +188,8 @@ class MixedReleasesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void rollingUpgradeFrom04AndRollbackKeepCommandsAndStampOrder(boolean usesRing) throws Exception {
-        try (ReleasedClasses released = new ReleasedClasses("0.4.0")) {
+    void rollingUpgradeAndRollbackKeepCommandsAndStampOrder(boolean usesRing) throws Exception {
+        try (ReleasedClasses released = new ReleasedClasses(PreviousRelease.VERSION)) {
             for (long seed = 1; seed <= SEEDS; seed++) {
                 Run run = startReleased(seed, released, usesRing);
                 for (int step = 1; step <= 4; step++) {

@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Uses the consoles of a ring in which node 1 runs this release and node 2 runs release 0.5.0. */
+/** Uses the consoles of a ring in which node 1 runs this release and node 2 runs the previous one. */
 @Soak.Upgrades
 class ConsoleUpgradeIT {
     @Test
@@ -22,7 +22,7 @@ class ConsoleUpgradeIT {
         Optional<String> missing = NamespaceRing.missing(0).or(Browser::missing);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         Path earlier = directory.resolve("earlier");
-        EarlierDistribution.FULL_0_5.unpack(earlier);
+        EarlierDistribution.PREVIOUS.unpack(earlier);
         NamespaceRing ring = NamespaceRing.started(
                 Path.of(System.getProperty("full.dir")), directory, 0, 2, (unused, id) -> {}, "--token", "5000");
         NodeProcess old = null;
@@ -33,7 +33,7 @@ class ConsoleUpgradeIT {
             try (Browser page = new Browser(ring.node(1), directory)) {
                 logIn(page, ring.node(1));
                 page.press("node2");
-                page.awaitText("Version 0.5.0");
+                page.awaitText("Version " + EarlierDistribution.PREVIOUS.version());
                 page.awaitText("Uptime"); // This arrives later, and moves the buttons.
                 page.press("debug");
                 page.press("Confirm");

@@ -21,13 +21,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Upgrades three nodes under load from release 0.4.0, and rolls all of them back. The lease must hold throughout,
- * without a gap in the quorum of the running nodes.
+ * Upgrades three nodes under load from the previous release, and rolls all of them back. The lease must hold
+ * throughout, without a gap in the quorum of the running nodes.
  */
 @Timeout(400)
 class LeaseUpgradeIT {
-    private static final EarlierDistribution RELEASE = EarlierDistribution.FULL_0_4;
-
     @TempDir
     Path directory;
 
@@ -41,7 +39,7 @@ class LeaseUpgradeIT {
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         quorumPeer = CorosyncCluster.buildQuorumPeer(directory);
         Path earlier = directory.resolve("earlier");
-        RELEASE.unpack(earlier);
+        EarlierDistribution.PREVIOUS.unpack(earlier);
         network = new CorosyncCluster(
                 "up" + ProcessHandle.current().pid(),
                 "--nodes",
@@ -77,14 +75,14 @@ class LeaseUpgradeIT {
     }
 
     private interface Replacement {
-        void apply(int id, EarlierDistribution release) throws Exception;
+        void apply(int id) throws Exception;
     }
 
     private void replace(int id, Replacement replacement) throws Exception {
         List<Integer> others = RollingCluster.allBut(id);
         try (QuorumWatch first = new QuorumWatch(network, others.get(0), quorumPeer);
                 QuorumWatch second = new QuorumWatch(network, others.get(1), quorumPeer)) {
-            replacement.apply(id, RELEASE);
+            replacement.apply(id);
             first.assertAlwaysQuorate();
             second.assertAlwaysQuorate();
         }

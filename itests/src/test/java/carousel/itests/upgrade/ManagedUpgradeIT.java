@@ -13,6 +13,7 @@ import carousel.itests.fixture.OrdersBundle;
 import carousel.itests.fixture.ProgramRun;
 import carousel.itests.fixture.Soak;
 import java.io.IOException;
+import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -30,10 +31,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Follows docs/operating/upgrading.md with a managed, encrypted cluster that an earlier release has created. The nodes
@@ -97,7 +99,6 @@ class ManagedUpgradeIT {
     private final AtomicLong entries = new AtomicLong();
     private final Map<Integer, Long> lockTokens = new TreeMap<>();
     private RollingCluster cluster;
-    private String releaseVersion;
     private EarlierDistribution distribution;
     private List<String> joinCommands = List.of();
     private byte[] clusterKey = {};
@@ -119,51 +120,81 @@ class ManagedUpgradeIT {
         cluster.close();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"0.4.0", "0.5.0"})
-    void keepsAllStateThroughAnUpgradeAndARollback(String version) throws Exception {
-        releaseVersion = version;
-        distribution = version.equals("0.4.0") ? EarlierDistribution.FULL_0_4 : EarlierDistribution.FULL_0_5;
+    @Test
+    void keepsAllStateThroughAnUpgradeAndARollback() throws Exception {
+        distribution = EarlierDistribution.PREVIOUS;
         startRelease();
         createState();
         assertState();
 
-        Path blocks = Path.of(Coordinator.class
-                .getProtectionDomain()
-                .getCodeSource()
-                .getLocation()
-                .toURI());
+        Path blocks = currentBlocks();
         for (int id : ALL) {
             checkWithNewRelease(id);
-            cluster.upgrade(id, distribution, home -> installBlocks(blocks, home));
+            cluster.upgrade(id, home -> installBlocks(blocks, home));
             assertReturned(id, false);
         }
 
         // The older release must read the files that the newer one writes.
         rotateKey(2);
         deployOrders(3);
-        cluster.rollBack(1, distribution, home -> installBlocks(releasedBlocks(), home));
+        cluster.rollBack(1, home -> installBlocks(releasedBlocks(), home));
         assertReturned(1, true);
         rotateKey(1);
-        if (hasExpiry()) {
-            cluster.node(2).shell("ledger:remember brief 1");
-            awaitMatch(1, "ledger:remembers brief", "(false)");
-        }
+        cluster.node(2).shell("ledger:remember brief 1");
+        awaitMatch(1, "ledger:remembers brief", "(false)");
         moveSingletonToNodeOne();
         assertState();
 
-        restartFromDisk();
+        stopAll();
+        restartFromDisk(List.of(1, 2));
         restoreBackupOfRelease();
+    }
+
+    @ParameterizedTest
+    @MethodSource("carousel.itests.fixture.EarlierDistribution#beforePrevious")
+    void continuesFromTheStoredStateOfAnOlderRelease(EarlierDistribution release) throws Exception {
+        distribution = release;
+        startRelease();
+        createState();
+        assertState();
+        assertRingSequenceRose(1);
+
+        stopAll();
+        for (int id : ALL) {
+            checkWithNewRelease(id);
+            Path home = cluster.node(id).home();
+            NodeProcess.unpack(Path.of(System.getProperty("full.archive")), home);
+            installBlocks(currentBlocks(), home);
+        }
+        restartFromDisk(ALL);
+        for (int id : ALL) {
+            assertVersion(id, false);
+        }
+        rotateKey(2);
+        awaitAdministration(3);
+        deployOrders(3);
+        for (int id : ALL) {
+            assertStoredSettings(id);
+        }
+        restoreBackupOfRelease();
+    }
+
+    private static Path currentBlocks() throws URISyntaxException {
+        return Path.of(Coordinator.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
     }
 
     private Path releasedBlocks() {
         return Path.of(System.getProperty("carousel.program"))
                 .resolveSibling("cnf/released/carousel/carousel.blocks")
-                .resolve(releaseVersion + "/carousel.blocks-" + releaseVersion + ".jar");
+                .resolve(distribution.version() + "/carousel.blocks-" + distribution.version() + ".jar");
     }
 
     private boolean hasExpiry() {
-        return !releaseVersion.equals("0.4.0");
+        return !distribution.version().equals("0.4.0");
     }
 
     private void startRelease() throws Exception {
@@ -267,10 +298,7 @@ class ManagedUpgradeIT {
     private void assertReturned(int id, boolean runsRelease) throws Exception {
         NodeProcess node = cluster.node(id);
         openLedgers(List.of(id));
-        for (String bundle : List.of("engine", "blocks")) {
-            String version = awaitMatch(id, "lb -s", "\\|carousel\\." + bundle + " \\((\\S+)\\)");
-            assertEquals(runsRelease, version.equals(releaseVersion), bundle + " " + version);
-        }
+        assertVersion(id, runsRelease);
         assertRingSequenceRose(id);
         acquireLock(id);
         if (id == owner) {
@@ -280,6 +308,13 @@ class ManagedUpgradeIT {
         awaitAdministration(id);
         node.shell("config set orders limit=" + ++limit);
         assertState();
+    }
+
+    private void assertVersion(int id, boolean runsRelease) throws InterruptedException {
+        for (String bundle : List.of("engine", "blocks")) {
+            String version = awaitMatch(id, "lb -s", "\\|carousel\\." + bundle + " \\((\\S+)\\)");
+            assertEquals(runsRelease, version.equals(distribution.version()), bundle + " " + version);
+        }
     }
 
     private void assertState() throws Exception {
@@ -351,13 +386,15 @@ class ManagedUpgradeIT {
         }
     }
 
-    /** In a rolling restart, a node could fetch everything from the others. Here each release has only its own files. */
-    private void restartFromDisk() throws Exception {
+    private void stopAll() throws InterruptedException {
         for (int id : List.of(3, 2, 1)) {
             assertEquals(0, cluster.node(id).stop(), cluster.node(id)::log);
         }
+    }
+
+    /** In a rolling restart, a node could fetch everything from the others. Here each release has only its own files. */
+    private void restartFromDisk(List<Integer> majority) throws Exception {
         singletonStarts = fencingTokens().size() + 1;
-        List<Integer> majority = List.of(1, 2);
         for (int id : majority) {
             Files.deleteIfExists(cluster.node(id).state().resolve("orders"));
             cluster.node(id).restart();

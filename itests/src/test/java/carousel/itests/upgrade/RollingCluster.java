@@ -153,27 +153,27 @@ final class RollingCluster {
         }
     }
 
-    void upgrade(int id, EarlierDistribution from) throws Exception {
-        upgrade(id, from, home -> {});
+    void upgrade(int id) throws Exception {
+        upgrade(id, home -> {});
     }
 
     /** Upgrades a node, and replaces the user's bundles while it is stopped. */
-    void upgrade(int id, EarlierDistribution from, Version deployed) throws Exception {
+    void upgrade(int id, Version deployed) throws Exception {
         replace(id, home -> {
-            NodeProcess.unpack(from.currentArchive(), home);
+            NodeProcess.unpack(Path.of(System.getProperty("full.archive")), home);
             deployed.unpack(home);
         });
     }
 
-    void rollBack(int id, EarlierDistribution to) throws Exception {
-        rollBack(id, to, home -> {});
+    void rollBack(int id) throws Exception {
+        rollBack(id, home -> {});
     }
 
     /** Rolls a node back, and replaces the user's bundles while it is stopped. */
-    void rollBack(int id, EarlierDistribution to, Version deployed) throws Exception {
+    void rollBack(int id, Version deployed) throws Exception {
         replace(id, home -> {
             clear(home);
-            to.unpack(home);
+            EarlierDistribution.PREVIOUS.unpack(home);
             deployed.unpack(home);
         });
     }

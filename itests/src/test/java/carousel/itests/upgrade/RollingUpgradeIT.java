@@ -42,9 +42,9 @@ class RollingUpgradeIT {
         cluster.close();
     }
 
-    private void start(EarlierDistribution release, String sections, RollingCluster.Version settings) throws Exception {
+    private void start(String sections, RollingCluster.Version settings) throws Exception {
         Path earlier = Files.createDirectory(directory.resolve("earlier"));
-        release.unpack(earlier);
+        EarlierDistribution.PREVIOUS.unpack(earlier);
         settings.unpack(earlier);
         StringBuilder text = new StringBuilder("""
                 system {
@@ -76,31 +76,18 @@ class RollingUpgradeIT {
                 new NodeProcess(earlier, home, List.of(), "-c", configuration.toString(), "--node", "node" + id));
     }
 
-    /** The ring's own protocol is Corosync's, so it works even with the first release. */
-    @Test
-    void upgradesNodesUnderLoadAndRollsOneBack() throws Exception {
-        EarlierDistribution release = EarlierDistribution.MINIMAL_0_1;
-        start(release, "", home -> {});
-        for (int id = 1; id <= 3; id++) {
-            cluster.upgrade(id, release);
-        }
-        cluster.rollBack(2, release);
-        cluster.stopAll();
-    }
-
     @Test
     void builtInServicesOfBothVersionsCooperateDuringAnUpgrade() throws Exception {
-        EarlierDistribution release = EarlierDistribution.FULL_0_5;
-        start(release, "maglev {\npool {\nweb {\nbackends: 10.77.0.1\n}\n}\n}\n", home -> {
+        start("maglev {\npool {\nweb {\nbackends: 10.77.0.1\n}\n}\n}\n", home -> {
             Path key = Files.writeString(home.resolve("etc/administration.key"), "a key for this test\n".repeat(16));
             Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("r--------"));
             Files.writeString(home.resolve("etc/carousel.administration.cfg"), "key=administration.key\n");
         });
         for (int id = 1; id <= 3; id++) {
-            cluster.upgrade(id, release);
+            cluster.upgrade(id);
             assertServicesCooperate();
         }
-        cluster.rollBack(2, release);
+        cluster.rollBack(2);
         assertServicesCooperate();
         cluster.stopAll();
     }

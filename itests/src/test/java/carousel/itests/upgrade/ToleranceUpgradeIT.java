@@ -20,14 +20,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Upgrades three nodes under load from release 0.4.0, and rolls all of them back. Their file has no {@code
- * failure_detection}, so the two releases derive different times from it. Quorums must never overlap meanwhile.
+ * Upgrades three nodes under load from the previous release, and rolls all of them back. Their file has no {@code
+ * failure_detection}, so both releases must give Corosync's tolerance. Quorums must never overlap meanwhile.
  */
 @Soak.Upgrades
 @Timeout(600)
 class ToleranceUpgradeIT {
-    private static final EarlierDistribution RELEASE = EarlierDistribution.FULL_0_4;
-    private static final long FAST_MILLIS = 3000;
     private static final long DAEMON_MILLIS = 3650 + 4380;
 
     @TempDir
@@ -43,7 +41,7 @@ class ToleranceUpgradeIT {
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         quorumPeer = CorosyncCluster.buildQuorumPeer(directory);
         Path earlier = directory.resolve("earlier");
-        RELEASE.unpack(earlier);
+        EarlierDistribution.PREVIOUS.unpack(earlier);
         network = new CorosyncCluster(
                 "tol" + ProcessHandle.current().pid(),
                 "--nodes",
@@ -64,20 +62,20 @@ class ToleranceUpgradeIT {
     }
 
     @Test
-    void toleranceBeginsWithTheLastUpgradeAndEndsWithTheFirstRollback() throws Exception {
-        cluster.upgrade(1, RELEASE);
-        Doctor.awaitToleratedPause(cluster.node(1), FAST_MILLIS);
+    void toleranceHoldsThroughAnUpgradeAndARollback() throws Exception {
+        cluster.upgrade(1);
+        Doctor.awaitToleratedPause(cluster.node(1), DAEMON_MILLIS);
         isolate(1);
-        cluster.upgrade(2, RELEASE);
+        cluster.upgrade(2);
         isolate(3);
-        cluster.upgrade(3, RELEASE);
+        cluster.upgrade(3);
         Doctor.awaitToleratedPause(cluster.node(1), DAEMON_MILLIS);
 
-        cluster.rollBack(1, RELEASE);
-        Doctor.awaitToleratedPause(cluster.node(2), FAST_MILLIS);
+        cluster.rollBack(1);
+        Doctor.awaitToleratedPause(cluster.node(2), DAEMON_MILLIS);
         isolate(2);
-        cluster.rollBack(2, RELEASE);
-        cluster.rollBack(3, RELEASE);
+        cluster.rollBack(2);
+        cluster.rollBack(3);
         cluster.stopAll();
     }
 

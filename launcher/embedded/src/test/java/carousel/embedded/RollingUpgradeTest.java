@@ -4,11 +4,10 @@ import static carousel.embedded.LoopbackNodes.await;
 import static carousel.embedded.LoopbackNodes.inBackground;
 import static carousel.embedded.ReleasedJars.CURRENT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.blocks.NotAppliedException;
 import carousel.embedded.UpgradeInstance.Grant;
+import carousel.itest.doubles.PreviousRelease;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -22,10 +21,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Upgrades running nodes from the {@link ReleasedJars} under writes, and rolls one back. */
+/** Upgrades running nodes from the previous release under writes, and rolls one back. */
 @Timeout(300)
 class RollingUpgradeTest {
     private static final long WRITE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -41,7 +39,7 @@ class RollingUpgradeTest {
 
     @Test
     void keepsLocksDataAndAChangedMemberList() throws Exception {
-        try (ReleasedJars release = new ReleasedJars("0.4.0");
+        try (ReleasedJars release = new ReleasedJars(PreviousRelease.VERSION);
                 addresses) {
             try {
                 upgrade(release);
@@ -65,11 +63,9 @@ class RollingUpgradeTest {
         CompletableFuture<Void> writer = inBackground(this::write);
 
         restart(CURRENT, 1, writer);
-        assertRejected(
-                "needs release 0.5.0 on all members, but the nodes [2, 3]",
-                () -> instance(1).putBriefly("a"));
+        assertEntryExpires(1, 2);
         restart(CURRENT, 2, writer);
-        assertRejected("the nodes [3] run an older one", () -> instance(2).putBriefly("a"));
+        assertEntryExpires(3, 1);
         restart(CURRENT, 3, writer);
 
         // Two changes through Raft give the released node a log entry and a file that it must be able to read.
@@ -79,14 +75,14 @@ class RollingUpgradeTest {
         Objects.requireNonNull(instances.remove(4)).close();
         instance(1).removeMember(4);
         restart(release, 1, writer);
-        assertRejected("the nodes [1] run an older one", () -> instance(3).putBriefly("a"));
+        assertEntryExpires(1, 3);
         isFinished = true;
         writer.join();
     }
 
-    private static void assertRejected(String reason, Executable operation) {
-        String refusal = assertThrows(NotAppliedException.class, operation).toString();
-        assertTrue(refusal.contains(reason), refusal);
+    private void assertEntryExpires(int writerId, int readerId) {
+        instance(writerId).putBriefly("brief");
+        await("the entry expires", () -> !instance(readerId).entries().containsKey("brief"));
     }
 
     private UpgradeInstance instance(int id) {

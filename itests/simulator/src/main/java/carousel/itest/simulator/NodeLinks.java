@@ -61,7 +61,7 @@ final class NodeLinks implements KnetListener {
         }
     }
 
-    /** Passes the times to the ring. Daemons and older nodes have no choice. */
+    /** Passes the times to the ring. Daemons have no choice. */
     void configureFailover(TotemSettings settings, boolean isTolerant) {
         if (totem == null || isDaemon()) {
             return;
@@ -73,7 +73,7 @@ final class NodeLinks implements KnetListener {
                         layer.totalVotes());
         long tokenMillis = settings.tokenMillis();
         totem.setFailover(
-                isTolerant && !isOlder()
+                isTolerant
                         ? adaptive.tolerant(settings, tokenMillis / (2 * PONG_COUNT), tokenMillis / PONG_COUNT)
                         : adaptive);
     }

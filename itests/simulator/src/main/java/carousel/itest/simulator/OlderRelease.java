@@ -3,6 +3,7 @@ package carousel.itest.simulator;
 import carousel.api.knet.KnetFactory;
 import carousel.api.totem.TotemFactory;
 import carousel.api.transport.TransportProvider;
+import carousel.itest.doubles.PreviousRelease;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -12,9 +13,9 @@ import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/** Loads the Totem and knet bundles of release 0.4.0 from the simulator's resources. They use this build's API. */
-final class OlderRelease extends ClassLoader {
-    private static final List<String> JARS = List.of("carousel.totem-0.4.0.jar", "carousel.knet-0.4.0.jar");
+/** Loads the previous release's Totem and knet bundles from the simulator's resources. They use this build's API. */
+public final class OlderRelease extends ClassLoader {
+    private static final List<String> BUNDLES = List.of("carousel.totem", "carousel.knet");
     private static final OlderRelease LOADER = new OlderRelease();
 
     /** The files of the jars, by path. */
@@ -22,10 +23,10 @@ final class OlderRelease extends ClassLoader {
 
     private OlderRelease() {
         super(OlderRelease.class.getClassLoader());
-        JARS.forEach(this::read);
+        BUNDLES.forEach(bundle -> read(bundle + "-" + PreviousRelease.VERSION + ".jar"));
     }
 
-    static TotemFactory totem() {
+    public static TotemFactory totem() {
         return (TotemFactory) create("carousel.totem.internal.TotemComponent");
     }
 
@@ -37,7 +38,8 @@ final class OlderRelease extends ClassLoader {
                     .getMethod("bindTransport", TransportProvider.class, Map.class)
                     .invoke(component, transport, Map.of());
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("The knet of release 0.4.0 did not accept the simulated transport", e);
+            throw new IllegalStateException(
+                    "The knet of the previous release did not accept the simulated transport", e);
         }
         return (KnetFactory) component;
     }
@@ -46,7 +48,7 @@ final class OlderRelease extends ClassLoader {
         try {
             return LOADER.loadClass(className).getConstructor().newInstance();
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(className + " of release 0.4.0 cannot be created", e);
+            throw new IllegalStateException(className + " of the previous release cannot be created", e);
         }
     }
 

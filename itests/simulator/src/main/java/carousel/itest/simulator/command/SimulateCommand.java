@@ -53,7 +53,7 @@ import picocli.CommandLine.Spec;
             "  faults mixed                     adds random faults",
             "  links 2                          runs knet below the ring, with that many links",
             "  daemons 1 2                      these nodes behave like Corosync daemons; needs links",
-            "  older 3                          these nodes run release 0.4.0; needs links",
+            "  older 3                          these nodes run the previous release; needs links",
             "  votes 1=3 2=0                    the votes of the nodes that do not have 1; needs links",
             "  probe 2 64                       measures stalls and latency with messages of 64 bytes from node 2",
             "  at 5 crash 3                     runs an action at that second; at 5..8 picks a random time",

@@ -91,7 +91,7 @@ final class ScenarioSettings {
                         silence + get("consensus", 0),
                         totem.tokenMillis() + totem.consensusMillis(),
                         isTolerant,
-                        changesTimes || (isTolerant && !olderNodes.isEmpty())),
+                        changesTimes),
                 get("quarantine_time", DEFAULT_QUARANTINE_MILLIS));
     }
 

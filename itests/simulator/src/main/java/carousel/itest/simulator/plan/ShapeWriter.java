@@ -31,9 +31,6 @@ public final class ShapeWriter {
     /** The lease is safe while each clock is within this many hundredths of a percent of real time. */
     private static final int MAX_DRIFT = 1000;
 
-    /** The same for release 0.4.0. */
-    private static final int MAX_OLDER_DRIFT = 100;
-
     private static final int MAX_VOTES = 3;
 
     private final List<String> lines = new ArrayList<>();
@@ -45,9 +42,6 @@ public final class ShapeWriter {
 
     /** The unit of the lengths of random faults. */
     private long tokenMillis = STANDARD_TOKEN_MILLIS;
-
-    /** Whether a node runs release 0.4.0, whose lease allows for less drift, and for no suspend. */
-    private boolean hasOlderNode;
 
     private ShapeWriter(long seed, int nodeCount, boolean varies) {
         random = new Random(seed * 0x9E3779B97F4A7C15L);
@@ -174,7 +168,6 @@ public final class ShapeWriter {
             lines.add("daemons " + ActionText.names(others.subList(0, daemons)));
         }
         if (daemons < others.size()) {
-            hasOlderNode = true;
             lines.add("older " + ActionText.names(others.subList(daemons, others.size())));
         }
     }
@@ -198,8 +191,7 @@ public final class ShapeWriter {
     }
 
     private void drift(long millis, int node, int hundredthsOfPercent) {
-        int scaled = hasOlderNode ? hundredthsOfPercent * MAX_OLDER_DRIFT / MAX_DRIFT : hundredthsOfPercent;
-        at(millis, new PathActions.Drift(node, scaled / 100.0).toString());
+        at(millis, new PathActions.Drift(node, hundredthsOfPercent / 100.0).toString());
     }
 
     private void cluster(int links, Collection<Integer> daemons, long durationMillis) {
@@ -267,8 +259,8 @@ public final class ShapeWriter {
                 at(soonAfter(from, 0, to), "pause " + paused + " " + millis + " ms");
                 at(soonAfter(from, 0, to), "partition " + victim);
             }
-            case SUSPEND -> stopHosts(hasOlderNode ? "pause" : "suspend", nodes, from, to);
-            case FREEZE -> stopHosts(hasOlderNode ? "pause" : "freeze", nodes, from, to);
+            case SUSPEND -> stopHosts("suspend", nodes, from, to);
+            case FREEZE -> stopHosts("freeze", nodes, from, to);
             case REJECT -> at(from, "reject " + victim + " drop-outgoing");
             case REJECT_IN -> at(from, "reject " + victim);
             case REJECT_LINK -> at(from, "reject " + victim + " link 0" + maybeDropOutgoing());
