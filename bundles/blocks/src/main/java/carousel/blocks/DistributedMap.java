@@ -4,7 +4,6 @@ import static carousel.blocks.internal.objects.ObjectCommands.CONDITIONAL;
 import static carousel.blocks.internal.objects.ObjectCommands.EPHEMERAL;
 
 import carousel.api.CorosyncStatus;
-import carousel.blocks.internal.objects.NewerCommands;
 import carousel.blocks.internal.objects.ObjectCommands;
 import carousel.blocks.internal.objects.SharedState;
 import java.nio.ByteBuffer;
@@ -220,7 +219,6 @@ public final class DistributedMap<V> {
      * and normally up to about 0.2 s late. It needs a majority, and time in which all members are stopped does not count.
      *
      * @throws IllegalArgumentException if the time is not positive
-     * @throws NotAppliedException also while a member of a release before 0.5.0 is in the group
      */
     public Optional<V> put(String key, V value, Duration timeToLive) {
         objects.awaitJoined();
@@ -262,7 +260,6 @@ public final class DistributedMap<V> {
                             encode(value),
                             Limits.checkTimeToLive(timeToLive));
                     precondition.run();
-                    NewerCommands.requireExpirySupport(objects.replica().status(), "A time to live");
                     return command;
                 },
                 previous -> decodePrevious(key, previous));

@@ -56,7 +56,6 @@ public final class GroupRequests implements AutoCloseable {
 
     /**
      * A part of a long response. In contrast to the fragments of one message, parts survive a change of the group.
-     * Release 0.4.0 sends them only for a request with a negative number.
      */
     private static final byte RESPONSE_PART = 3;
 
@@ -149,7 +148,7 @@ public final class GroupRequests implements AutoCloseable {
             return CompletableFuture.failedFuture(Limits.tooManyOperations());
         }
         pending++;
-        long number = --lastNumber;
+        long number = ++lastNumber;
         PendingRequests<GroupMember, byte[]>.Request open = requests.open(number);
         ByteBuffer bytes = ByteBuffer.allocate(1 + Long.BYTES + request.remaining())
                 .put(REQUEST)

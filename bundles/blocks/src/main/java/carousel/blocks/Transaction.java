@@ -1,6 +1,5 @@
 package carousel.blocks;
 
-import carousel.blocks.internal.objects.NewerCommands;
 import carousel.blocks.internal.objects.ObjectCommands;
 import carousel.blocks.internal.objects.TransactionCommand;
 import carousel.blocks.internal.objects.Utf8;
@@ -33,7 +32,6 @@ public final class Transaction {
     private final SharedObjects objects;
     private final TransactionCommand command;
     private long sizeBytes;
-    private boolean hasTimeToLive;
 
     /** The steps that were begun but not added. Without one of them, a write could lose its condition. */
     private int incompleteSteps;
@@ -83,7 +81,6 @@ public final class Transaction {
         check(map, key, encoded);
         sizeBytes = Limits.checkTransaction(sizeBytes + Long.BYTES);
         command.setExpiring(map.table(), key, encoded, timeToLiveMillis);
-        hasTimeToLive = true;
         return added();
     }
 
@@ -133,7 +130,6 @@ public final class Transaction {
      *
      * @return true if the writes were applied, and false if a condition was false
      * @throws LimitExceededException if the writes together would grow the state beyond {@code maxStateBytes}
-     * @throws NotAppliedException also if a write has a time to live while a member of release 0.4.0 is in the group
      */
     public boolean commit() {
         objects.awaitJoined();
@@ -156,9 +152,6 @@ public final class Transaction {
                                 "Adding a step to this transaction has failed, so it is incomplete. Create a new one.");
                     }
                     precondition.run();
-                    if (hasTimeToLive) {
-                        NewerCommands.requireExpirySupport(objects.replica().status(), "A time to live");
-                    }
                     return command.toBuffer();
                 },
                 ObjectCommands::isAccepted);

@@ -37,7 +37,7 @@ final class BackupReader implements Closeable {
      * @param stateBytes the size of the entries, as {@code maxStateBytes} counts it
      * @param checksum covers the whole file
      */
-    record Summary(Backup backup, long stamp, long stateBytes, boolean hasExpiries, long checksum) {}
+    record Summary(Backup backup, long stamp, long stateBytes, long checksum) {}
 
     private final Path file;
     private final InputStream in;
@@ -197,7 +197,7 @@ final class BackupReader implements Closeable {
     /** Describes the file, after {@link #nextBatch} has returned null. */
     Summary summary() {
         Backup backup = new Backup(group, Instant.ofEpochMilli(createdMillis), entries, offset);
-        return new Summary(backup, stamp, stateBytes, hasExpiries, checksum.getValue());
+        return new Summary(backup, stamp, stateBytes, checksum.getValue());
     }
 
     /** Returns the payload of the next record, and sets {@link #recordKind}. */

@@ -6,7 +6,6 @@ import carousel.blocks.NotAppliedException;
 import carousel.blocks.OutcomeUnknownException;
 import carousel.blocks.admin.Administration.Backup;
 import carousel.blocks.internal.admin.BackupReader.Summary;
-import carousel.blocks.internal.objects.NewerCommands;
 import carousel.blocks.internal.objects.ObjectCommands;
 import carousel.blocks.internal.objects.RestoreCommands;
 import carousel.common.log.Futures;
@@ -73,7 +72,7 @@ final class RestoreJob {
                             + member.maxStateBytes()
                             + " (maxStateBytes). Raise the limit and the heap on all members.");
         }
-        // After the barrier, this member knows the releases of the others.
+        // After the barrier, this member knows the stamps that the group has issued.
         after(member.replica().readBarrier(), () -> raiseStamps(summary));
     }
 
@@ -82,13 +81,11 @@ final class RestoreJob {
      * so the stamps rise before the swap grants any lock (Z-15).
      */
     private void raiseStamps(Summary summary) {
-        requireSupport(summary);
         after(member.replica().raiseStamps(summary.stamp()), () -> begin(summary));
     }
 
     private void begin(Summary summary) throws IOException {
         reader = BackupReader.open(file);
-        requireSupport(summary);
         mayHaveStaged = true;
         afterAccepted(member.replica().submit(RestoreCommands.begin(id)), () -> stageNext(summary));
     }
@@ -96,7 +93,6 @@ final class RestoreJob {
     private void stageNext(Summary summary) throws IOException {
         BackupReader source = Objects.requireNonNull(reader);
         byte[] batch = source.nextBatch();
-        requireSupport(summary);
         if (batch != null) {
             afterAccepted(member.replica().submit(RestoreCommands.stage(id, batch)), () -> stageNext(summary));
             return;
@@ -116,12 +112,6 @@ final class RestoreJob {
                     summary.backup().created());
             result.complete(summary.backup());
         });
-    }
-
-    private void requireSupport(Summary summary) {
-        if (summary.hasExpiries()) {
-            NewerCommands.requireExpirySupport(member.replica().status(), "Restoring entries with a time to live");
-        }
     }
 
     private void afterAccepted(CompletableFuture<byte[]> command, Step next) {

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The replicated state of a {@code ClusterLock}. Its encoding and its decisions must stay those of release 0.4.0, whose
- * members share the group during a rolling upgrade.
+ * The replicated state of a {@code ClusterLock}. Its encoding and its decisions must stay those of the previous
+ * release, whose members share the group during a rolling upgrade.
  *
  * <pre>
  * command  u8 kind, i64 ticket number

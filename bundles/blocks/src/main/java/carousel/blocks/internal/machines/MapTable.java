@@ -22,8 +22,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state of a {@code ReplicatedMap}. Its encoding and its decisions must stay those of release 0.4.0,
- * whose members share the group during a rolling upgrade.
+ * The replicated state of a {@code ReplicatedMap}. Its encoding and its decisions must stay those of the previous
+ * release, whose members share the group during a rolling upgrade.
  *
  * <pre>
  * string    i32 length, or -1 for null; then that many bytes of UTF-8

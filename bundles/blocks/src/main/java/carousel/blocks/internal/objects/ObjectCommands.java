@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
  * result of 6 to 11       u8 1 if it took effect, otherwise 0; or no bytes if the state would exceed the limit
  * </pre>
  *
- * <p>The limit of the state's size is part of the command, so that members with different limits still agree. Kinds
- * from 12 on are unknown to release 0.4.0; see {@link NewerCommands}.
+ * <p>The limit of the state's size is part of the command, so that members with different limits still agree.
  */
 public final class ObjectCommands {
     /** The flag of a put that takes effect only if the entry has the expected value, or is absent if that is null. */

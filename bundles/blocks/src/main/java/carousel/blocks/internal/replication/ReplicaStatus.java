@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param leader the node id of the leader, or 0 if there is none
  * @param logBytes the heap that the log occupies
  * @param members the reachable members, including this one and those that do not vote
- * @param nodesBefore05 the nodes with a reachable member of release 0.4.0, which fails at a command that it does not know
  * @param addresses the committed addresses
  * @param stamp the stamp of the last committed entry, which is at least that of the last applied one
  */
@@ -33,7 +32,6 @@ public record ReplicaStatus(
         int pendingCommands,
         long logBytes,
         List<GroupMember> members,
-        List<Integer> nodesBefore05,
         NodeAddresses addresses,
         long stamp) {
     /** Returns this status for a member that has left its group. */
@@ -51,7 +49,6 @@ public record ReplicaStatus(
                 appliedIndex,
                 pendingCommands,
                 logBytes,
-                List.of(),
                 List.of(),
                 addresses,
                 stamp);

@@ -437,7 +437,7 @@ public sealed interface RaftMessage {
         }
     }
 
-    /** Writes a field that has no use, but that release 0.4.0 expects. */
+    /** Writes a field that has no use, but that the previous release expects. */
     private static void writeReserved(Encoder out) {
         LogPosition.NONE.write(out);
     }

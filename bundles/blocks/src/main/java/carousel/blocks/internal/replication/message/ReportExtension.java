@@ -13,7 +13,7 @@ import carousel.common.wire.Encoder;
  * @param leaseMillis the lease that the sender grants as the leader (Z-18)
  * @param checksum the running checksum at the report's commit index, or 0 (Z-20)
  * @param history the terms of the committed entries, and of all entries if the sender leads (Z-20)
- * @param level rises with each release that adds commands. Release 0.4.0 neither sends nor reads it, and has 0
+ * @param level rises with each release that adds commands. Release 0.6.0 rejects a time to live while a member has 0
  */
 public record ReportExtension(
         long sequence,
@@ -23,8 +23,8 @@ public record ReportExtension(
         long checksum,
         TermHistory history,
         int level) {
-    /** The level of release 0.5.0, which adds entries with a time to live. */
-    public static final int LEVEL_0_5 = 1;
+    /** The level of this release. */
+    public static final int LEVEL = 1;
 
     void write(Encoder out) {
         history.write(out.putLong(sequence)
@@ -32,9 +32,7 @@ public record ReportExtension(
                 .putBoolean(hasLeader)
                 .putLong(leaseMillis)
                 .putLong(checksum));
-        if (level > 0) {
-            out.putByte(level);
-        }
+        out.putByte(level);
     }
 
     static ReportExtension read(Decoder in) {
@@ -45,6 +43,6 @@ public record ReportExtension(
                 in.getLong(),
                 in.getLong(),
                 TermHistory.read(in),
-                in.hasRemaining() ? in.getByte() : 0);
+                in.getByte());
     }
 }

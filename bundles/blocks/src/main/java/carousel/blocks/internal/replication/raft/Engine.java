@@ -469,8 +469,8 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
         List<GroupMember> silent = ticksSinceMembershipChange < REPORT_TICKS ? List.of() : consensus.peers.silent();
         return silent.isEmpty()
                 ? null
-                : "The members " + silent + " do not respond and are not served. If they run a release before 0.4.0,"
-                        + " upgrade to 0.4.0 first. Otherwise check whether another application uses the same group name.";
+                : "The members " + silent + " do not respond and are not served. If they run an older release,"
+                        + " upgrade one release at a time. Otherwise check whether another application uses the same group name.";
     }
 
     private void setDiagnosis(ReplicaDiagnosis next, @Nullable String conflict) {

@@ -6,7 +6,6 @@ import carousel.blocks.internal.replication.Voters;
 import carousel.blocks.internal.replication.log.Lineage;
 import carousel.blocks.internal.replication.log.VoterConfiguration;
 import carousel.blocks.internal.replication.message.RaftMessage.Report;
-import carousel.blocks.internal.replication.message.ReportExtension;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -134,15 +133,6 @@ final class RaftPeers {
         return reports.values().stream().allMatch(Peer::hasDatagrams);
     }
 
-    /** Returns the nodes with a member of a release before 0.5.0. */
-    List<Integer> nodesBefore05() {
-        return reports.values().stream()
-                .filter(peer -> peer.report().extension().level() < ReportExtension.LEVEL_0_5)
-                .map(Peer::node)
-                .distinct()
-                .toList();
-    }
-
     /** Returns the members that have reported, including those that are still reading their disks. */
     List<GroupMember> reporting() {
         return List.copyOf(reports.keySet());
@@ -172,7 +162,7 @@ final class RaftPeers {
         return matching(peer -> true);
     }
 
-    /** Returns the members that have sent no report, for example because they run a release before 0.4.0. */
+    /** Returns the members that have sent no report, for example because they run an unsupported release. */
     List<GroupMember> silent() {
         return addresses.stream()
                 .filter(address -> !reports.containsKey(address))

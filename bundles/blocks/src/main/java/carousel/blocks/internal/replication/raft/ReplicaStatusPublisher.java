@@ -32,7 +32,6 @@ final class ReplicaStatusPublisher {
             0,
             0,
             List.of(),
-            List.of(),
             NodeAddresses.NONE,
             0);
     private volatile @Nullable Lineage lineage;
@@ -70,7 +69,6 @@ final class ReplicaStatusPublisher {
                 pendingOperations,
                 logBytes,
                 status.members(),
-                status.nodesBefore05(),
                 status.addresses(),
                 stamp);
     }
@@ -115,7 +113,6 @@ final class ReplicaStatusPublisher {
                 0,
                 0,
                 consensus.peers.reporting(),
-                consensus.peers.nodesBefore05(),
                 consensus.ledger().addresses(),
                 0);
         if (consensus.identity() != 0) {

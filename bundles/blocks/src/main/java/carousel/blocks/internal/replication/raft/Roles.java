@@ -376,7 +376,7 @@ final class Roles {
                         heartbeats.leaseMillis(),
                         consensus.ledger().checksum(),
                         leader != null ? leader.history() : consensus.ledger().history(),
-                        ReportExtension.LEVEL_0_5)));
+                        ReportExtension.LEVEL)));
         // The ring introduces this process to members that do not know it. Datagrams also arrive while the ring stalls.
         consensus.outbox.multicast(report);
         consensus.route.sendExtra(urgentRecipients(), report);

@@ -24,7 +24,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Compares the protocol's encodings with those of release 0.4.0, one value per paragraph. */
+/** Compares the protocol's encodings with those of release 0.6.0, one value per paragraph. */
 class ReleasedBytesTest {
     private static final Lineage LINEAGE = new Lineage(1, 2);
     private static final LogPosition POSITION = new LogPosition(3, 4);
@@ -37,7 +37,7 @@ class ReleasedBytesTest {
             52010000000000000000010000000000000002000000000000001200000000000000010000000000000002000000030000000000
             00000000000001000000000000000200000000000000080000000200000002000000010000000500000001000000050000000000
             000009010000000a0100000000000000030000000000000004000000000000000500010000000000000000000000000000000000
-            0000000000000006000000000000001001000000000000000011000000000000001200000000
+            000000000000000600000000000000100100000000000000001100000000000000120000000001
 
             52010100000000000000010000000000000002000000000000001200000000000000010000000000000002000000000000000300
             0000000000000400000000000000000000000000000000010000000200000000000000050000000000000006
@@ -104,7 +104,7 @@ class ReleasedBytesTest {
                                 true,
                                 false,
                                 6,
-                                new ReportExtension(16, true, false, 17, 18, TermHistory.EMPTY, 0)),
+                                new ReportExtension(16, true, false, 17, 18, TermHistory.EMPTY, ReportExtension.LEVEL)),
                         new RaftMessage.VoteRequest(1, 2, POSITION, true, List.of(5L, 6L)),
                         new RaftMessage.Vote(1, 2, 3),
                         new RaftMessage.Requests(List.of(command)),

@@ -76,7 +76,7 @@ final class ScriptedPeer {
 
     void report() {
         ReportExtension extension = new ReportExtension(
-                ++reportSequence, hasDatagrams, hasLeader, leaseMillis, checksum, history, ReportExtension.LEVEL_0_5);
+                ++reportSequence, hasDatagrams, hasLeader, leaseMillis, checksum, history, ReportExtension.LEVEL);
         send(new Report(
                 process,
                 identity,
