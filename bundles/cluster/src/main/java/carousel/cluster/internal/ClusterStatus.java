@@ -79,12 +79,6 @@ public record ClusterStatus(
                         + "Remove the node and join it again.");
             }
         }
-        if (!replies.revision().witnessIds().isEmpty()) {
-            for (int id : replies.where(reply -> reply.isOk() && !reply.knowsWitnesses())) {
-                messages.add(replies.revision().name(id)
-                        + ": Its release treats a witness as a server. Upgrade it to Carousel 0.5.0 or later.");
-            }
-        }
         messages.addAll(problems);
         return messages;
     }

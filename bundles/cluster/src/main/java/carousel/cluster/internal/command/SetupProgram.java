@@ -332,9 +332,7 @@ public final class SetupProgram {
             ListedNode listed = ListedNode.named(preview.text(), name);
             if (nodeId != 0 && nodeId != listed.id()) {
                 throw new ClusterException(listed.name() + " would have the id " + listed.id() + ", not " + nodeId
-                        + (replaces
-                                ? ", because a replacement keeps the id."
-                                : ". Upgrade the member to 0.6.0 first."));
+                        + (replaces ? ", because a replacement keeps the id." : "."));
             }
             if (isWitness && !listed.isWitness()) {
                 throw new ClusterException(listed.name()

@@ -12,8 +12,8 @@ import java.io.IOException;
  * @param addresses the new node's address on each link, separated by commas
  * @param filesDigest for an adoption, the result of {@link Edits#filesDigest} on the node
  * @param user the user who runs the command, for the history
- * @param isForced whether the command has {@code --force}. Release 0.4.0 neither sends nor reads this
- * @param nodeId the id that a new node requests, or 0 for the next one. Release 0.5.0 neither sends nor reads this
+ * @param isForced whether the command has {@code --force}
+ * @param nodeId the id that a new node requests, or 0 for the next one
  */
 public record AdmissionRequest(
         Kind kind,
@@ -35,7 +35,7 @@ public record AdmissionRequest(
         /** Like {@link #PREVIEW}, for a replacement. */
         PREVIEW_REPLACE,
         REPLACE,
-        /** Like {@link #PREVIEW}, for a witness. Release 0.4.0 knows neither this kind nor the next. */
+        /** Like {@link #PREVIEW}, for a witness. */
         PREVIEW_WITNESS,
         JOIN_WITNESS;
 
@@ -73,6 +73,6 @@ public record AdmissionRequest(
                 in.readUTF(),
                 in.readUTF(),
                 in.readBoolean(),
-                ClusterCodec.hasExtension(in) ? in.readInt() : 0);
+                in.readInt());
     }
 }

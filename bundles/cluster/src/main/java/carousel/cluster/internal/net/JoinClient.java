@@ -72,10 +72,7 @@ public final class JoinClient implements AutoCloseable {
                     TIMEOUT);
         } catch (IOException e) {
             throw new ClusterException("The connection to the member failed: " + TlsConnection.reason(e)
-                    + ". Quorum is not affected. Repeat the command with a new token."
-                    + (kind == AdmissionRequest.Kind.PREVIEW_WITNESS
-                            ? " A witness needs Carousel 0.5.0 on all nodes. If the member runs an older release, upgrade it first."
-                            : ""));
+                    + ". Quorum is not affected. Repeat the command with a new token.");
         }
     }
 

@@ -143,8 +143,7 @@ public final class ChangeParticipant {
         }
         Revision accepted =
                 request.kind() == MemberRequest.Kind.PREPARE ? state.vote().accepted() : null;
-        return new MemberReply(
-                MemberReply.Result.OK, String.join("\n", warnings), progress(state), accepted, findings, true);
+        return new MemberReply(MemberReply.Result.OK, String.join("\n", warnings), progress(state), accepted, findings);
     }
 
     private boolean isLocal(String fingerprint) {

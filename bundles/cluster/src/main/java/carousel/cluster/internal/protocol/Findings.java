@@ -52,7 +52,7 @@ public record Findings(List<ChangeEffect> effects, List<Rejection> rejections, L
                                 ClusterCodec.readText(data), ClusterCodec.readText(data), data.readBoolean())));
     }
 
-    /** Writes the resources. They follow the fields of release 0.5.0, which ignores them. */
+    /** Writes the resources, which have their own place in a reply. */
     void writeResources(DataOutputStream out) throws IOException {
         out.writeShort(resources.size());
         for (Resource resource : resources) {
@@ -61,11 +61,8 @@ public record Findings(List<ChangeEffect> effects, List<Rejection> rejections, L
         }
     }
 
-    /** Returns a copy with the resources of a reply, if it has any. */
+    /** Returns a copy with the resources of a reply. */
     Findings readResources(DataInputStream in) throws IOException {
-        if (!ClusterCodec.hasExtension(in)) {
-            return this;
-        }
         return new Findings(
                 effects,
                 rejections,

@@ -5,6 +5,7 @@ import carousel.cluster.internal.store.ClusterCodec;
 import carousel.cluster.internal.store.Revision;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -12,16 +13,13 @@ import org.jspecify.annotations.Nullable;
  * A member's response to a {@link MemberRequest}.
  *
  * @param text the reason for a failure; otherwise warnings, one per line
- * @param knowsWitnesses whether the receiver runs release 0.5.0 or later, and so rejects the changes of a witness
  */
 public record MemberReply(
         Result result,
         String text,
         Progress progress,
         @Nullable Revision revision,
-        Findings findings,
-        boolean knowsWitnesses)
-        implements ClusterCodec.Writer {
+        Findings findings) implements ClusterCodec.Writer {
     public enum Result {
         OK,
         REJECTED,
@@ -36,7 +34,7 @@ public record MemberReply(
      *
      * @param acceptedBallot 0 unless the receiver holds a proposal that it does not know to be decided
      * @param isActive whether the receiver has installed and reloaded its committed revision
-     * @param settledSequence see {@link ChangeParticipant#settledSequence}; 0 from releases before 0.6.0
+     * @param settledSequence see {@link ChangeParticipant#settledSequence}
      */
     public record Progress(
             long sequence,
@@ -57,7 +55,7 @@ public record MemberReply(
     }
 
     public MemberReply(Result result, String text, Progress progress, @Nullable Revision revision) {
-        this(result, text, progress, revision, Findings.NONE, true);
+        this(result, text, progress, revision, Findings.NONE);
     }
 
     public static MemberReply unreachable(String reason) {
@@ -98,11 +96,9 @@ public record MemberReply(
         ClusterCodec.writeOptional(out, revision);
         findings.write(out);
         Revision.writeOrigin(out, revision);
-        if (knowsWitnesses) {
-            Revision.writeSignature(out, revision);
-            findings.writeResources(out);
-            out.writeLong(progress.settledSequence());
-        }
+        Revision.writeSignature(out, revision);
+        findings.writeResources(out);
+        out.writeLong(progress.settledSequence());
     }
 
     public static MemberReply read(DataInputStream in) throws IOException {
@@ -111,15 +107,15 @@ public record MemberReply(
         Progress progress = new Progress(
                 in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readBoolean());
         Revision revision = ClusterCodec.readOptional(in, Revision::read);
-        if (!ClusterCodec.hasExtension(in)) {
-            throw new IOException("It runs a release before 0.4.0, which must be upgraded to 0.4.0 first.");
+        try {
+            Findings findings = Findings.read(in);
+            revision = Revision.readOrigin(in, revision);
+            revision = Revision.readSignature(in, revision);
+            findings = findings.readResources(in);
+            return new MemberReply(result, text, progress.withSettled(in.readLong()), revision, findings);
+        } catch (EOFException e) {
+            throw new IOException(
+                    "Its response is incomplete, so its release is too old. Upgrade one release at a time.", e);
         }
-        Findings findings = Findings.read(in);
-        revision = Revision.readOrigin(in, revision);
-        boolean knowsWitnesses = ClusterCodec.hasExtension(in);
-        revision = Revision.readSignature(in, revision);
-        findings = findings.readResources(in);
-        progress = progress.withSettled(ClusterCodec.hasExtension(in) ? in.readLong() : 0);
-        return new MemberReply(result, text, progress, revision, findings, knowsWitnesses);
     }
 }

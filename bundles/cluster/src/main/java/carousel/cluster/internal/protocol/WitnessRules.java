@@ -61,16 +61,11 @@ public final class WitnessRules {
                         .isPresent();
     }
 
-    /** Rejects a change that adds a witness unless all servers are known to enforce these rules. */
+    /** Rejects a change that adds a witness unless all servers have responded. */
     static void checkNewWitnesses(MemberReplies status, Revision next) throws ClusterException {
         Revision base = status.revision();
         if (base.witnessIds().containsAll(next.witnessIds())) {
             return;
-        }
-        List<Integer> older = status.where(reply -> reply.isOk() && !reply.knowsWitnesses());
-        if (!older.isEmpty()) {
-            throw new ClusterException("A witness needs Carousel 0.5.0 on all nodes, because older ones would accept"
-                    + " its changes. Upgrade " + base.names(older) + " first. Nothing was changed.");
         }
         List<Integer> absent = new ArrayList<>(next.voterIds());
         absent.removeAll(status.succeeded());

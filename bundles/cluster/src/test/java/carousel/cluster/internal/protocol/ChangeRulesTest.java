@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.cluster.internal.Failures;
 import carousel.cluster.internal.protocol.MemberRequest.Kind;
 import carousel.cluster.internal.store.Bytes;
 import carousel.cluster.internal.store.ClusterException;
@@ -336,15 +335,6 @@ class ChangeRulesTest {
         cluster.node(3).recover();
 
         cluster.node(3).assertHas(next);
-    }
-
-    @Test
-    void witnessIsNotAddedWhileAServerRunsAReleaseThatWouldTrustIt() throws Exception {
-        SimulatedCluster cluster = SimulatedCluster.of(BASE);
-        cluster.node(2).replies = (request, reply) ->
-                new MemberReply(reply.result(), "", reply.progress(), reply.revision(), Findings.NONE, false);
-
-        Failures.expect("Upgrade n2 first", () -> cluster.joinWitness(cluster.node(1), "n4"));
     }
 
     @Test

@@ -80,7 +80,7 @@ class EarlierReleaseTest {
     void rejectsTheResponseOfAnUnsupportedRelease() {
         IOException failure =
                 assertThrows(IOException.class, () -> ClusterCodec.decode(recorded("reply"), MemberReply::read));
-        assertTrue(String.valueOf(failure.getMessage()).contains("release before 0.4.0"), failure::toString);
+        assertTrue(String.valueOf(failure.getMessage()).contains("release is too old"), failure::toString);
     }
 
     @Test
@@ -101,7 +101,7 @@ class EarlierReleaseTest {
                 List.of(new Findings.Rejection("web", "no user", true)),
                 List.of(new Findings.Resource("disk", "It would break.")));
         MemberReply.Progress progress = new MemberReply.Progress(1, 2, 3, 4, 5, true, 6);
-        MemberReply reply = new MemberReply(MemberReply.Result.OK, "", progress, revision, findings, true);
+        MemberReply reply = new MemberReply(MemberReply.Result.OK, "", progress, revision, findings);
         MemberReply read = ClusterCodec.decode(ClusterCodec.encode(reply), MemberReply::read);
         assertEquals(progress, read.progress());
         assertEquals(findings, read.findings());

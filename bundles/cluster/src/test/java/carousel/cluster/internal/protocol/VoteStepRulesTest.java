@@ -180,7 +180,7 @@ class VoteStepRulesTest {
         SimulatedCluster cluster = SimulatedCluster.of(FIVE);
         cluster.node(1).change(setVotes(1, 2));
         cluster.node(5).partition = 1;
-        if (!isReported) { // This is the response of release 0.5.0.
+        if (!isReported) {
             cluster.node(1).replies = (request, reply) -> new MemberReply(
                     reply.result(), reply.text(), reply.progress().withSettled(0), reply.revision());
         }

@@ -6,15 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.cluster.internal.ClusterStatus;
 import carousel.cluster.internal.protocol.MemberRequest.Kind;
 import carousel.cluster.internal.protocol.SimulatedCluster.Machine;
 import carousel.cluster.internal.store.Bytes;
-import carousel.cluster.internal.store.ClusterCodec;
 import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.Revision;
 import carousel.tls.NodeIdentity;
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -51,16 +48,6 @@ class WitnessTest {
 
     private static MemberReply with(MemberReply reply, Revision revision) {
         return new MemberReply(reply.result(), reply.text(), reply.progress(), revision);
-    }
-
-    private static MemberReply ofRelease040(MemberRequest request, MemberReply reply) {
-        return new MemberReply(
-                reply.result(),
-                reply.text(),
-                reply.progress().withSettled(0),
-                reply.revision(),
-                reply.findings(),
-                false);
     }
 
     @Test
@@ -201,22 +188,8 @@ class WitnessTest {
 
     @Test
     void isAddedOnlyIfAllServersEnforceItsRole() throws ClusterException {
-        second.replies = WitnessTest::ofRelease040;
-        assertFails("Upgrade n2 first", () -> cluster.joinWitness(first, "w2"));
         second.isUp = false;
         assertFails("Start or remove n2 first", () -> cluster.joinWitness(first, "w2"));
-    }
-
-    @Test
-    void statusReportsAServerThatWasRolledBackToRelease040() throws ClusterException, IOException {
-        second.replies = WitnessTest::ofRelease040;
-        MemberReplies replies = first.coordinator().recover();
-        assertEquals(
-                List.of("n2: Its release treats a witness as a server. Upgrade it to Carousel 0.5.0 or later."),
-                new ClusterStatus(replies, 1, first.host.ring(), 0, List.of()).messages());
-        for (MemberReply reply : replies.byNode().values()) {
-            assertEquals(reply, ClusterCodec.decode(ClusterCodec.encode(reply), MemberReply::read));
-        }
     }
 
     @Test
