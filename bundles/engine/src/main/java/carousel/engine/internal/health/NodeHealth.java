@@ -17,7 +17,7 @@ import java.util.Map;
  * @param shared the problems of the whole cluster, as this node sees them
  * @param served the virtual addresses that this node can serve
  * @param unserved the virtual addresses that this node should serve but cannot
- * @param digests the {@link SectionDigests} of the node's configuration. Release 0.5.0 sends none
+ * @param digests the {@link SectionDigests} of the node's configuration
  */
 record NodeHealth(
         List<Problem> own,
@@ -83,7 +83,7 @@ record NodeHealth(
                 in.getList(NodeHealth::readProblem),
                 in.getList(Decoder::getString),
                 in.getList(Decoder::getString),
-                in.hasRemaining() ? readDigests(in) : Map.of());
+                readDigests(in));
     }
 
     private static Map<String, String> readDigests(Decoder in) {

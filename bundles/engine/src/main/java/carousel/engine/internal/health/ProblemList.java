@@ -106,7 +106,7 @@ final class ProblemList {
                     "",
                     absent,
                     "The problems of " + describe(absent) + " are not listed.",
-                    "A node reports them if it runs Carousel 0.4.0 or later with the same corosync.conf, and if both"
+                    "A node reports them if it runs Carousel with the same corosync.conf, and if both"
                             + " nodes run the bundle carousel.service.cpg."));
         }
     }

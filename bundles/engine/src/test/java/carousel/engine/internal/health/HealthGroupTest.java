@@ -126,13 +126,8 @@ class HealthGroupTest {
         GroupMember sender = group.sessions(2).get(0).self();
         try (HealthGroup.Query query = asker.ask()) {
             group.settle();
-            // Without its last list, the response is a complete one of release 0.5.0.
-            int earlierLength = response.size()
-                    - new Encoder().putList(List.of(), (item, out) -> {}).size();
             for (int length = 0; length < response.size(); length++) {
-                if (length != earlierLength) {
-                    asker.delivered(sender, ByteBuffer.wrap(response.toArray(), 0, length));
-                }
+                asker.delivered(sender, ByteBuffer.wrap(response.toArray(), 0, length));
             }
             assertEquals(List.of("WARNING no_report"), summary(merge(query)));
             asker.delivered(sender, response.toBuffer());
