@@ -24,13 +24,12 @@ import java.util.TreeSet;
  *            kind 3 (health)   results
  *            kind 4 (steps)    backends (string, i32)
  *            kind 5 (settle)   view i32
- *            kind 6 (candidacy)  see CandidacyFormat; release 0.2.0 ignores it
- *            kind 7 (links)    see CandidacyFormat; releases up to 0.3.0 ignore it
- *            kind 8 (flows)    see FlowReport; releases up to 0.4.0 ignore it
- *            kind 9 (claimed)  name string; releases up to 0.4.0 ignore it
+ *            kind 6 (candidacy)  see CandidacyFormat
+ *            kind 7 (links)    see CandidacyFormat
+ *            kind 8 (flows)    see FlowReport
+ *            kind 9 (claimed)  name string
  *            kind 10 (file)    overlay, current u8, the file's changes of the overlay's base, reread u8
- *            kind 11 (adoption)  view i32, version i64, changes, file (string, string);
- *                              releases up to 0.5.0 ignore both
+ *            kind 11 (adoption)  view i32, version i64, changes, file (string, string)
  *            overlay           version i64, base (string, string), changes as in kind 2
  *            results           dead (string), complete u8
  * </pre>

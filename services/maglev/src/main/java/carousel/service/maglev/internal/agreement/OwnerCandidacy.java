@@ -48,18 +48,14 @@ public record OwnerCandidacy(int view, boolean endsExchange, SortedMap<String, B
     public record Presence(Set<Long> macAddresses, Map<InetAddress, InetAddress> nextHops) {
         public static final Presence NONE = new Presence(Set.of(), Map.of());
 
-        /** No MAC address has this value. Release 0.4.0 ignores it, but would reject a message with a new field. */
-        private static final long NEWER_THAN_040 = 1L << 48;
+        /** No MAC address has this value. Release 0.6.0 postpones some settings while a member does not send it. */
+        private static final long MARK = 1L << 48;
 
-        /** Returns this presence with the mark of the releases after 0.4.0, or without it. */
+        /** Returns this presence with the mark that release 0.6.0 expects, or without it. */
         public Presence withMark(boolean hasMark) {
             Set<Long> macs = new HashSet<>(macAddresses);
-            var unused = hasMark ? macs.add(NEWER_THAN_040) : macs.remove(NEWER_THAN_040);
+            var unused = hasMark ? macs.add(MARK) : macs.remove(MARK);
             return new Presence(Set.copyOf(macs), nextHops);
-        }
-
-        public boolean isNewerThan040() {
-            return macAddresses.contains(NEWER_THAN_040);
         }
     }
 }

@@ -18,7 +18,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -28,7 +27,6 @@ public final class FloatingKeys {
     private static final int MAX_WEIGHT = 253;
     private static final int MAX_REPEAT = 100;
     private static final Pattern WEIGHT = Pattern.compile("[+-]?[0-9]{1,3}");
-    private static final Pattern NEWER_THAN_040 = Pattern.compile("floating\\.[^.]+\\.(quorum|whole)");
     private static final Pattern PREFIX_LENGTH = Pattern.compile("[1-9][0-9]{0,2}");
     private static final Pattern APPLICATION = Pattern.compile("[!-~]{0,255}");
 
@@ -109,17 +107,6 @@ public final class FloatingKeys {
         this.keys = keys;
         this.checks = checks;
         this.virtualAddresses = virtualAddresses;
-    }
-
-    /** Describes a setting that a balancer of release 0.4.0 rejects. {@code sections} is the result of the keys. */
-    public static Optional<String> newerThan040(Set<String> keys, List<FloatingSettings> sections) {
-        return keys.stream()
-                .filter(key -> NEWER_THAN_040.matcher(key).matches())
-                .findFirst()
-                .or(() -> sections.stream()
-                        .filter(floating -> floating.addresses().isEmpty())
-                        .map(floating -> "floating." + floating.name() + " without an address")
-                        .findFirst());
     }
 
     List<FloatingSettings> parse() throws InvalidConfigurationException {

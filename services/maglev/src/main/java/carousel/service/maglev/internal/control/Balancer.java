@@ -29,7 +29,6 @@ import carousel.service.maglev.internal.agreement.SlowStart;
 import carousel.service.maglev.internal.agreement.SlowStartTimers;
 import carousel.service.maglev.internal.agreement.StateAgreement;
 import carousel.service.maglev.internal.config.ConfigurationParser;
-import carousel.service.maglev.internal.config.FloatingKeys;
 import carousel.service.maglev.internal.config.InvalidConfigurationException;
 import carousel.service.maglev.internal.config.MaglevSettings;
 import carousel.service.maglev.internal.config.MaglevSettings.PoolSettings;
@@ -311,24 +310,13 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
                 return;
             }
         }
-        MaglevSettings wanted;
         try {
-            wanted = ConfigurationParser.parse(desired);
+            var unused = ConfigurationParser.parse(desired);
         } catch (InvalidConfigurationException e) {
             reportProblem(e.reason());
             return;
         }
-        Optional<String> newerThan040 = elector.hasRelease040()
-                        && FloatingKeys.newerThan040(
-                                        agreed.keys().keySet(),
-                                        current.configuration().floating())
-                                .isEmpty()
-                ? FloatingKeys.newerThan040(desired.keySet(), wanted.floating())
-                : Optional.empty();
-        if (newerThan040.isPresent()) {
-            reportProblem("A balancer runs release 0.4.0, which would reject " + MapKeys.PREFIX + newerThan040.get()
-                    + ". The change will be applied when all balancers are upgraded.");
-        } else if (isQuorate.getAsBoolean()) {
+        if (isQuorate.getAsBoolean()) {
             current.propose(changes);
             problem = "";
             return;

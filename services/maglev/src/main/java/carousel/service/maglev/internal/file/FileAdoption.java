@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * Use only on the event loop.
  *
  * <p>The proposal is an ordinary change, so the balancers agree on the keys even if their copies of the {@link Overlay}
- * differ. A balancer of release 0.5.0 sends no report, and therefore postpones the proposal.
+ * differ.
  */
 public final class FileAdoption {
     private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -231,16 +231,16 @@ public final class FileAdoption {
         if (!pending.isEmpty()) {
             boolean isRunTimeChange =
                     haveAllTheSameFile() && withoutHashKey(file).equals(overlay.base()) && !haveAllReread();
-            problems.add(new Problem(
-                    Problem.Severity.WARNING,
-                    "file_not_in_effect",
-                    "maglev",
-                    "The load balancer does not run the values that corosync.conf gives to " + names(pending.keySet())
-                            + ".",
-                    isRunTimeChange
-                            ? "They were changed at run time. Write the change into the file, or reload to discard it."
-                            : "The file takes effect when all balancers have read the same valid section, run Carousel"
-                                    + " 0.6.0 or later, and have quorum."));
+            problems.add(
+                    new Problem(
+                            Problem.Severity.WARNING,
+                            "file_not_in_effect",
+                            "maglev",
+                            "The load balancer does not run the values that corosync.conf gives to "
+                                    + names(pending.keySet()) + ".",
+                            isRunTimeChange
+                                    ? "They were changed at run time. Write the change into the file, or reload to discard it."
+                                    : "The file takes effect when all balancers have read the same valid section and have quorum."));
         }
         List<String> added = overlay.changes().keySet().stream()
                 .filter(key -> !Overlay.isBackendSetting(key) && !file.containsKey(key) && !pending.containsKey(key))

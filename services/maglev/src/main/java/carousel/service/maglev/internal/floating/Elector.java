@@ -139,11 +139,6 @@ public final class Elector {
         }
     }
 
-    /** Returns whether a member runs release 0.4.0. That is known only while floating addresses are configured. */
-    public boolean hasRelease040() {
-        return reachability.hasRelease040();
-    }
-
     public void delivered(GroupMember sender, ElectionMessage message) {
         if (message instanceof OwnerCandidacy candidacy) {
             apply(sender, candidacy);

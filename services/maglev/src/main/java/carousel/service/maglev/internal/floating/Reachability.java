@@ -65,12 +65,6 @@ final class Reachability {
         }
     }
 
-    /** Returns whether a member runs release 0.4.0. */
-    boolean hasRelease040() {
-        return candidacies.values().stream()
-                .anyMatch(candidacy -> !candidacy.presence().isNewerThan040());
-    }
-
     /** Compares this node's report with the others. */
     void update(List<FloatingSettings> settings, LinkReport own, long nowNanos) {
         Map<InetAddress, Long> since = new HashMap<>();

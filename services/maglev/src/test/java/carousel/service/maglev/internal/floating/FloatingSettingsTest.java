@@ -5,11 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.service.maglev.internal.config.FloatingKeys;
 import carousel.service.maglev.internal.config.FloatingSettings;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -61,9 +58,6 @@ class FloatingSettingsTest {
         assertFalse(other.needsQuorum());
         assertTrue(other.isWhole());
         assertEquals(List.of(), other.addresses());
-        assertEquals(Optional.empty(), FloatingKeys.newerThan040(Set.of("floating.a.addr"), List.of(plain)));
-        assertEquals(Optional.of("floating.a.whole"), FloatingKeys.newerThan040(Set.of("floating.a.whole"), List.of()));
-        assertEquals(Optional.of("floating.a without an address"), FloatingKeys.newerThan040(Set.of(), List.of(other)));
     }
 
     @ParameterizedTest

@@ -1,7 +1,6 @@
 package carousel.service.maglev.internal.floating;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.itest.doubles.Seeds;
@@ -126,12 +125,9 @@ class OwnerElectionTest {
     }
 
     @Test
-    void recognisesRelease040() {
+    void sendsTheMarkThatRelease060Expects() {
         TestElectors network = three(2, floating("a", Map.of(), NO_PREEMPTION));
-        assertFalse(network.node(1).elector.hasRelease040());
-        network.start(4).isRelease040 = true;
-        network.settle();
-        assertTrue(network.node(1).elector.hasRelease040());
+        assertTrue(network.node(1).sentMacAddresses.contains(1L << 48));
     }
 
     @Test

@@ -50,7 +50,7 @@ final class TestElectors {
         boolean isQuorate;
         LinkReport links = LinkReport.NONE;
 
-        boolean isRelease040;
+        Set<Long> sentMacAddresses = Set.of();
 
         Node(int id) {
             this.id = id;
@@ -61,14 +61,10 @@ final class TestElectors {
 
         void send(ElectionMessage message) {
             sentCount++;
-            ElectionMessage sent = isRelease040 && message instanceof OwnerCandidacy own
-                    ? new OwnerCandidacy(
-                            own.view(),
-                            own.endsExchange(),
-                            own.bids(),
-                            own.presence().withMark(false))
-                    : message;
-            var unused = session.multicast(BalancerMessages.encode(sent));
+            if (message instanceof OwnerCandidacy own) {
+                sentMacAddresses = own.presence().macAddresses();
+            }
+            var unused = session.multicast(BalancerMessages.encode(message));
         }
 
         @Override
