@@ -8,7 +8,7 @@ import java.util.Locale;
  * @param ownerNodeId the node that has the instance, or 0 if no reachable node does
  * @param fencingToken the token of that instance, or 0. Each instance has a higher token than all before it
  * @param waitReason a sentence that explains why there is no owner; empty if there is one
- * @param phase the state of the instance. An owner of release 0.4.0 or older reports none, and counts as running
+ * @param phase the state of the instance
  */
 public record SingletonStatus(int ownerNodeId, long fencingToken, String waitReason, Phase phase) {
     /** Creates the status of a singleton that is running if it has an owner, and down otherwise. */

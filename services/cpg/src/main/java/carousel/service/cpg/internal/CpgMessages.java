@@ -320,7 +320,7 @@ final class CpgMessages {
         return (downList.getInt(downList.position() + DOWNLIST_FLAGS) & RESERVES_PROCESS_IDS) != 0;
     }
 
-    /** Returns false for a daemon, and true for release 0.5.0, which does not declare it. */
+    /** Returns false for a daemon, and for a node that declares that it has no such state. */
     static boolean mayHaveSupervisorState(ByteBuffer downList) {
         return reservesProcessIds(downList)
                 && (downList.getInt(downList.position() + DOWNLIST_FLAGS) & NO_SUPERVISOR_STATE) == 0;

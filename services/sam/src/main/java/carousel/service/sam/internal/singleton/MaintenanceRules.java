@@ -9,9 +9,7 @@ import carousel.service.sam.internal.singleton.MaintenanceModes.Kind;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Mode;
 import carousel.service.sam.internal.singleton.PlacementReport.Entry;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 
 /** Translates a maintenance request into a change of one mode, and rejects a request that cannot have its effect. */
 final class MaintenanceRules {
@@ -77,14 +75,7 @@ final class MaintenanceRules {
         if (view.modes().isStandby(localId)) {
             return "This node is in standby. Run \"carousel cluster unstandby\" first.";
         }
-        Set<Integer> old = new TreeSet<>(view.reports().keySet());
-        old.removeIf(
-                nodeId -> Objects.requireNonNull(view.reports().get(nodeId)).progress() != null);
-        return old.isEmpty()
-                ? ""
-                : "These nodes run an older release, which lets no node start it: "
-                        + view.settings().names().list(old) + ". Upgrade them, or run \"carousel cluster unfreeze "
-                        + name + "\".";
+        return "";
     }
 
     private static boolean runsOn(PlacementView view, String name, int nodeId) {

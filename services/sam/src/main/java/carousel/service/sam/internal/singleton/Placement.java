@@ -572,7 +572,7 @@ final class Placement {
 
     private Entry entry(String name, Slot slot) {
         if (isAbandoned(name)) {
-            // This keeps a node that does not reserve the disks, such as one of release 0.5.0, from starting.
+            // This keeps a node that does not reserve the disks from starting.
             return new Entry(Availability.UNCOORDINATED, 0, false, slot.newestToken, false, slot.crashLoopToken);
         }
         // An unfit node withdraws instead of ranking lower, because all releases must rank the candidates alike.

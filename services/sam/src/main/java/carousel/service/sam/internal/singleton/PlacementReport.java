@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The only message of the placement: the whole state of one node. Each report replaces the sender's previous one.
@@ -20,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param entries the sender's applications, by name
  * @param acknowledged the pending claims that the sender has seen
  * @param maintenance the sender's maintenance modes
- * @param progress the details of the sender's applications, by name; null in a report of release 0.4.0
- * @param resources what the sender's singletons occupy, by name; empty in a report of release 0.4.0
+ * @param progress the details of the sender's applications, by name
+ * @param resources what the sender's singletons occupy, by name
  */
 record PlacementReport(
         long highestToken,
@@ -29,19 +28,9 @@ record PlacementReport(
         Map<String, Entry> entries,
         Set<Claim> acknowledged,
         Modes maintenance,
-        @Nullable Map<String, Progress> progress,
+        Map<String, Progress> progress,
         Map<String, Resources> resources) {
     private static final int VERSION = 1;
-
-    /** Creates a report of release 0.4.0. */
-    PlacementReport(
-            long highestToken,
-            boolean isLeaving,
-            Map<String, Entry> entries,
-            Set<Claim> acknowledged,
-            Modes maintenance) {
-        this(highestToken, isLeaving, entries, acknowledged, maintenance, null, Map.of());
-    }
 
     /**
      * The sender's copy of the maintenance modes.
@@ -49,7 +38,7 @@ record PlacementReport(
      * @param isStored whether this copy is on the sender's disk
      * @param isCurrent whether it contains all completed changes (see {@link MaintenanceReplica})
      * @param isDelaying whether the sender acknowledges no claim, because its takeover delay is running
-     * @param ringSequence the ring in which the sender made the report; 0 in a report of release 0.5.0
+     * @param ringSequence the ring in which the sender made the report
      * @param overridden the singletons that an administrator has allowed to start without a current copy
      */
     record Modes(
@@ -58,21 +47,7 @@ record PlacementReport(
             boolean isCurrent,
             boolean isDelaying,
             long ringSequence,
-            Set<String> overridden) {
-        /** Creates the part of a report of release 0.5.0. */
-        Modes(MaintenanceModes modes, boolean isStored, boolean isCurrent, boolean isDelaying) {
-            this(modes, isStored, isCurrent, isDelaying, 0, Set.of());
-        }
-
-        private Modes withExtension(Decoder in) {
-            long sequence = in.getLong();
-            Set<String> names = new HashSet<>();
-            for (int left = in.getUnsignedShort(); left > 0; left--) {
-                names.add(in.getUtf());
-            }
-            return new Modes(modes, isStored, isCurrent, isDelaying, sequence, names);
-        }
-    }
+            Set<String> overridden) {}
 
     /**
      * One application on one node. Each token is 0 if there is none.
@@ -128,15 +103,13 @@ record PlacementReport(
         out.putBoolean(maintenance.isStored())
                 .putBoolean(maintenance.isCurrent())
                 .putBoolean(maintenance.isDelaying());
-        if (progress != null) {
-            out.putShort(progress.size());
-            progress.forEach((name, each) -> each.write(out.putUtf(name)));
-            Resources.write(resources, out);
-            out.putLong(maintenance.ringSequence())
-                    .putShort(maintenance.overridden().size());
-            maintenance.overridden().forEach(out::putUtf);
-            Resources.writeFencing(resources, out);
-        }
+        out.putShort(progress.size());
+        progress.forEach((name, each) -> each.write(out.putUtf(name)));
+        Resources.write(resources, out);
+        out.putLong(maintenance.ringSequence())
+                .putShort(maintenance.overridden().size());
+        maintenance.overridden().forEach(out::putUtf);
+        Resources.writeFencing(resources, out);
         return out.toBuffer();
     }
 
@@ -145,7 +118,7 @@ record PlacementReport(
         try {
             return read(new Decoder(message));
         } catch (BufferUnderflowException | IllegalArgumentException e) {
-            throw new IOException("it is truncated, contains invalid text, or is from a release before 0.4.0", e);
+            throw new IOException("it is truncated, contains invalid text, or is from an unsupported release", e);
         }
     }
 
@@ -172,17 +145,23 @@ record PlacementReport(
         for (int left = in.getUnsignedShort(); left > 0; left--) {
             acknowledged.add(new Claim(in.getInt(), token(in, highestToken)));
         }
-        Modes maintenance =
-                new Modes(MaintenanceModes.read(in, highestToken), in.getBoolean(), in.getBoolean(), in.getBoolean());
-        Map<String, Progress> progress = in.hasRemaining() ? readProgress(in) : null;
-        Map<String, Resources> resources = in.hasRemaining() ? Resources.read(in) : new HashMap<>();
-        if (in.hasRemaining()) {
-            maintenance = maintenance.withExtension(in);
-        }
-        if (in.hasRemaining()) {
-            Resources.readFencing(resources, in);
-        }
+        MaintenanceModes modes = MaintenanceModes.read(in, highestToken);
+        boolean isStored = in.getBoolean();
+        boolean isCurrent = in.getBoolean();
+        boolean isDelaying = in.getBoolean();
+        Map<String, Progress> progress = readProgress(in);
+        Map<String, Resources> resources = Resources.read(in);
+        Modes maintenance = new Modes(modes, isStored, isCurrent, isDelaying, in.getLong(), readNames(in));
+        Resources.readFencing(resources, in);
         return new PlacementReport(highestToken, isLeaving, entries, acknowledged, maintenance, progress, resources);
+    }
+
+    private static Set<String> readNames(Decoder in) {
+        Set<String> names = new HashSet<>();
+        for (int left = in.getUnsignedShort(); left > 0; left--) {
+            names.add(in.getUtf());
+        }
+        return names;
     }
 
     private static Map<String, Progress> readProgress(Decoder in) {

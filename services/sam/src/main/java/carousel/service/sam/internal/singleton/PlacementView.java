@@ -41,11 +41,10 @@ record PlacementView(
         return entries;
     }
 
-    /** Returns what a node has reported about an application. Release 0.4.0 reports no progress. */
+    /** Returns what a node has reported about an application. */
     Progress progress(String name, int nodeId) {
         PlacementReport report = reports.get(nodeId);
-        Map<String, Progress> reported = report == null ? null : report.progress();
-        return reported == null ? Progress.NONE : reported.getOrDefault(name, Progress.NONE);
+        return report == null ? Progress.NONE : report.progress().getOrDefault(name, Progress.NONE);
     }
 
     /** Returns whether a node takes the disks of a singleton from a former owner before it starts an instance. */
@@ -59,10 +58,9 @@ record PlacementView(
         return report != null && report.fencing(name) == Resources.Fencing.ABANDONED;
     }
 
-    /** Returns the phase of a node's instance. That of an older release counts as running, as it does there. */
+    /** Returns the phase of a node's instance. */
     Phase phase(String name, int ownerId) {
-        Phase reported = progress(name, ownerId).phase();
-        return reported == Phase.DOWN ? Phase.RUNNING : reported;
+        return progress(name, ownerId).phase();
     }
 
     /** Returns whether the modes allow a node's claim. A frozen singleton starts only at an administrator's request. */
@@ -102,8 +100,7 @@ record PlacementView(
     Map<Integer, PlacementReport.Modes> modesOfThisRing() {
         Map<Integer, PlacementReport.Modes> reported = new TreeMap<>();
         reports.forEach((nodeId, report) -> {
-            long sequence = report.maintenance().ringSequence();
-            if (sequence == 0 || sequence == quorum.ring().sequence()) {
+            if (report.maintenance().ringSequence() == quorum.ring().sequence()) {
                 reported.put(nodeId, report.maintenance());
             }
         });

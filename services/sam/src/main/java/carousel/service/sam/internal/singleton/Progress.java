@@ -14,8 +14,7 @@ import java.util.stream.Stream;
  * @param restartMillis how long a stop and a start may take together, according to the node's settings
  * @param lastFailure why the application last failed or cannot run on the node; empty if there is no such reason
  * @param blocker a sentence about a fault that keeps the instance from ending; empty if there is none
- * @param pending a sentence about what the node lacks for the service, such as its address; empty if it lacks nothing.
- *     An idle node of release 0.5.0 never has one
+ * @param pending a sentence about what the node lacks for the service, such as its address; empty if it lacks nothing
  * @param isStartRequested whether an administrator has asked the node to start the singleton while it is frozen
  */
 public record Progress(

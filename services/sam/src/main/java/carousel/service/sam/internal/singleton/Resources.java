@@ -39,7 +39,7 @@ public record Resources(List<String> units, long resetMillis, Fencing fencing) {
         return new Resources(units, resetMillis, next);
     }
 
-    /** Writes the field that release 0.5.0 lacks. */
+    /** Writes the field {@code fencing}, which has its own place in a report. */
     @SuppressWarnings("EnumOrdinal")
     static void writeFencing(Map<String, Resources> all, Encoder out) {
         out.putShort(all.size());

@@ -296,34 +296,16 @@ class MaintenanceTest {
     }
 
     @Test
-    void ownerOfRelease040CountsAsRunningAndPreventsAFrozenStart() {
-        request(1, Action.FREEZE, 0);
-        cluster.node(3).freeze();
-        Placement placement = cluster.node(1).placement();
-        PlacementReport own = Objects.requireNonNull(placement.view().reports().get(1));
-        placement.delivered(3, new PlacementReport(own.highestToken(), false, Map.of(), Set.of(), own.maintenance()));
-        assertTrue(placement
-                .status()
-                .reasonNotToStartFrozen("web")
-                .contains("older release, which lets no node start it: n3"));
-        Placement other = cluster.node(2).placement();
-        other.delivered(1, new PlacementReport(own.highestToken(), false, own.entries(), Set.of(), own.maintenance()));
-        assertEquals(Phase.RUNNING, web(other.status().all()).phase());
-    }
-
-    @Test
-    void appendsTheProgressToTheReportOfRelease040() throws IOException {
-        PlacementReport old = report(MaintenanceModes.NONE);
+    void reportCarriesTheProgressAndTheResources() throws IOException {
         Progress progress = new Progress(Phase.STOPPING, 7, "x\n".repeat(50_000), "busy", "address", true);
         PlacementReport report = new PlacementReport(
                 9,
                 false,
                 Map.of(),
                 Set.of(),
-                old.maintenance(),
+                report(MaintenanceModes.NONE).maintenance(),
                 Map.of("web", progress),
                 Map.of("web", new Resources(List.of("a.mount"), 6000, Resources.Fencing.ABANDONED)));
-        assertEquals(old.encode(), report.encode().limit(old.encode().limit()));
         assertEquals(report, PlacementReport.decode(report.encode()));
     }
 
@@ -376,17 +358,15 @@ class MaintenanceTest {
     }
 
     @Test
-    void appendsTheRingAndTheOverridesToTheReportOfRelease050() throws IOException {
+    void reportCarriesTheRingAndTheOverrides() throws IOException {
         var modes = new PlacementReport.Modes(MaintenanceModes.NONE, true, false, true, 8, Set.of("web"));
         PlacementReport report = new PlacementReport(9, false, Map.of(), Set.of(), modes, Map.of(), Map.of());
-        ByteBuffer released =
-                ByteBuffer.wrap(HexFormat.of().parseHex("01000000000000000900000000000000" + "01000100000000"));
+        ByteBuffer released = ByteBuffer.wrap(HexFormat.of()
+                .parseHex(
+                        "01000000000000000900000000000000" + "01000100000000" + "0000000000000008000100037765620000"));
 
-        assertEquals(report, PlacementReport.decode(report.encode()));
-        assertEquals(released, report.encode().limit(released.limit()));
-        assertEquals(
-                report(MaintenanceModes.NONE).maintenance(),
-                PlacementReport.decode(released).maintenance());
+        assertEquals(released, report.encode());
+        assertEquals(report, PlacementReport.decode(released));
     }
 
     @Test
@@ -482,8 +462,15 @@ class MaintenanceTest {
         Entry claiming = new Entry(Availability.READY, token, false, 0, false, 0);
         cluster.node(3).freeze();
         Placement placement = cluster.node(1).placement();
-        PlacementReport.Modes outdated = new PlacementReport.Modes(MaintenanceModes.NONE, true, true, false);
-        placement.delivered(3, new PlacementReport(token, false, Map.of("web", claiming), Set.of(), outdated));
+        PlacementReport.Modes outdated = new PlacementReport.Modes(
+                MaintenanceModes.NONE,
+                true,
+                true,
+                false,
+                placement.view().quorum().ring().sequence(),
+                Set.of());
+        placement.delivered(
+                3, new PlacementReport(token, false, Map.of("web", claiming), Set.of(), outdated, Map.of(), Map.of()));
         cluster.advance(500);
         PlacementReport own = Objects.requireNonNull(placement.view().reports().get(1));
         assertEquals(token, own.highestToken());
@@ -541,7 +528,14 @@ class MaintenanceTest {
     }
 
     private static PlacementReport report(MaintenanceModes modes) {
-        return new PlacementReport(9, false, Map.of(), Set.of(), new PlacementReport.Modes(modes, true, false, true));
+        return new PlacementReport(
+                9,
+                false,
+                Map.of(),
+                Set.of(),
+                new PlacementReport.Modes(modes, true, false, true, 8, Set.of()),
+                Map.of(),
+                Map.of());
     }
 
     @Test

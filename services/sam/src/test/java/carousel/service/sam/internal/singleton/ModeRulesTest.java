@@ -49,7 +49,7 @@ class ModeRulesTest {
 
     private void report(int nodeId, long ringSequence, boolean isCurrent, String... overridden) {
         Modes modes = new Modes(MaintenanceModes.NONE, true, isCurrent, false, ringSequence, Set.of(overridden));
-        reports.put(nodeId, new PlacementReport(0, false, Map.of(), Set.of(), modes));
+        reports.put(nodeId, new PlacementReport(0, false, Map.of(), Set.of(), modes, Map.of(), Map.of()));
     }
 
     private boolean mayStart(Integer... statelessIds) {

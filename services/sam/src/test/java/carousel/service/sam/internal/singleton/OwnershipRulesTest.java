@@ -126,7 +126,7 @@ class OwnershipRulesTest implements Placement.Actions {
                 .mapToLong(each -> Math.max(each.claimToken(), each.newestToken()))
                 .max()
                 .orElse(0);
-        Modes modes = new Modes(peerModes, true, true, false);
+        Modes modes = new Modes(peerModes, true, true, false, quorum.ring().sequence(), Set.of());
         placement.delivered(
                 node, new PlacementReport(highest, isLeaving, entries, acknowledged, modes, Map.of(), peerResources));
         settle();
@@ -497,7 +497,7 @@ class OwnershipRulesTest implements Placement.Actions {
     }
 
     @Test
-    void abandonedInstanceStillBlocksTheNodesOfOlderReleases() {
+    void abandonedInstanceStillBlocksNodesThatDoNotReserve() {
         startInstance();
         setOwnFencing(Resources.Fencing.ABANDONED);
 

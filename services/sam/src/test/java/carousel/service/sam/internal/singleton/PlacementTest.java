@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the placement in a {@link SimulatedCluster}. {@code ./carousel explore singletons} runs more random histories. */
 class PlacementTest {
     private static final PlacementReport.Modes NO_MODES =
-            new PlacementReport.Modes(MaintenanceModes.NONE, true, true, false);
+            new PlacementReport.Modes(MaintenanceModes.NONE, true, true, false, 4, Set.of());
     private static final LocalState READY = new LocalState(Availability.READY, false);
     private static final LocalState CRASH_LOOP = new LocalState(Availability.READY, true);
 
@@ -409,7 +409,10 @@ class PlacementTest {
         start(3);
         cluster.node(1)
                 .placement()
-                .delivered(2, new PlacementReport(FencingTokens.MAX_TOKEN, false, Map.of(), Set.of(), NO_MODES));
+                .delivered(
+                        2,
+                        new PlacementReport(
+                                FencingTokens.MAX_TOKEN, false, Map.of(), Set.of(), NO_MODES, Map.of(), Map.of()));
         exit(1, READY);
         assertOwners();
         assertTrue(waitReason(1).startsWith("The fencing tokens have reached their limit"), waitReason(1));
@@ -567,7 +570,10 @@ class PlacementTest {
         PlacementReport.Entry entry = new PlacementReport.Entry(Availability.BUSY, newer, true, newer, true, 0);
         cluster.node(1)
                 .placement()
-                .delivered(2, new PlacementReport(newer, false, Map.of("web", entry), Set.of(), NO_MODES));
+                .delivered(
+                        2,
+                        new PlacementReport(
+                                newer, false, Map.of("web", entry), Set.of(), NO_MODES, Map.of(), Map.of()));
         cluster.advance(0);
         assertOwners();
     }
@@ -586,17 +592,19 @@ class PlacementTest {
     }
 
     @Test
-    void keepsTheReportFormatOfRelease040() throws IOException {
+    void keepsTheReportFormatOfRelease060() throws IOException {
         ByteBuffer released = ByteBuffer.wrap(HexFormat.of()
                 .parseHex("010000000000000009010001000477c3a9620004425553590000000000000008"
                         + "0100000000000000070000000000000000060001ffffffff0000000000000005"
-                        + "0000010100"));
+                        + "000001010000000000000000000000000400000000"));
         PlacementReport report = new PlacementReport(
                 9,
                 true,
                 Map.of("wéb", new PlacementReport.Entry(Availability.BUSY, 8, true, 7, false, 6)),
                 Set.of(new PlacementReport.Claim(-1, 5)),
-                NO_MODES);
+                NO_MODES,
+                Map.of(),
+                Map.of());
         assertEquals(report, PlacementReport.decode(released));
         assertEquals(released, report.encode());
     }
@@ -608,7 +616,9 @@ class PlacementTest {
                 true,
                 Map.of("web", new PlacementReport.Entry(Availability.BUSY, 8, true, 7, false, 6)),
                 Set.of(new PlacementReport.Claim(-1, 5)),
-                NO_MODES);
+                NO_MODES,
+                Map.of(),
+                Map.of());
         assertEquals(report, PlacementReport.decode(report.encode()));
         for (int length = 0; length < report.encode().limit(); length++) {
             ByteBuffer truncated = report.encode().limit(length);
