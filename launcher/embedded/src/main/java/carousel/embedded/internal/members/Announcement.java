@@ -15,7 +15,7 @@ import java.util.Set;
 /**
  * What a node tells other nodes about itself through {@link ListExchange}.
  *
- * @param id the sender's node id, or 0 if it runs a release before 0.5.0, which sends only the list
+ * @param id the sender's node id
  * @param name the sender's first address
  * @param listOrigin the origin of the lineage that has decided the list, or 0 if that is unknown. A node without state
  *     passes on the lists of others
@@ -57,14 +57,6 @@ record Announcement(
         boolean isMutual() {
             return isVerified && knowsThisNode;
         }
-    }
-
-    static Announcement ofOlderRelease(MemberList list) {
-        return new Announcement(0, "", list, 0, List.of(), List.of(), Lineage.NONE, Set.of(), "");
-    }
-
-    boolean isOfOlderRelease() {
-        return id == 0;
     }
 
     boolean has(Flag flag) {

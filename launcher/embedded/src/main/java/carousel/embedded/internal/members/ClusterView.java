@@ -197,9 +197,7 @@ public final class ClusterView {
             contacts.remove(theirs.name());
             return;
         }
-        if (!theirs.isOfOlderRelease()) {
-            contacts.put(theirs.name(), new Heard(contact, clockMillis.getAsLong()));
-        }
+        contacts.put(theirs.name(), new Heard(contact, clockMillis.getAsLong()));
         if (hasState()) {
             learnWithState(theirs);
         } else if ((hasStoredList && !settings.hasKey()) || isDoubtful(contact)) {
@@ -211,7 +209,7 @@ public final class ClusterView {
 
     /** The pods of another namespace can have the same names. Their list would spread among pods without state. */
     private boolean isDoubtful(Contact contact) {
-        return scaling != null && !contact.isMutual() && !contact.theirs().isOfOlderRelease();
+        return scaling != null && !contact.isMutual();
     }
 
     private void learnWithState(Announcement theirs) {

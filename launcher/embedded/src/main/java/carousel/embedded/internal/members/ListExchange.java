@@ -7,7 +7,6 @@ import carousel.api.os.JvmResolver;
 import carousel.api.process.ThreadPools;
 import carousel.embedded.internal.LibraryLog;
 import carousel.embedded.internal.members.Announcement.Contact;
-import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -37,8 +36,7 @@ import org.slf4j.Logger;
  * Exchanges {@link Announcement}s with other nodes over TCP. Thread-safe.
  *
  * <p>The ring cannot do this: a node with an outdated list has no links to the new members, so it cannot complete the
- * membership protocol with them, and members drop the packets of a node that they do not list. Releases before 0.5.0
- * close the connection after the request and the list, which are the first two frames.
+ * membership protocol with them, and members drop the packets of a node that they do not list.
  */
 final class ListExchange implements AutoCloseable {
     /** The interval at which the members of a changed list call a missing member. */
@@ -221,13 +219,7 @@ final class ListExchange implements AutoCloseable {
 
     private Contact converse(String host, Socket socket) throws IOException {
         MemberList list = readList(socket);
-        byte[] details;
-        try {
-            details = frames.read(socket, MemberList.MAX_BYTES);
-        } catch (EOFException e) {
-            return new Contact(Announcement.ofOlderRelease(list), false, false);
-        }
-        Announcement theirs = Announcement.decode(list, details);
+        Announcement theirs = Announcement.decode(list, frames.read(socket, MemberList.MAX_BYTES));
         boolean isVerified = theirs.name().equals(host) || resolves(theirs.name(), socket.getInetAddress());
         try {
             writeFlag(socket, isVerified);

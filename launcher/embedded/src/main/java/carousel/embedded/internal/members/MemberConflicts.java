@@ -108,8 +108,7 @@ final class MemberConflicts {
     static String notAdmitted(List<Integer> unresolved) {
         return "This pod is beyond the initial size, and waits until the voters add it. "
                 + (unresolved.isEmpty()
-                        ? "They must be available, run release 0.5.0 or later, and have fewer than "
-                                + Discovery.MAX_PODS + " members."
+                        ? "They must be available and have fewer than " + Discovery.MAX_PODS + " members."
                         : "It and the nodes " + unresolved + " do not resolve each other's names correctly yet.");
     }
 

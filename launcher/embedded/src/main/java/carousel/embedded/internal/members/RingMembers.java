@@ -168,8 +168,8 @@ public final class RingMembers implements AutoCloseable {
 
     /**
      * Lets a starting node hear from members that it does not know, such as those that were added after its builder was
-     * written. Otherwise it could create or serve a second state (Z-9, Z-12). Callers of a release before 0.5.0 do not
-     * announce themselves, so a node without data calls back. Blocks.
+     * written. Otherwise it could create or serve a second state (Z-9, Z-12). A call may be unfinished, or end before
+     * the caller's announcement, so a node without data calls back. Blocks.
      */
     public void awaitCallers() {
         Set<String> callers = exchange.awaitCallers();

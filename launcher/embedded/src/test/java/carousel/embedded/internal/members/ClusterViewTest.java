@@ -55,10 +55,12 @@ class ClusterViewTest {
     }
 
     @Test
-    void listOfAnOlderReleaseOnlyAddsLinksUntilRaftHasAnswered() {
+    void listOfUnknownOriginOnlyAddsLinksUntilRaftHasAnswered() {
         for (Lineage lineage : List.of(OWN, Lineage.NONE)) {
             ClusterView view = view(lineage);
-            view.learn(new Contact(Announcement.ofOlderRelease(list("a", "x", "c", "d")), false, false));
+            MemberList list = list("a", "x", "c", "d");
+            Announcement theirs = new Announcement(3, "c", list, 0, List.of(), List.of(), Lineage.NONE, Set.of(), "");
+            view.learn(new Contact(theirs, false, false));
             assertEquals(STORED, view.list());
             assertEquals(List.of("a", "b", "c", "d"), view.nodelist().names());
             makeAvailable(view);

@@ -71,7 +71,7 @@ class ListExchangeTest {
     }
 
     @Test
-    void acceptsTheResponseOfAnOlderRelease() throws IOException {
+    void ignoresAResponseThatEndsAfterTheList() throws IOException {
         ListFrames frames = new ListFrames(null);
         try (ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
             CompletableFuture<List<Contact>> contacts =
@@ -80,7 +80,7 @@ class ListExchangeTest {
                 assertEquals("orders", new String(frames.read(client, 1024), StandardCharsets.UTF_8));
                 frames.write(client, LIST.encode());
             }
-            assertEquals(List.of(new Contact(Announcement.ofOlderRelease(LIST), false, false)), contacts.join());
+            assertEquals(List.of(), contacts.join());
         }
     }
 
