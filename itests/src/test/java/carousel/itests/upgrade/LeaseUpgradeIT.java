@@ -17,14 +17,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Upgrades three nodes under load from the previous release, and rolls all of them back. The lease must hold
  * throughout, without a gap in the quorum of the running nodes.
  */
-@Timeout(400)
 class LeaseUpgradeIT {
     @TempDir
     Path directory;

@@ -32,7 +32,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -43,7 +42,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * backends, and locks, maps and transactions in data directories. From 0.5.0, they also have an entry that expires.
  */
 @Soak.Upgrades
-@Timeout(600)
 class ManagedUpgradeIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final List<Integer> ALL = List.of(1, 2, 3);

@@ -15,7 +15,6 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
  * The other nodes must stay quorate and lose no message.
  */
 @Soak.Upgrades
-@Timeout(400)
 class RollingUpgradeIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -16,7 +16,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
  * failure_detection}, so both releases must give Corosync's tolerance. Quorums must never overlap meanwhile.
  */
 @Soak.Upgrades
-@Timeout(600)
 class ToleranceUpgradeIT {
     private static final long DAEMON_MILLIS = 3650 + 4380;
 

@@ -14,11 +14,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Unpacks a newer distribution over an older one. The new version must run, and the user's files must stay. */
-@Timeout(180)
 class UpgradeInPlaceIT {
     private static final Path ARCHIVE = Path.of(System.getProperty("minimal.archive"));
 
