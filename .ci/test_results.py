@@ -67,7 +67,7 @@ class ResultsTest(unittest.TestCase):
 
     def test_only_product_code_outdates_a_result(self):
         self.part("--soak")
-        for name in ("README.md", "docs/a.md", "bundles/a/src/test/ATest.java", "itests/a/run", "soak.log"):
+        for name in ("README.md", "docs/README.md", "bundles/a/src/test/ATest.java", "itests/a/run", "soak.log"):
             self.write(name, "2")
         self.assertEqual([], self.pending())
         for name in ("bundles/a/src/main/A.java", "new/module/pom.xml", "itests/support/src/main/B.java"):
