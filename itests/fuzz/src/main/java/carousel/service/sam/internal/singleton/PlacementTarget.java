@@ -123,20 +123,27 @@ public final class PlacementTarget {
     /** Returns well-formed inputs, in which the peer acknowledges the first claim and then runs a newer instance or sets modes. */
     public static List<byte[]> seeds() {
         long first = (1L << 32) + 1;
-        PlacementReport.Modes none = new PlacementReport.Modes(MaintenanceModes.NONE, true, true, false);
         PlacementReport.Entry newer = new PlacementReport.Entry(Availability.BUSY, first + 1, true, first + 1, true, 0);
         Setting on = new Setting(1, 1);
         MaintenanceModes modes = MaintenanceModes.of(Mode.standby(1), on)
                 .merge(MaintenanceModes.of(new Mode(Kind.FROZEN, NAME), on))
                 .merge(MaintenanceModes.of(new Mode(Kind.PREFERRED, NAME), on));
         return List.of(
-                GroupInput.of(new PlacementReport(
-                                first, false, Map.of(), Set.of(), new PlacementReport.Modes(modes, true, true, false))
-                        .encode()),
+                GroupInput.of(report(first, Map.of(), Set.of(), modes).encode()),
                 GroupInput.of(
-                        new PlacementReport(0, false, Map.of(), Set.of(), none).encode(),
-                        new PlacementReport(first, false, Map.of(), Set.of(new PlacementReport.Claim(1, first)), none)
+                        report(0, Map.of(), Set.of(), MaintenanceModes.NONE).encode(),
+                        report(first, Map.of(), Set.of(new PlacementReport.Claim(1, first)), MaintenanceModes.NONE)
                                 .encode(),
-                        new PlacementReport(first + 1, false, Map.of(NAME, newer), Set.of(), none).encode()));
+                        report(first + 1, Map.of(NAME, newer), Set.of(), MaintenanceModes.NONE)
+                                .encode()));
+    }
+
+    private static PlacementReport report(
+            long highestToken,
+            Map<String, PlacementReport.Entry> entries,
+            Set<PlacementReport.Claim> claims,
+            MaintenanceModes modes) {
+        PlacementReport.Modes copy = new PlacementReport.Modes(modes, true, true, false, 0, Set.of());
+        return new PlacementReport(highestToken, false, entries, claims, copy, Map.of(), Map.of());
     }
 }
