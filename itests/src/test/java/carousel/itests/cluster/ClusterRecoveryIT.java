@@ -148,10 +148,8 @@ class ClusterRecoveryIT {
         cluster.awaitAgreement(1, 2);
         assertContains(withoutVersion(cluster.sharedText(1)), withoutVersion(before));
         assertNotEquals(-1, Files.mismatch(key, cluster.key(1)));
-        cluster.node(1)
-                .await(
-                        "the singleton is disabled",
-                        () -> cluster.node(1).shell("sam").contains("disabled"));
+        Await.until(
+                "the singleton is disabled", () -> cluster.node(1).shell("sam").contains("disabled"));
         assertContains(restore.output(), "Singleton web stays disabled.");
         assertTrue(enableAndReadToken() > lostToken);
 

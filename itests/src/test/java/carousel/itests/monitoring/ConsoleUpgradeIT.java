@@ -60,8 +60,7 @@ class ConsoleUpgradeIT {
     }
 
     private static void logIn(Browser page, NodeProcess node) throws InterruptedException {
-        Await.untilAsserted(
-                "the console is served", NamespaceRing.TIMEOUT, () -> page.open(node.shell("console login")));
+        Await.untilAsserted("the console is served", () -> page.open(node.shell("console login")));
         page.awaitText("2 of 2 nodes");
     }
 }

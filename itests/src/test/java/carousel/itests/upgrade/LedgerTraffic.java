@@ -6,7 +6,6 @@ import carousel.itests.fixture.Await;
 import carousel.itests.fixture.traffic.LoadPeer;
 import carousel.itests.fixture.traffic.Traffic;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -19,7 +18,6 @@ import java.util.stream.LongStream;
  * message's number is its length, which the receivers log.
  */
 final class LedgerTraffic implements Traffic {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** Leaves CPU time for the node that starts. */
     private static final long PAUSE_MILLIS = 100;
@@ -80,7 +78,6 @@ final class LedgerTraffic implements Traffic {
         try {
             Await.untilAsserted(
                     "node " + nodeId + " has received its messages in order",
-                    TIMEOUT,
                     () -> assertIterableEquals(expected, receivedNumbers()));
         } catch (InterruptedException e) {
             throw new CompletionException(e);

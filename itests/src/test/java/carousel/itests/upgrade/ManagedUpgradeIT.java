@@ -18,7 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -43,7 +42,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Soak.Upgrades
 class ManagedUpgradeIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final List<Integer> ALL = List.of(1, 2, 3);
 
     /** Real-time scheduling would starve concurrent tests, and a loaded machine needs a longer token timeout. */
@@ -227,7 +225,7 @@ class ManagedUpgradeIT {
         if (id == 1) {
             node.shell("cluster apply " + file);
         } else {
-            node.await("node " + id + " has its vote", () -> hasVotes(node, id));
+            Await.until("node " + id + " has its vote", () -> hasVotes(node, id));
             node.shell("cluster status --wait");
         }
         return node;
@@ -262,7 +260,7 @@ class ManagedUpgradeIT {
         if (hasExpiry()) {
             first.shell("ledger:remember lasting 86400");
         }
-        first.await("each data directory has a snapshot", () -> {
+        Await.until("each data directory has a snapshot", () -> {
             first.shell("ledger:pad");
             return hasSnapshot(1) && hasSnapshot(2) && hasSnapshot(3);
         });
@@ -318,7 +316,7 @@ class ManagedUpgradeIT {
     private void assertState() throws Exception {
         for (int id : ALL) {
             NodeProcess node = cluster.node(id);
-            node.await("node " + id + " counts all votes", () -> hasVotes(node, ALL.size()));
+            Await.until("node " + id + " counts all votes", () -> hasVotes(node, ALL.size()));
             awaitMatch(id, "cluster status", "(?s)(\\bcurrent\\b.*){3}");
             assertStoredSettings(id);
             assertHistoryAndModes(id);
@@ -336,7 +334,7 @@ class ManagedUpgradeIT {
 
     private void assertStoredSettings(int id) throws InterruptedException {
         NodeProcess node = cluster.node(id);
-        Await.untilAsserted("node " + id + " has its keys, bundle and setting", TIMEOUT, () -> {
+        Await.untilAsserted("node " + id + " has its keys, bundle and setting", () -> {
             assertArrayEquals(clusterKey, Files.readAllBytes(key(id)));
             assertEquals(hashKey, node.shell("cmapctl -q -g maglev.hash_key"));
             assertEquals(
@@ -352,7 +350,7 @@ class ManagedUpgradeIT {
 
     /** Waits for one instance of the singleton. It must have restarted only when expected, each time with a higher token. */
     private void awaitSingleton(List<Integer> ids) throws InterruptedException {
-        Await.untilAsserted("the singleton runs on one node", TIMEOUT, () -> {
+        Await.untilAsserted("the singleton runs on one node", () -> {
             List<Integer> owners = new ArrayList<>();
             for (int id : ids) {
                 if (cluster.node(id).shell("sam").matches("(?s).*\nsingle +running.*")) {
@@ -473,7 +471,7 @@ class ManagedUpgradeIT {
     /** Repeats a command until its output contains the pattern, and returns the first group. */
     private String awaitMatch(int id, String command, String pattern) throws InterruptedException {
         StringBuilder group = new StringBuilder();
-        cluster.node(id).await("\"" + command + "\" on node " + id + " prints " + pattern, () -> {
+        Await.until("\"" + command + "\" on node " + id + " prints " + pattern, () -> {
             String output = cluster.node(id).shell(command);
             Matcher matcher = Pattern.compile(pattern).matcher(output);
             assertTrue(matcher.find(), output);

@@ -13,7 +13,6 @@ import carousel.itests.fixture.traffic.Traffic;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -24,7 +23,6 @@ import java.util.stream.Stream;
 
 /** Three nodes whose version is replaced one at a time under load. The other two must stay quorate and lose no message. */
 final class RollingCluster {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String GROUP = "busy";
     private static final String SIZES = "100,3000,20000";
 
@@ -87,7 +85,7 @@ final class RollingCluster {
 
     void awaitAllMembers() throws InterruptedException {
         for (NodeProcess node : nodes.values()) {
-            node.awaitMembers(TIMEOUT, 1, 2, 3);
+            node.awaitMembers(1, 2, 3);
         }
     }
 
@@ -113,7 +111,7 @@ final class RollingCluster {
 
         assertEquals(0, nodes.get(id).stop(), nodes.get(id)::log);
         for (int other : others) {
-            nodes.get(other).awaitMembers(TIMEOUT, others.get(0), others.get(1));
+            nodes.get(other).awaitMembers(others.get(0), others.get(1));
             String votes = nodes.get(other).shell("carousel:quorumtool -s");
             assertTrue(votes.contains("Quorate:          Yes"), votes);
         }
@@ -122,18 +120,18 @@ final class RollingCluster {
         awaitAllMembers();
         join(id);
         LoadPeer returned = peers.get(id);
-        Await.until("node " + id + " receives messages", TIMEOUT, () -> returned.count() > 0);
+        Await.until("node " + id + " receives messages", () -> returned.count() > 0);
 
         long sent = 0;
         for (Traffic sender : senders) {
             sent += sender.stop();
         }
         for (int other : others) {
-            peers.get(other).awaitCount(before.get(other) + sent, TIMEOUT);
+            peers.get(other).awaitCount(before.get(other) + sent);
         }
         MessageLog first = MessageLog.read(peers.get(others.get(0)).log());
         first.assertEndsLike(MessageLog.read(peers.get(others.get(1)).log()));
-        Await.until("node " + id + " has the last message", TIMEOUT, () -> {
+        Await.until("node " + id + " has the last message", () -> {
             returned.count(); // writes the log
             first.assertEndsLike(MessageLog.read(returned.log()));
             return true;

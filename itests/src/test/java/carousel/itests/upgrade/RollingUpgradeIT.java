@@ -10,7 +10,6 @@ import carousel.itests.fixture.traffic.LoadPeer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Soak.Upgrades
 class RollingUpgradeIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     Path directory;
@@ -96,7 +94,6 @@ class RollingUpgradeIT {
             NodeProcess node = cluster.node(id);
             Await.untilAsserted(
                     "node " + id + " reaches all nodes",
-                    TIMEOUT,
                     () -> assertEquals(
                             "node1: 1\nnode2: 2\nnode3: 3",
                             node.shell("on all 'cmapctl -q -g runtime.votequorum.this_node_id'")));
@@ -105,7 +102,6 @@ class RollingUpgradeIT {
             for (NodeProcess other : cluster.nodes()) {
                 Await.untilAsserted(
                         "the backend of node " + id + " is known to all",
-                        TIMEOUT,
                         () -> assertEquals(backend, other.shell("cmapctl -q -g maglev.pool.web.backends")));
             }
         }

@@ -14,7 +14,6 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Essential
 class StoredStateIT {
     private static final Pattern RING = Pattern.compile("Ring +1\\.([0-9a-f]+)");
-    private static final Duration TIMEOUT = Duration.ofSeconds(40);
     private static final long LAST_SEQUENCE = 0x16;
 
     @TempDir
@@ -66,7 +64,7 @@ class StoredStateIT {
                 "--node",
                 "node1");
         try {
-            node.awaitMembers(TIMEOUT, 1);
+            node.awaitMembers(1);
             assertRingIsAfter(LAST_SEQUENCE, node);
             assertArrayEquals(votes, Files.readAllBytes(state.resolve("ev_tracking")));
             assertEquals(0, node.stop(), node::log);
@@ -97,9 +95,9 @@ class StoredStateIT {
                 "--node",
                 "node1");
         try {
-            node.awaitMembers(TIMEOUT, 1);
+            node.awaitMembers(1);
             assertRingIsAfter(5, node);
-            Await.untilAsserted("the stored state is in use", TIMEOUT, () -> {
+            Await.untilAsserted("the stored state is in use", () -> {
                 assertEquals("orders 1.2.0\n  node1: runs", node.shell("deploy"));
                 assertEquals(
                         "all orders greeting=good day\nall orders limit=100\nweb orders limit=500",
@@ -148,7 +146,7 @@ class StoredStateIT {
                 "--node",
                 "node1");
         try {
-            node.awaitMembers(TIMEOUT, 1);
+            node.awaitMembers(1);
             assertRingIsAfter(LAST_SEQUENCE, node);
             assertEquals("5", node.shell("cmapctl -q -g runtime.votequorum.ev_tracking_barrier"));
             assertEquals(0, node.stop(), node::log);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.itests.fixture.Await;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProbeBundle;
 import carousel.itests.fixture.ProgramRun;
@@ -44,8 +45,8 @@ class UpgradeInPlaceIT {
         Files.delete(home.resolve("state/ringid_1")); // This is not a ring id.
         NodeProcess newer = older.startAnother();
         try {
-            newer.await("the node is ready", () -> Files.exists(newer.state().resolve("ready")));
-            newer.await("the deployed bundle runs", () -> Files.exists(markerFile));
+            Await.until("the node is ready", () -> Files.exists(newer.state().resolve("ready")));
+            Await.until("the deployed bundle runs", () -> Files.exists(markerFile));
             String bundles = newer.shell("lb -s");
             assertEquals(1, count(bundles, "carousel.engine"), bundles);
             assertEquals(1, count(bundles, "carousel.totem"), bundles);
@@ -87,7 +88,7 @@ class UpgradeInPlaceIT {
         NodeProcess node =
                 first.startAnother("--etc", etc.toString(), "--deploy=" + deploy, "--process-name", "nodeofit");
         try {
-            node.await("the deployed bundle runs", () -> Files.exists(markerFile));
+            Await.until("the deployed bundle runs", () -> Files.exists(markerFile));
             String command = Files.readString(Path.of("/proc/" + node.pid() + "/cmdline"));
             assertTrue(command.startsWith("nodeofit\0"), command);
             assertTrue(command.contains("\0-Dmine=kept\0"), command);
@@ -104,7 +105,7 @@ class UpgradeInPlaceIT {
 
     private static void stop(NodeProcess node) throws InterruptedException {
         try {
-            node.await("the node is ready", () -> Files.exists(node.state().resolve("ready")));
+            Await.until("the node is ready", () -> Files.exists(node.state().resolve("ready")));
             node.process().destroy();
             assertEquals(0, node.awaitExit(), node::log);
         } finally {
