@@ -67,8 +67,11 @@ run_maven() {
     rm -f "$result"
     if [ "$status" -ne 0 ]; then
         explain_resolution
+        # The message of a failed test can have many lines, such as the logs of its nodes.
+        failures='/^\[ERROR\] \(Failures\|Errors\): *$/,/^\[ERROR\] Tests run: /'
+        sed -n "${failures}p" "$log" | head -n 500 >&2
         # The first error lines say what; behind "[Help 1]" Maven explains itself.
-        sed -n -e '/\[Help 1\] http/q' -e '/^\[ERROR\] To see the full stack trace/q' -e '/^\[ERROR\] *$/d' -e '/^\[ERROR\]/p' -e '/^\[WARNING\] .*\.java:/p' "$log" | head -n 40 >&2
+        sed -n -e "${failures}d" -e '/\[Help 1\] http/q' -e '/^\[ERROR\] To see the full stack trace/q' -e '/^\[ERROR\] *$/d' -e '/^\[ERROR\]/p' -e '/^\[WARNING\] .*\.java:\[/p' "$log" | head -n 40 >&2
         fail 1 "the build failed; Maven's full output is in $log"
     fi
 }
