@@ -19,7 +19,7 @@ ROW = "{:<19} {:<7} {:>7}  {:<10}  {:<15}  {}\n"
 # Any other file counts as product code, so that a new directory cannot be forgotten.
 NOT_PRODUCT = re.compile(
     r"\.ci/|docs/|mkdocs\.yml|cnf/(checks|manual|mutations|released)/|itests/(?!support/)|[^/]*\.md$"
-    r"|(?!launcher/distributions/).*/(src/test/|README\.md$)"
+    r"|cnf/commands/(develop|lint|test)\.sh|(?!launcher/distributions/).*/(src/test/|README\.md$)"
 )
 
 
