@@ -120,9 +120,7 @@ public final class ControlSender {
         copy(Relay.HEADER_BYTES, ping, at, Ping.LENGTH);
         Ping.putResponder(plain, Relay.HEADER_BYTES, backlogNanos);
         Header.convertToResponse(plain, Relay.HEADER_BYTES, Header.TYPE_PONG, nodeId);
-        if (firstHop.host.exchangesPongData()) { // an older relay would drop a pong with data
-            appendPongData(target, ping, at);
-        }
+        appendPongData(target, ping, at);
         sendThrough(firstHop, target, firstHop.counters.otherControl);
     }
 
