@@ -161,6 +161,12 @@
   </build>
   <profiles>
     <profile>
+      <!-- Plain "./carousel test" leaves the slow essential tests to CI. -->
+      <id>quick</id>
+      <activation><property><name>carousel.quick</name><value>true</value></property></activation>
+      <properties><carousel.tests.excluded>soak,long</carousel.tests.excluded></properties>
+    </profile>
+    <profile>
       <!-- Every test except the long ones. A test that is named activates this profile and the next. -->
       <id>all</id>
       <activation><property><name>it.test</name></property></activation>

@@ -6,13 +6,13 @@ help_test() {
 ./carousel test [--all | --topic TOPIC | --slice TOPIC | --soak] [--repeat N] [-DNAME=VALUE...]
 ./carousel test MODULE [CLASS[#METHOD]] [--repeat N] [-DNAME=VALUE...]
 ./carousel test --mutations [AREA...]
-Builds what has changed, and runs the unit tests of all modules and the essential integration tests. Simulations use
-fewer seeds, and the long ones are left out. "./carousel lint" runs the linters.
+Builds what has changed, and runs the unit tests of all modules and some integration tests with real rings.
+Simulations use fewer seeds, and slow tests are left out. "./carousel lint" runs the linters.
 
 MODULE is a directory such as bundles/totem, or its last part. The command then runs only the tests of that module, with
 all seeds. CLASS selects among them, and may contain the wildcard *.
 
-  --all          also all seeds, the long simulations, and the integration tests that belong to no topic
+  --all          also all seeds, the slow unit tests, and the integration tests that belong to no topic
   --topic TOPIC  only the long integration tests of this topic
   --slice TOPIC  as --all, and also this topic
   --soak         as --all, and also all topics; then the release criterion and "./carousel explore"
@@ -47,7 +47,7 @@ test_all() {
     [ -z "$pending" ] || misuse "$pending needs a value"
 
     case $scope,$module,$class in
-        ,,) set -- -Dcarousel.quick=true "$@" ;;
+        ,,) case " $*" in *" -Dtest="* | *" -Dit.test="* | *" -P"*) ;; *) set -- -Dcarousel.quick=true "$@" ;; esac ;;
         --all,,) set -- -Pall "$@" ;;
         --soak,,) set -- -Pall,soak "$@" ;;
         --slice,,) set -- -Pall "-Dcarousel.tests.excluded=soak & !$topic" "$@" ;;

@@ -21,11 +21,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs Debian's Pacemaker on three Carousel nodes, from the election of a DC to a clean shutdown. */
 @Essential
+@Tag("long")
 public class PacemakerIT {
     /** The children of pacemakerd: based, fenced, execd, attrd, schedulerd and controld. */
     private static final int CHILDREN = 6;

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -124,6 +125,7 @@ class DemoIT {
     /** In full-screen mode the demo reads Ctrl-C as a key, so no signal terminates the calling script. */
     @Essential
     @Test
+    @Tag("long")
     void ctrlCRestoresTerminal() throws Exception {
         String output = interrupt("", "qual on"); // The text contains colour codes.
         assertTrue(

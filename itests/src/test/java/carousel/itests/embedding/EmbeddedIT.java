@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,6 +46,7 @@ class EmbeddedIT {
     /** The applications share one machine, and each takes the next free address. */
     @Essential
     @Test
+    @Tag("long")
     void threeApplicationsReceiveMessagesInSameOrder() throws Exception {
         List<String> addresses = List.of("127.41.0.1", "127.41.0.2", "127.41.0.3");
         List<Process> programs = new ArrayList<>();

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,6 +65,7 @@ class HotServiceIT {
 
     @Essential
     @Test
+    @Tag("long")
     void replicatesToAllNodesIncludingLateJoiners() throws Exception {
         start(0);
         put(1, "colour", "red");

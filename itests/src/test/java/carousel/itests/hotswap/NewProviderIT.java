@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -188,6 +189,7 @@ class NewProviderIT {
 
     @Essential
     @Test
+    @Tag("long")
     void applicationTemplateSendsAndReceives() throws Exception {
         Path workspace = directory.resolve("chat");
         Run written = newProvider("application", "chat", workspace.toString());

@@ -15,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests message sizes, MTUs, sequence numbers and statistics between Carousel and a real libknet, without encryption.
  */
 @Essential
+@Tag("long")
 class KnetLiveIT extends KnetPairFixture {
     /** Data MTU over the loopback device: what fits into 65535 bytes (knet-wire 5.2). */
     static final int LOOPBACK_DATA_MTU = 65_481;

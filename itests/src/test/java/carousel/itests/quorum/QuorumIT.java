@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Two real daemons (nodes 1 and 2) and a Carousel node (node 3) count votes together, and agree after each change. */
 @Essential
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class QuorumIT {
     private static final int INQUORATE = 2;
 

@@ -18,11 +18,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes in processes of their own on 127.0.0.1, 127.0.0.2 and 127.0.0.3. */
 @Essential
+@Tag("long")
 class ThreeNodesIT {
     private static final Path DISTRIBUTION = Path.of(System.getProperty("standard.dir"));
     private static final int MESSAGES = 100_000;

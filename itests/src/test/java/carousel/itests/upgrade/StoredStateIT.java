@@ -17,6 +17,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and 8196e3fe wrote. When a format changes, add an archive and a migration.
  */
 @Essential
+@Tag("long")
 class StoredStateIT {
     private static final Pattern RING = Pattern.compile("Ring +1\\.([0-9a-f]+)");
     private static final long LAST_SEQUENCE = 0x16;

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests locks and maps on real nodes. The module carousel.blocks tests their behaviour under faults. */
 @Timeout(240)
+@Tag("long")
 class CoordinationTest {
     @TempDir
     Path directory;
@@ -52,7 +53,6 @@ class CoordinationTest {
     }
 
     @Test
-    @Tag("long")
     void majorityWorksAfterStartAndKeepsItsDataAcrossARestartOfAll() throws InterruptedException {
         IntFunction<NodeBuilder> builders = id ->
                 cluster.builder(id, 3).failureTimeout(Duration.ofSeconds(6)).dataDirectory(directory.resolve("" + id));

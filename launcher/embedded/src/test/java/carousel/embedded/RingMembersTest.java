@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Changes the members of real nodes on loopback addresses. */
 @Timeout(240)
+@Tag("long")
 class RingMembersTest {
     /** A node that has just started waits this long before it forms a ring without a member (protocol rule O-5). */
     private static final Duration FAILURE_TIMEOUT = Duration.ofSeconds(4);
@@ -85,7 +86,6 @@ class RingMembersTest {
     }
 
     @Test
-    @Tag("long")
     void mistypedMemberDelaysNoStartAndCanBeCorrectedOrRemoved() {
         cluster.start(id -> durable(id, 3), 1, 2, 3);
         cluster.node(3).close();
@@ -162,7 +162,6 @@ class RingMembersTest {
     }
 
     @Test
-    @Tag("long")
     void editedAddressesKeepTheOtherIdsAndCannotShrinkTheVoters() {
         cluster.start(own -> automatic(own, 1, 2, 3), 1, 2, 3);
         assertEquals(1, increment(1));
@@ -211,7 +210,6 @@ class RingMembersTest {
     }
 
     @Test
-    @Tag("long")
     void usersOfLocksContinueAfterAMajorityHasRestarted() {
         IntFunction<NodeBuilder> builders =
                 id -> cluster.builder(id, 3).failureTimeout(FAILURE_TIMEOUT).autoContinueAfterLoss(true);

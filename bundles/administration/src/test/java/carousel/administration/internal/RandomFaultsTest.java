@@ -12,8 +12,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 
 /** Changes bundles and settings while the network partitions, sessions end and nodes crash at random steps. */
+@Tag("long")
 class RandomFaultsTest extends ThreeNodes {
     private static final int ROUNDS = 6;
     private static final List<Integer> NODES = List.of(1, 2, 3);

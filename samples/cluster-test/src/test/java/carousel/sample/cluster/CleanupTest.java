@@ -9,11 +9,13 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A closed cluster leaves neither threads nor files. */
 @Timeout(180)
+@Tag("long")
 class CleanupTest {
     /**
      * Idle threads that exit later by themselves: JNA's cleaner after 30 s, and the JDK's process reaper after a

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -20,6 +21,7 @@ import org.osgi.framework.Bundle;
 
 /** Shares one two-node cluster among several tests, which show the other ways to control it. */
 @Timeout(60)
+@Tag("long")
 class SharedClusterTest {
     @RegisterExtension
     static final ClusterExtension CLUSTER = new ClusterExtension(TestCluster.of(2)

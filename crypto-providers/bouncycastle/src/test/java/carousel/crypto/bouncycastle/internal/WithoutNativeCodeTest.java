@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 
 import carousel.api.crypto.CryptoProvider;
 import carousel.itest.crypto.CryptoProviderContract;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the provider contract on the library's Java code, as on a system without native code. */
+@Tag("long")
 class WithoutNativeCodeTest extends CryptoProviderContract {
     private static final BundleClassLoader COPY;
     private static final CryptoProvider PROVIDER;

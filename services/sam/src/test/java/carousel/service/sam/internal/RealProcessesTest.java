@@ -48,12 +48,14 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the supervisor with real Java and non-Java processes. */
 @Timeout(120)
+@Tag("long")
 class RealProcessesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

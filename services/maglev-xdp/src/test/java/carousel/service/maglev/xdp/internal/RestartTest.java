@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
  * Kills and replaces the process that controls the XDP program while packets flow. Client and balancer are in linked
  * network namespaces. Packets for backends return on that link and are counted there.
  */
+@Tag("long")
 class RestartTest {
     private static final String NETWORK = """
             set -e

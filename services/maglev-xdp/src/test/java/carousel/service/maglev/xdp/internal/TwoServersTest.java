@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * client stands in for the owner's ARP replies.
  */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("long")
 class TwoServersTest {
     /** So many that each backend gets one, except once in eight million runs. */
     private static final String FLOWS = "24";
@@ -262,7 +263,6 @@ class TwoServersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {PlaneHost.V4, PlaneHost.V6})
-    @Tag("long")
     void pinnedProgramContinuesWithoutTheNode(String address) throws Exception {
         lan.run(
                 "a",
