@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.maven.project.MavenProject;
@@ -48,27 +50,56 @@ record ModuleFiles(MavenProject project) {
     String sources() throws IOException {
         Fingerprint fingerprint = new Fingerprint();
         fingerprint.add(pom());
-        for (Path entry : Fingerprint.entries(directory())) {
-            if (entry.toString().endsWith(".bnd") || entry.toString().endsWith(".bndrun")) {
-                fingerprint.add(entry);
-            } else if (entry.endsWith("src")) {
-                for (Path sourceSet : Fingerprint.entries(entry)) {
-                    if (!sourceSet.endsWith("test")) {
-                        fingerprint.add(sourceSet);
-                    }
-                }
-            }
-        }
-        for (Path input : named("carousel.build.inputs", ROOT).toList()) {
-            fingerprint.add(input);
+        for (Path source : sourcePaths()) {
+            fingerprint.add(source);
         }
         return fingerprint.toString();
     }
 
+    private List<Path> sourcePaths() throws IOException {
+        List<Path> paths = new ArrayList<>();
+        for (Path entry : Fingerprint.entries(directory())) {
+            if (entry.toString().endsWith(".bnd") || entry.toString().endsWith(".bndrun")) {
+                paths.add(entry);
+            } else if (entry.endsWith("src")) {
+                paths.addAll(Fingerprint.entries(entry));
+                paths.remove(testPath());
+            }
+        }
+        named("carousel.build.inputs", ROOT).forEach(paths::add);
+        return paths;
+    }
+
     String testSources() throws IOException {
         Fingerprint fingerprint = new Fingerprint();
-        fingerprint.add(Path.of(project.getBuild().getTestSourceDirectory()).resolveSibling(""));
+        fingerprint.add(testPath());
         return fingerprint.toString();
+    }
+
+    private Path testPath() {
+        return Path.of(project.getBuild().getTestSourceDirectory()).resolveSibling("");
+    }
+
+    /** Returns whether a source of this module or of a parent has been written, added or deleted since that time. */
+    boolean isEditedSince(long epochMillis) throws IOException {
+        MavenProject parent = project.getParent();
+        return isEditedSince(epochMillis, sourcePaths())
+                || isEditedSince(epochMillis, List.of(directory().resolve("pom.xml"), testPath()))
+                || (parent != null
+                        && parent.getBasedir() != null
+                        && new ModuleFiles(parent).isEditedSince(epochMillis));
+    }
+
+    private static boolean isEditedSince(long epochMillis, List<Path> paths) throws IOException {
+        for (Path path : paths) {
+            if (Files.exists(path) && ((FileTime) Files.getAttribute(path, "unix:ctime")).toMillis() >= epochMillis) {
+                return true;
+            }
+            if (Files.isDirectory(path) && isEditedSince(epochMillis, Fingerprint.entries(path))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the fingerprint of what other modules use. Jars are reproducible, so a rebuild alone changes nothing. */

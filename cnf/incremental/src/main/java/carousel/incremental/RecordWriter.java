@@ -1,6 +1,7 @@
 package carousel.incremental;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -37,7 +38,11 @@ public final class RecordWriter implements MojoExecutionListener {
         BuildRecord record = RECORDS_BY_LAST_STEP.remove(event.getExecution());
         if (record != null) {
             try {
-                record.write(artifacts(event.getProject()));
+                // After an edit during the build, it is unknown which version the steps have read.
+                long startMillis = ManagementFactory.getRuntimeMXBean().getStartTime();
+                if (!new ModuleFiles(event.getProject()).isEditedSince(startMillis)) {
+                    record.write(artifacts(event.getProject()));
+                }
             } catch (IOException e) {
                 throw new MojoExecutionException("Cannot write " + record.file(), e);
             }
