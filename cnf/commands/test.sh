@@ -26,8 +26,8 @@ give the reasons. Exit status: 0 all tests passed, 1 a test or the build failed,
 
 The topics, with the numbers that are their aliases, and the time of their last successful run:
 END
-    awk 'FILENAME ~ /results$/ { if ($2 == "passed") time[$1] = $3 " s"; next }
-        !/^#/ && $2 == "topic" { printf "  %-20s %2s %8s\n", $1, $3, time[$1] }' "$root/.ci/results" "$root/.ci/parts"
+    cat "$root/.ci/results" "$root/.ci/parts" 2> /dev/null | awk '$2 == "passed" { time[$1] = $3 " s" }
+        !/^#/ && $2 == "topic" { printf "  %-20s %2s %8s\n", $1, $3, time[$1] }'
 }
 
 test_all() {
