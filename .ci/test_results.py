@@ -56,6 +56,11 @@ class ResultsTest(unittest.TestCase):
         self.assertEqual((0, ["two", "three"]), self.part("--soak"))
         self.assertEqual((0, []), self.part("--soak"))
 
+    def test_interruption_ends_a_daemon_in_another_session(self):
+        daemon = 'setsid sh -c "echo \\$\\$ > pid; kill $PPID; exec sleep 600" > /dev/null 2>&1'
+        self.assertEqual((130, ["one"]), self.part("one", one=daemon))
+        self.assertRaises(ProcessLookupError, os.kill, int((self.root / "pid").read_text()), 0)
+
     def test_soak_continues_after_a_failure_and_repeats_only_that_part(self):
         self.assertEqual((1, ["one", "two", "three"]), self.part("--soak", two="false"))
         self.assertEqual((0, ["two"]), self.part("--soak"))
