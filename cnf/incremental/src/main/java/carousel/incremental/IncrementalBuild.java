@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Removes the steps whose results exist from each module's build.
  *
- * <p>Invariant: a stage is skipped only if it has once succeeded with the same sources, dependencies, steps and JDK,
+ * <p>Invariant: a stage is skipped only if it has once succeeded with the same sources, dependencies and steps,
  * and its outputs have not changed since. Otherwise it starts without any earlier output.
  *
  * <p>{@code -Dcarousel.tested=DIRECTORY,...} selects the modules whose tests are compiled and run. The default is all
@@ -122,7 +122,6 @@ public final class IncrementalBuild implements ProjectExecutionListener {
     private static String inputs(String sources, List<MojoExecution> steps, ModuleFiles module) {
         Fingerprint fingerprint = new Fingerprint();
         fingerprint.add(sources);
-        fingerprint.add(Runtime.version().toString());
         for (MojoExecution step : steps) {
             fingerprint.add(step.toString());
             if (GOALS_WITH_PATHS.contains(step.getGoal())) {
