@@ -147,10 +147,9 @@ public final class OsgiFramework {
     }
 
     /**
-     * Returns the bundles that are not part of the distribution. The launcher installs the distribution's bundles with
-     * a {@code reference:} location, which tells them apart.
+     * Returns the bundles that are not part of the distribution, sorted by id. The launcher installs the distribution's
+     * bundles with a {@code reference:} location, which tells them apart.
      */
-    /** Returns the bundles that are not part of the distribution, sorted by id. */
     public List<DeployedBundle> deployed() {
         return Stream.of(context.getBundles())
                 .filter(bundle -> bundle.getBundleId() != Constants.SYSTEM_BUNDLE_ID
