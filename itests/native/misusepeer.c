@@ -21,6 +21,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 #include <corosync/cfg.h>
@@ -246,6 +247,11 @@ static int child_of_a_crowd(int count)
 	struct cpg_name name = { .length = 5, .value = "crowd" };
 	struct iovec iov = { "in a crowd", 11 };
 
+	/*
+	 * The crowd must not take the CPU from its node. If a node with more than CPG_MEMBERS_MAX members of one group
+	 * is evicted, the daemons overflow a list.
+	 */
+	setpriority(PRIO_PROCESS, 0, 19);
 	own_pid = getpid();
 	while ((r = cpg_model_initialize(&h, CPG_MODEL_V1, (cpg_model_data_t *)&model, NULL)) == CS_ERR_TRY_AGAIN)
 		usleep(1000);
