@@ -17,7 +17,7 @@ class ReleasedMembersTest {
     private static final int MESSAGES = 12;
 
     /** A ring that does not park the token needs at least 30 per message. */
-    private static final int MAX_ROTATIONS = 5;
+    private static final int MAX_ROTATIONS = 3;
 
     /** Far below the hold of 180 ms, for which a member would wait if it did not request the token. */
     private static final int DELIVERY_MILLIS = 10;
@@ -33,6 +33,7 @@ class ReleasedMembersTest {
         scenario.cluster(NODES);
         for (int id = 1; id <= NODES; id++) {
             replace(id, OlderRelease.totem());
+            rotationsPerMessage(); // The ring carries traffic between restarts, as in the steps below.
         }
         for (int id = 1; id <= NODES; id++) {
             replace(id, new TotemComponent());
