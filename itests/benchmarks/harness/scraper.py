@@ -4,7 +4,7 @@ import http.client
 import time
 
 # All releases listen on this port.
-PORT = 9664
+PORT = 9666
 START_TIMEOUT_SECONDS = 60
 
 

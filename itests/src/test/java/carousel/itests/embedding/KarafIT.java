@@ -176,7 +176,7 @@ class KarafIT {
         Await.untilAsserted("Corosync's tool and Prometheus see the cluster", () -> {
             assertContains("Total votes:      3", karaf.program("corosync-quorumtool", "-s"));
             String request =
-                    "exec 3<> /dev/tcp/127.0.0.1/9664; printf 'GET /metrics HTTP/1.0\\r\\nHost: localhost:9664\\r\\n\\r\\n' >&3; cat <&3";
+                    "exec 3<> /dev/tcp/127.0.0.1/9666; printf 'GET /metrics HTTP/1.0\\r\\nHost: localhost:9666\\r\\n\\r\\n' >&3; cat <&3";
             assertContains("\ncorosync_quorate 1", karaf.program("timeout", "20", "bash", "-c", request));
         });
     }

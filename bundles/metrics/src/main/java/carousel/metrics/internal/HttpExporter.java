@@ -12,6 +12,7 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,7 +134,7 @@ final class HttpExporter implements AutoCloseable {
             Supplier<List<MultiCollector>> collectors, ReadinessCheck readiness, MetricsSettings settings) {
         List<HttpExporter> started = new ArrayList<>();
         String address = settings.httpAddress();
-        for (int port : settings.httpPorts()) {
+        for (int port : settings.httpPortsOnHost(Path.of("/"))) {
             try {
                 started.add(new HttpExporter(collectors, readiness, address, port, settings.httpHosts()));
             } catch (IOException | RuntimeException e) {
@@ -144,7 +145,7 @@ final class HttpExporter implements AutoCloseable {
                             address,
                             port,
                             e.getMessage());
-                } else { // the former default port is often taken by ClusterLabs' exporter
+                } else {
                     LOG.info(
                             "Cannot also serve metrics on port {}, the default of earlier releases: {}."
                                     + " The main metrics port is not affected.",

@@ -4,11 +4,14 @@ import carousel.text.SettingsFile;
 import carousel.text.value.Key;
 import carousel.text.value.KeyTable;
 import carousel.text.value.ValueReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The settings in {@code etc/carousel.metrics.cfg}.
@@ -58,6 +61,13 @@ record MetricsSettings(String httpAddress, List<Integer> httpPorts, List<String>
                 isEnabled(values, HTTP_ENABLED, problems) ? ports : List.of(),
                 hosts(HOSTS.valueIn(values), problems),
                 isEnabled(values, JMX_ENABLED, problems));
+    }
+
+    /** Returns the ports to open. ClusterLabs' exporter would fail to start if the node took its port first. */
+    List<Integer> httpPortsOnHost(Path root) {
+        boolean hasExporter = Stream.of("usr/bin", "usr/sbin", "usr/local/bin", "usr/local/sbin")
+                .anyMatch(directory -> Files.exists(root.resolve(directory).resolve("ha_cluster_exporter")));
+        return hasExporter && httpPorts.size() > 1 ? List.of(DEFAULT_PORT) : httpPorts;
     }
 
     /** Reads a flag. An invalid value counts as false, so that a typo cannot open a port. */

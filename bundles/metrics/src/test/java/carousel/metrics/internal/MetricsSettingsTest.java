@@ -4,10 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class MetricsSettingsTest {
     private final List<String> problems = new ArrayList<>();
@@ -58,5 +62,15 @@ class MetricsSettingsTest {
                         "http.enabled is \"flase\", expected true or false",
                         "http.hosts has \"a:80\", expected a host name without a port, or *"),
                 problems);
+    }
+
+    @Test
+    void leavesTheDefaultPortOfAnInstalledExporterAlone(@TempDir Path root) throws IOException {
+        assertEquals(List.of(9666, 9664), read(Map.of()).httpPortsOnHost(root));
+
+        Files.createFile(Files.createDirectories(root.resolve("usr/bin")).resolve("ha_cluster_exporter"));
+
+        assertEquals(List.of(9666), read(Map.of()).httpPortsOnHost(root));
+        assertEquals(List.of(9664), read(Map.of("http.port", "9664")).httpPortsOnHost(root));
     }
 }
