@@ -26,7 +26,7 @@ help_verify() {
 ./carousel verify KIND DIR
 Decodes and re-encodes every packet of the captures in a directory, and compares the bytes. KIND is the protocol:
 
-  knet     recordings of libknet, *.json in the format of docs/protocol/knet-wire.md, section 11
+  knet     recordings of libknet, *.json in the format of itests/recordings/README.md
   ipc      exchanges of Corosync's clients with a daemon, *.json in the format of docs/protocol/ipc-wire.md, section 16
   maglev   test vectors of the load balancer, *.json: lookup tables, flow hashes, and input and output packets
   totem    ring traffic over knet or udpu, *.pcap.gz; Carousel replays it and must decide as the daemons did

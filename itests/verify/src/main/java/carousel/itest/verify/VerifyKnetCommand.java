@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
         description = {
             "Replays recorded libknet traffic against Carousel's link manager and its crypto and compression providers."
                     + " Every datagram must be decrypted, decoded, delivered and answered as libknet did, and the sent packets must be"
-                    + " reproduced byte for byte. The file format is in docs/protocol/knet-wire.md, section 11.",
+                    + " reproduced byte for byte. The file format is in itests/recordings/README.md.",
             "Prints a line for each file that fails, then \"N files, N packets, N failed\"."
         })
 public final class VerifyKnetCommand extends VerifyCommand {
