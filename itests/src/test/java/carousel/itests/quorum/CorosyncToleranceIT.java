@@ -30,7 +30,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Gives a ring of daemons and a ring of Carousel nodes the same file, and interrupts both at the same moment. The nodes
+ * Gives a ring of daemons and a ring of tolerant nodes the same file, and interrupts both at the same moment. The nodes
  * must keep their members and their quorum wherever the daemons do.
  *
  * <p>{@code -Dcarousel.matrix=full} tries more lengths, and {@code -Dcarousel.tolerance.nodes=5} larger rings.
@@ -124,6 +124,7 @@ class CorosyncToleranceIT {
                 totem {
                 version: 2
                 cluster_name: tolerance
+                failure_detection: tolerant
                 crypto_cipher: aes256
                 crypto_hash: sha256
                 }

@@ -1,6 +1,8 @@
 package carousel.itests.quorum;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
@@ -16,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -71,6 +74,51 @@ class LeaseIT {
             RejectingFirewall.assertQuorumsDoNotOverlap(ring.cluster(), victim, quorumPeer);
             ring.awaitRing(1, 2, 3);
         }
+    }
+
+    /** A promise lasts for 17 minutes here, so any wait for one fails the test. */
+    @Test
+    void cleanRestartsAndReturningNodesNeitherWaitNorCostQuorum() throws Exception {
+        ring = new NamespaceRing(directory, 0, 3, "--token", "3000", "--set", "totem.consensus=840000");
+        assertEquals(0, ring.node(3).stop());
+        ring.awaitRing(1, 2);
+        assertEquals(0, ring.node(2).stop());
+        ring.start(2);
+        ring.awaitRing(1, 2);
+
+        assertEquals(0, ring.node(2).stop());
+        Files.delete(ring.node(2).state().resolve("promises_2"));
+        ring.awaitRing(1);
+        ring.node(1).shell("quorumtool -e 1");
+        try (QuorumWatch survivor = new QuorumWatch(ring.cluster(), 1, quorumPeer)) {
+            ring.start(2);
+            survivor.awaitView("1,2");
+            survivor.assertAlwaysQuorate();
+        }
+        assertEquals("1031251", ring.node(1).shell("cmapctl -q -g runtime.totem.failover_ms"));
+    }
+
+    @Test
+    void singletonOfOneFileRunsAndNamesTheNodeThatLacksTheLease() throws Exception {
+        String singleton = "sam {\napplication {\nname: one\ncommand: /bin/sleep 600\nsingleton: yes\n}\n}\n";
+        ring = NamespaceRing.prepared(
+                directory,
+                0,
+                2,
+                (unstarted, id) -> Files.writeString(
+                        unstarted.configuration(id), id == 1 ? singleton : "", StandardOpenOption.APPEND),
+                CorosyncCluster.WITHOUT_FAST_TIMES);
+        Await.untilAsserted("the singleton runs with a warning", () -> {
+            String text = Doctor.text(ring.node(1));
+            assertTrue(text.contains("tolerant, because the file has a singleton"), text);
+            assertTrue(text.contains("Set totem.failure_detection to tolerant on node2,"), text);
+            assertFalse(text.contains("Singleton one"), text);
+        });
+
+        ring.node(2).shell("cmapctl -s totem.failure_detection str tolerant");
+
+        Doctor.awaitGuarantee(ring.node(1), "lease");
+        assertFalse(Doctor.text(ring.node(1)).contains("has no quorum lease"));
     }
 
     private static void listNodesWithoutVotes(NamespaceRing ring, int id) throws IOException {

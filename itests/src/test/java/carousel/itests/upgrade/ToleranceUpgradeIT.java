@@ -1,5 +1,6 @@
 package carousel.itests.upgrade;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.CorosyncCluster;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Upgrades three nodes under load from the previous release, and rolls all of them back. Their file has no {@code
- * failure_detection}, so both releases must give Corosync's tolerance. Quorums must never overlap meanwhile.
+ * failure_detection}, so the lease ends with the first upgrade, and returns with the last rollback.
  */
 @Soak.Upgrades
 class ToleranceUpgradeIT {
@@ -60,28 +61,26 @@ class ToleranceUpgradeIT {
     }
 
     @Test
-    void toleranceHoldsThroughAnUpgradeAndARollback() throws Exception {
+    void modeChangesWithAnUpgradeAndARollback() throws Exception {
         cluster.upgrade(1);
-        Doctor.awaitToleratedPause(cluster.node(1), DAEMON_MILLIS);
-        isolate(1);
+        assertTrue(cluster.node(1).log().contains("Failure detection is corosync (no quorum lease"));
+        awaitGuarantee("timeouts");
         cluster.upgrade(2);
-        isolate(3);
         cluster.upgrade(3);
-        Doctor.awaitToleratedPause(cluster.node(1), DAEMON_MILLIS);
-
         cluster.rollBack(1);
-        Doctor.awaitToleratedPause(cluster.node(2), DAEMON_MILLIS);
-        isolate(2);
         cluster.rollBack(2);
+        awaitGuarantee("timeouts");
         cluster.rollBack(3);
+        Doctor.awaitToleratedPause(cluster.node(2), DAEMON_MILLIS);
+        awaitGuarantee("lease");
+        RejectingFirewall.assertQuorumsDoNotOverlap(network, 2, quorumPeer);
+        cluster.awaitAllMembers();
         cluster.stopAll();
     }
 
-    private void isolate(int id) throws IOException, InterruptedException {
+    private void awaitGuarantee(String guarantee) throws InterruptedException {
         for (NodeProcess node : cluster.nodes()) {
-            Doctor.awaitGuarantee(node, "lease");
+            Doctor.awaitGuarantee(node, guarantee);
         }
-        RejectingFirewall.assertQuorumsDoNotOverlap(network, id, quorumPeer);
-        cluster.awaitAllMembers();
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.cmap.CmapMap;
 import carousel.api.cpg.CpgSession;
 import carousel.api.crypto.CryptoProvider;
 import carousel.framework.LoopbackNetwork;
@@ -186,6 +187,12 @@ class ClusterNodeTest {
             assertEquals(
                     "7 here filed",
                     node.id() + " " + node.name() + " " + node.status().clusterName());
+            assertEquals(
+                    "the node is embedded",
+                    node.cmap()
+                            .get(CmapMap.ICMAP, "runtime.config.lease_reason")
+                            .join()
+                            .toString());
             assertEquals("hello", take(join(node, "hello")));
         }
     }

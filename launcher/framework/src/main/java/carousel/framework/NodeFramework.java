@@ -111,6 +111,7 @@ public final class NodeFramework {
             Duration timeout)
             throws InterruptedException {
         Map<String, String> properties = new HashMap<>();
+        properties.put("carousel.embedded", "true");
         properties.put("carousel.conf", identity.configuration().toString());
         if (identity.name() != null) {
             properties.put("carousel.node", identity.name());

@@ -5,15 +5,24 @@ import java.util.Locale;
 
 /** The values of {@code totem.failure_detection}, and the times that each of them gives a configuration. */
 public enum FailureDetection {
-    /** Survives every pause and interruption that a Corosync daemon survives, and has the lease. This is the default. */
+    /** Survives every pause and interruption that a Corosync daemon survives, and has the lease. */
     TOLERANT,
     /** Evicts a member after {@code totem.token}, in a ring of any size. */
     ADAPTIVE,
-    /** Behaves exactly like a daemon: no early retransmission, probes, relaying, quarantine or lease. */
+    /**
+     * Has a daemon's membership, quorum and times: no relaying, quarantine or lease. This is the default. If the key
+     * selects it, early retransmission and probes are off too.
+     */
     COROSYNC;
 
     /** The key that selects one of these values. */
     public static final String KEY = "totem.failure_detection";
+
+    /**
+     * The entry of {@link ClusterConfiguration#map} that makes {@link #TOLERANT} the default. It has the reason, such as
+     * "the file has a singleton".
+     */
+    public static final String LEASE_REASON_KEY = "runtime.config.lease_reason";
 
     private static final long DEFAULT_TOKEN_MILLIS = 3000;
 
@@ -25,7 +34,20 @@ public enum FailureDetection {
                 return detection;
             }
         }
-        return TOLERANT;
+        return configuration.map().containsKey(LEASE_REASON_KEY) ? TOLERANT : COROSYNC;
+    }
+
+    /** Returns the value that a configuration selects and the reason, as in "tolerant, because the node is embedded". */
+    public static String explain(ClusterConfiguration configuration) {
+        String value = of(configuration).value();
+        if (configuration.keys().containsKey(KEY)) {
+            return value + ", because " + KEY + " selects it";
+        }
+        CmapValue reason = configuration.map().get(LEASE_REASON_KEY);
+        return reason == null
+                ? value + " (no quorum lease, no relaying), because the file has no " + KEY
+                        + ", singleton or floating address"
+                : value + ", because " + reason;
     }
 
     /** Returns {@code totem.token} in milliseconds, without the part that grows with the number of nodes. */

@@ -51,7 +51,7 @@ public record Finding(Kind kind, int nodeId, List<Integer> peerNodeIds, int link
         EVICTED("If this was unexpected, read that node's log."),
         /** Fast failover is off because not all members support it. */
         MIXED_RING(
-                "Fast failover starts when all members run a current Carousel without \"failure_detection: corosync\".");
+                "Fast failover starts when all members run Carousel with totem.failure_detection set to tolerant or adaptive.");
 
         private final String advice;
 

@@ -11,6 +11,6 @@ public enum PeerKind {
      * failure detection timing.
      */
     OLDER_CAROUSEL,
-    /** A Carousel node that sends reports and relays packets. */
+    /** A Carousel node that sends reports. */
     CAROUSEL
 }

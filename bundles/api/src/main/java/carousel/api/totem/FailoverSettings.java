@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 /**
  * The settings for fast token retransmission, fast eviction and quarantine (totem-protocol 22). Instances are immutable.
  *
- * @param enabled false for Corosync's exact timing; the other settings are then unused
+ * @param enabled false for Corosync's membership and times, without the lease
  * @param baseTokenMillis {@code totem.token} without the coefficient, from which the other times are derived
  * @param evictionMillis how long a member must be unresponsive before it is evicted; at least {@code baseTokenMillis}
  * @param quarantineMillis how long the links of a quarantined node must be healthy; 0 disables quarantine
@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
  * @param hasTieBreaker whether a partition without a majority can be quorate, for example through a quorum device
  * @param interruptionMillis the longest interruption of the network that the lease must outlast; from {@code
  *     baseTokenMillis} to {@code evictionMillis}
+ * @param retransmitsEarly whether a late token is retransmitted early, and makes the links probe their paths
  */
 public record FailoverSettings(
         boolean enabled,
@@ -26,7 +27,8 @@ public record FailoverSettings(
         Map<Integer, Integer> votes,
         int expectedVotes,
         boolean hasTieBreaker,
-        long interruptionMillis) {
+        long interruptionMillis,
+        boolean retransmitsEarly) {
 
     /** The default of {@code totem.quarantine_time}. */
     public static final long DEFAULT_QUARANTINE_MILLIS = 10_000;
@@ -55,6 +57,28 @@ public record FailoverSettings(
                     + baseTokenMillis + " to " + evictionMillis + " ms");
         }
         votes = Map.copyOf(votes);
+    }
+
+    /** Creates settings that retransmit early if they are enabled. */
+    public FailoverSettings(
+            boolean enabled,
+            long baseTokenMillis,
+            long evictionMillis,
+            long quarantineMillis,
+            Map<Integer, Integer> votes,
+            int expectedVotes,
+            boolean hasTieBreaker,
+            long interruptionMillis) {
+        this(
+                enabled,
+                baseTokenMillis,
+                evictionMillis,
+                quarantineMillis,
+                votes,
+                expectedVotes,
+                hasTieBreaker,
+                interruptionMillis,
+                enabled);
     }
 
     /** Creates settings whose lease outlasts every interruption that is shorter than the eviction time. */
@@ -116,6 +140,24 @@ public record FailoverSettings(
                 votes,
                 expectedVotes,
                 hasTieBreaker,
-                Math.min(survivedMillis, daemonMillis));
+                Math.min(survivedMillis, daemonMillis),
+                retransmitsEarly);
+    }
+
+    /**
+     * Returns a copy that has Corosync's membership and times, but retransmits early. Its eviction time only limits the
+     * wait for the promises of a previous process that had the lease.
+     */
+    public FailoverSettings onlyEarlyRetransmission() {
+        return new FailoverSettings(
+                false,
+                baseTokenMillis,
+                evictionMillis,
+                0,
+                votes,
+                expectedVotes,
+                hasTieBreaker,
+                interruptionMillis,
+                true);
     }
 }

@@ -9,7 +9,8 @@ import java.util.Map;
  * @param mode how failed members of the current ring are evicted
  * @param evictionMillis how long a member must be unresponsive before it is evicted in this mode. If the nodes have
  *     different times, this is the shortest, after which a member can lose its lease
- * @param legacyMembers the members that cannot use fast eviction with this node, which make the mode {@link Mode#MIXED}
+ * @param legacyMembers the members that cannot use fast eviction with this node, which make the mode {@link Mode#MIXED}.
+ *     This node is among them if it has Corosync's timing only by default
  * @param quarantined the nodes that are known to be quarantined, in ascending order of id
  * @param recentFaults the last 32 faults, oldest first
  * @param faultCounts the number of faults of each kind since the member was created; a missing kind means 0

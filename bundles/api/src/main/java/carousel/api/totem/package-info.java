@@ -7,7 +7,7 @@
  */
 @Export
 @NullMarked
-@Version("1.4.0")
+@Version("1.5.0")
 package carousel.api.totem;
 
 import org.jspecify.annotations.NullMarked;

@@ -3,7 +3,9 @@ package carousel.cluster.internal;
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.Icmap;
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.config.FailureDetection;
 import carousel.api.crypto.ClusterSecret;
+import carousel.api.node.Node;
 import carousel.api.quorum.QuorumListener;
 import carousel.api.quorum.QuorumState;
 import carousel.cluster.internal.net.AdmissionRequest;
@@ -139,11 +141,12 @@ public final class ClusterComponent implements QuorumListener {
     }
 
     /**
-     * Makes this running node a member, without changing its settings.
+     * Makes this running node a member, without changing its files.
      *
      * @param token a token from the member at {@code address}, or null on the first node
+     * @return whether this has turned on the quorum lease, which a managed node has by default
      */
-    public synchronized void adopt(String address, @Nullable JoinToken token, int port, String user)
+    public synchronized boolean adopt(String address, @Nullable JoinToken token, int port, String user)
             throws ClusterException {
         if (node != null) {
             throw new ClusterException("This node is already managed. To start over, delete " + store.directory()
@@ -186,5 +189,11 @@ public final class ClusterComponent implements QuorumListener {
         new RevisionHistory(store).clear();
         start(store.save(
                 MemberState.initial(new MemberState.Local(nodeId, keyFile, new Bytes(identity.encode())), revision)));
+        boolean gainsLease = FailureDetection.of(running) == FailureDetection.COROSYNC
+                && !running.keys().containsKey(FailureDetection.KEY);
+        if (gainsLease) {
+            NodeServices.await(services.get(Node.class).reloadLocally());
+        }
+        return gainsLease;
     }
 }

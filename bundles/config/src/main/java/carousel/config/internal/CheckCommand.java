@@ -3,6 +3,7 @@ package carousel.config.internal;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationProblem;
+import carousel.api.config.FailureDetection;
 import carousel.api.node.ExitStatus;
 import carousel.api.transport.TransportProvider;
 import carousel.config.internal.check.LinkSections;
@@ -141,6 +142,9 @@ public final class CheckCommand {
         Problems problems = new Problems(options.file().toString());
         failures.forEach(problems::plain);
         problems.throwIfAny();
+        if (missing.usesKnet()) {
+            output.println("note: failure detection is " + FailureDetection.explain(configuration) + ".");
+        }
     }
 
     /** Warns about problems that would prevent the node from starting although {@code corosync -t} accepts them. */

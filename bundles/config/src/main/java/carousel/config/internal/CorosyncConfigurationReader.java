@@ -5,6 +5,7 @@ import carousel.api.compression.CompressionProvider;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationReader;
+import carousel.api.config.FailureDetection;
 import carousel.api.config.ReloadPlan;
 import carousel.api.crypto.CryptoProvider;
 import carousel.api.crypto.CryptoSettings;
@@ -231,7 +232,7 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
             Problems problems = parsed.problems();
             Problems startProblems = start ? problems : new Problems(file.toString());
             return checker(parsed, parsed.keys(), names, transports(), problems, startProblems)
-                    .check(parsed.file(), localName, !start)
+                    .check(parsed.file(), localName, !start, parsed.leaseReason())
                     .withKey(parsed.key());
         });
         checkModelsAtStart(configuration);
@@ -259,7 +260,7 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
         LocalName localName = LocalName.of(hostName, host, NODE_OPTION_HINT);
         names.keepTrackedNames(running);
         ClusterConfiguration read = checker(parsed, keys, names, transports(running), problems, startProblems)
-                .check(parsed.file(), localName, false)
+                .check(parsed.file(), localName, false, parsed.leaseReason())
                 .withKey(parsed.key());
         ConfigurationComparison comparison = new ConfigurationComparison(running, read);
         comparison.validate(problems);
@@ -312,7 +313,11 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
                         () -> running.knet().crypto(),
                         problems,
                         new Problems(file.toString()))
-                .check(file, LocalName.of(hostName == null ? running.local().name() : hostName), false)
+                .check(
+                        file,
+                        LocalName.of(hostName == null ? running.local().name() : hostName),
+                        false,
+                        running.map().get(FailureDetection.LEASE_REASON_KEY))
                 .withKey(running.key());
         ConfigurationComparison comparison = new ConfigurationComparison(running, next);
         comparison.validate(problems);
@@ -337,7 +342,9 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
     }
 
     private ParsedFile parse(Path file) {
-        ParsedFile parsed = FileParser.parse(file, host, authkey);
+        BundleContext framework = context;
+        boolean isEmbedded = framework != null && Boolean.parseBoolean(framework.getProperty("carousel.embedded"));
+        ParsedFile parsed = FileParser.parse(file, host, authkey, isEmbedded);
         startProviders(parsed.keys(), parsed.crypto());
         return parsed;
     }

@@ -51,10 +51,10 @@ final class FileParser {
      *
      * @param authkey the key file when the configuration names none
      */
-    static ParsedFile parse(Path file, HostSystem host, Path authkey) {
+    static ParsedFile parse(Path file, HostSystem host, Path authkey, boolean isEmbedded) {
         FileParser parser = new FileParser(new Problems(file.toString()));
         boolean structureIntact = parser.parseAll(file, host);
-        return new ParsedFile(file, parser.keys, parser.problems, structureIntact, authkey);
+        return new ParsedFile(file, parser.keys, parser.problems, structureIntact, authkey, isEmbedded);
     }
 
     /** Returns the keys of a configuration without the cluster key. It checks only their syntax. */

@@ -1,5 +1,6 @@
 package carousel.config.internal;
 
+import carousel.api.cmap.CmapValue;
 import carousel.api.config.ConfigurationException;
 import carousel.api.crypto.ClusterSecret;
 import carousel.api.crypto.CryptoSettings;
@@ -21,17 +22,25 @@ final class ParsedFile {
     private final Problems cryptoProblems;
     private final @Nullable CryptoSettings crypto;
     private final ClusterSecret key;
+    private final @Nullable String leaseReason;
 
     /**
      * @param problems the problems that the parser found
      * @param structureIntact false if a syntax error may have put keys into the wrong section
      * @param authkey the key file to use if the configuration names none
      */
-    ParsedFile(Path file, ConfigurationKeys keys, Problems problems, boolean structureIntact, Path authkey) {
+    ParsedFile(
+            Path file,
+            ConfigurationKeys keys,
+            Problems problems,
+            boolean structureIntact,
+            Path authkey,
+            boolean isEmbedded) {
         this.file = file;
         this.keys = keys;
         this.problems = problems;
         this.structureIntact = structureIntact;
+        leaseReason = LeaseReason.find(file, keys, isEmbedded);
         cryptoProblems = new Problems(file.toString());
         crypto = structureIntact ? CryptoConfiguration.read(keys, authkey, cryptoProblems) : null;
         key = crypto == null ? CryptoConfiguration.optionalKey(keys, authkey) : ClusterSecret.of(crypto.key());
@@ -40,6 +49,12 @@ final class ParsedFile {
     /** Returns the cluster key. It is read even if the ring is unencrypted, for TLS links and satellites. */
     ClusterSecret key() {
         return key;
+    }
+
+    /** Returns why the node has the lease by default, or null if it does not. */
+    @Nullable
+    CmapValue leaseReason() {
+        return leaseReason == null ? null : CmapValue.of(leaseReason);
     }
 
     Path file() {

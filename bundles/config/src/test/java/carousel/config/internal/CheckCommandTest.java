@@ -55,8 +55,9 @@ class CheckCommandTest {
     void notesThatLaterCorosyncEncryptsByDefault() throws Exception {
         assertEquals(0, check(write(totem("crypto_cipher: none", "crypto_hash: none") + NODES)));
         assertEquals(0, check(write(totem("corosync_release: 3.1.7") + NODES)));
-        assertEquals("", output.toString(StandardCharsets.UTF_8));
+        assertEquals("", output.toString(StandardCharsets.UTF_8).replaceAll("note: failure detection .*\n", ""));
         assertEquals(0, check("--strict", "--transport", "udp", write(totem() + NODES)));
+        assertTrue(output.toString(StandardCharsets.UTF_8).contains("failure detection is corosync (no quorum lease"));
         assertTrue(output.toString(StandardCharsets.UTF_8).contains("releases after 3.1.10 encrypt"));
         assertEquals(List.of(), fixture.read(totem() + NODES).warnings(), "a node's log does not have the note");
     }
@@ -145,7 +146,7 @@ class CheckCommandTest {
         assertEquals(1, check("a", "b"));
         assertEquals(1, check("--etc", directory.resolve("none").toString()));
         assertEquals(1, check("a\0b"));
-        assertEquals("", output.toString(StandardCharsets.UTF_8));
+        assertEquals("", output.toString(StandardCharsets.UTF_8).replaceAll("note: failure detection .*\n", ""));
     }
 
     @Test

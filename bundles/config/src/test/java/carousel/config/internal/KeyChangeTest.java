@@ -125,7 +125,7 @@ class KeyChangeTest {
     void fileOfAnEarlierClusterInitKeepsFastTimesUnlessItHasTheKey() throws Exception {
         String comment = "# To change this file on all nodes, run \"carousel cluster edit\".\n\n";
 
-        assertEquals(FailureDetection.TOLERANT, FailureDetection.of(running));
+        assertEquals(FailureDetection.COROSYNC, FailureDetection.of(running));
         assertEquals(FailureDetection.ADAPTIVE, FailureDetection.of(fixture.read(comment + totem() + NODES)));
         assertEquals(
                 FailureDetection.TOLERANT,

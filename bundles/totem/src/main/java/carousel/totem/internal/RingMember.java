@@ -95,6 +95,7 @@ public final class RingMember implements Totem {
         context.installedRingId = first;
         context.ringSequenceMax = first.sequence();
         SettingsReport.write(RingContext.LOG, context.settings);
+        states.leaseKeeper().started();
         pauseDetection.start();
         states.gather(GatherReason.START);
     }
@@ -293,6 +294,7 @@ public final class RingMember implements Totem {
         context.isLeaving = false;
         if (context.running) {
             states.gathering().sendLeave();
+            states.leaseKeeper().stopped();
         }
         close();
         whenLeft.run();

@@ -67,7 +67,7 @@ final class RingStates implements RingTransitions {
         this.context = context;
         leaseKeeper = new LeaseKeeper(context, new LeaseOwner());
         failover = new Failover(context, this, new FailoverMembership(), leaseKeeper);
-        gate = new CommitGate(context, this, failover.mode(), leaseKeeper, new CommitRetry());
+        gate = new CommitGate(context, this, leaseKeeper, new CommitRetry());
         delivery = new OrderedDelivery(context);
         recovery = new RingRecovery(context);
         installation = new RingInstallation(context, delivery);

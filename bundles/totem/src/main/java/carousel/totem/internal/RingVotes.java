@@ -43,6 +43,19 @@ public final class RingVotes {
         return votes.of(nodeId);
     }
 
+    public long majority() {
+        return votes.majority();
+    }
+
+    /** Returns whether the other configured nodes have at least as many votes as this. */
+    public boolean isAtMostHalf(long sum) {
+        long total = 0;
+        for (long count : votes.byNode().values()) {
+            total += count;
+        }
+        return 2 * sum <= total;
+    }
+
     public boolean isMajority(long sum) {
         return sum >= votes.majority();
     }
@@ -56,7 +69,7 @@ public final class RingVotes {
         return isMajority(sum(nodes) + (nodes.contains(nodeId) ? 0 : of(nodeId)));
     }
 
-    private long sum(NodeSet nodes) {
+    public long sum(NodeSet nodes) {
         long sum = 0;
         for (int i = 0; i < nodes.size(); i++) {
             sum += of(nodes.get(i));

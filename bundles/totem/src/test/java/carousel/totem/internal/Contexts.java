@@ -1,6 +1,7 @@
 package carousel.totem.internal;
 
 import carousel.api.loop.EventLoop;
+import carousel.api.totem.RingStore;
 import carousel.api.totem.TotemListener;
 import carousel.api.totem.TotemNetwork;
 import carousel.api.totem.TotemSettings;
@@ -11,9 +12,9 @@ public final class Contexts {
     private Contexts() {}
 
     /** Returns the running context of node 1, with a token timeout of 3650 ms. */
-    public static RingContext create(EventLoop loop, TotemNetwork network, TotemListener listener) {
-        RingContext context = new RingContext(
-                TotemSettings.defaults(1, 3650), loop, network, new RecordingMember(), listener, SequenceStart.ZERO);
+    public static RingContext create(EventLoop loop, TotemNetwork network, TotemListener listener, RingStore store) {
+        RingContext context =
+                new RingContext(TotemSettings.defaults(1, 3650), loop, network, store, listener, SequenceStart.ZERO);
         context.running = true;
         return context;
     }

@@ -5,13 +5,17 @@ package carousel.itest.simulator;
  *
  * @param adaptiveMillis the time with {@code failure_detection: adaptive}
  * @param tolerantMillis the time with {@code failure_detection: tolerant}: the token and consensus timeouts
- * @param startsTolerant whether the nodes begin with the tolerant times
+ * @param initial the setting with which the nodes begin
  * @param usesBoth whether a node has the other times at some point of the run
  */
-public record EvictionTimes(long adaptiveMillis, long tolerantMillis, boolean startsTolerant, boolean usesBoth) {
+public record EvictionTimes(long adaptiveMillis, long tolerantMillis, DetectionSetting initial, boolean usesBoth) {
+    public boolean startsTolerant() {
+        return initial != DetectionSetting.ADAPTIVE;
+    }
+
     /** Returns whether all Carousel nodes have the tolerant times throughout the run. */
     public boolean isOnlyTolerant() {
-        return startsTolerant && !usesBoth;
+        return startsTolerant() && !usesBoth;
     }
 
     public long shortestMillis() {
@@ -19,6 +23,6 @@ public record EvictionTimes(long adaptiveMillis, long tolerantMillis, boolean st
     }
 
     public long longestMillis() {
-        return startsTolerant || usesBoth ? tolerantMillis : adaptiveMillis;
+        return startsTolerant() || usesBoth ? tolerantMillis : adaptiveMillis;
     }
 }

@@ -9,6 +9,7 @@ import java.util.SortedMap;
  * @param links the number of links between each two nodes; each link is a network of its own
  * @param daemons the nodes that behave like Corosync daemons: Corosync's timing, and none of Carousel's extensions
  * @param olderNodes the nodes that run the Totem and knet bundles of the previous release
+ * @param defaultNodes the other nodes that have {@link DetectionSetting#DEFAULT} at some point of the run
  * @param votes the votes of every node, by node id
  * @param baseTokenMillis {@code totem.token} as it is written in the file, without the coefficient
  * @param times the eviction times that the nodes use
@@ -18,6 +19,7 @@ public record LinkLayer(
         int links,
         Set<Integer> daemons,
         Set<Integer> olderNodes,
+        Set<Integer> defaultNodes,
         SortedMap<Integer, Long> votes,
         long baseTokenMillis,
         EvictionTimes times,
@@ -35,19 +37,24 @@ public record LinkLayer(
         return times.longestMillis() + Math.max(baseTokenMillis / 20, 120) + Math.max(baseTokenMillis / 5, 200);
     }
 
-    /** Returns whether a node runs Carousel, and so takes part in the lease. */
+    /** Returns whether a node takes part in the lease throughout the run. */
+    public boolean hasLease(int nodeId) {
+        return !daemons.contains(nodeId) && !defaultNodes.contains(nodeId);
+    }
+
     public boolean isCarousel(int nodeId) {
         return !daemons.contains(nodeId);
     }
 
-    /** Returns whether the cluster has daemons or older nodes. */
+    /** Returns whether a node has Corosync's membership rules. */
     public boolean isMixed() {
-        return !daemons.isEmpty() || !olderNodes.isEmpty();
+        return !daemons.isEmpty() || !defaultNodes.isEmpty();
     }
 
     /** Returns the same cluster with daemons in place of all nodes. */
     public LinkLayer withOnlyDaemons() {
-        return new LinkLayer(links, votes.keySet(), Set.of(), votes, baseTokenMillis, times, quarantineMillis);
+        return new LinkLayer(
+                links, votes.keySet(), Set.of(), Set.of(), votes, baseTokenMillis, times, quarantineMillis);
     }
 
     /** Returns the sum of all votes. */

@@ -47,12 +47,9 @@ final class NodeLinks implements KnetListener {
     }
 
     /** Opens the links to all other nodes. Corosync derives their heartbeat from the effective token timeout. */
-    void open(Totem ring, TotemSettings settings, boolean isTolerant) {
+    void open(Totem ring, TotemSettings settings, DetectionSetting detection) {
         totem = ring;
-        if (!isDaemon()) {
-            knet.connectivity().configure(new ConnectivitySettings(true, layer.baseTokenMillis(), 0, 0));
-        }
-        configureFailover(settings, isTolerant);
+        configureFailover(settings, detection);
         for (int peer : peers()) {
             knet.addHost(peer, "node" + peer);
             for (int link = 0; link < layer.links(); link++) {
@@ -62,7 +59,7 @@ final class NodeLinks implements KnetListener {
     }
 
     /** Passes the times to the ring. Daemons have no choice. */
-    void configureFailover(TotemSettings settings, boolean isTolerant) {
+    void configureFailover(TotemSettings settings, DetectionSetting detection) {
         if (totem == null || isDaemon()) {
             return;
         }
@@ -72,10 +69,12 @@ final class NodeLinks implements KnetListener {
                 true, layer.baseTokenMillis(), layer.times().adaptiveMillis(), layer.quarantineMillis(), votes, (int)
                         layer.totalVotes());
         long tokenMillis = settings.tokenMillis();
-        totem.setFailover(
-                isTolerant
-                        ? adaptive.tolerant(settings, tokenMillis / (2 * PONG_COUNT), tokenMillis / PONG_COUNT)
-                        : adaptive);
+        FailoverSettings times = detection == DetectionSetting.ADAPTIVE
+                ? adaptive
+                : adaptive.tolerant(settings, tokenMillis / (2 * PONG_COUNT), tokenMillis / PONG_COUNT);
+        boolean hasLease = detection != DetectionSetting.DEFAULT || isOlder();
+        knet.connectivity().configure(new ConnectivitySettings(true, layer.baseTokenMillis(), 0, 0, hasLease));
+        totem.setFailover(hasLease ? times : times.onlyEarlyRetransmission());
     }
 
     private LinkSettings linkSettings(int peer, int link, long tokenMillis) {

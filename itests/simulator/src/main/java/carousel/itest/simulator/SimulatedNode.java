@@ -4,6 +4,7 @@ import carousel.api.quorum.QuorumState;
 import carousel.api.totem.ConfigurationChange;
 import carousel.api.totem.Lease;
 import carousel.api.totem.MessageGroup;
+import carousel.api.totem.OpenPromises;
 import carousel.api.totem.RingId;
 import carousel.api.totem.RingStatus;
 import carousel.api.totem.RingStore;
@@ -54,7 +55,8 @@ public final class SimulatedNode implements TotemListener {
     private boolean leaving;
     private boolean hasMajority;
     private boolean parksToken;
-    private boolean isTolerant;
+    private DetectionSetting detection = DetectionSetting.ADAPTIVE;
+    private @Nullable OpenPromises storedPromises;
     private SimulatedLoop loop;
     private NodeLog log;
     private RingId ring = RingId.NONE;
@@ -147,7 +149,7 @@ public final class SimulatedNode implements TotemListener {
         totem = made;
         made.setTokenParking(parksToken);
         loop.execute(() -> {
-            opened.open(made, settings, isTolerant);
+            opened.open(made, settings, detection);
             attachQuorum(layer.daemons().contains(id) ? null : made);
             votes().ifPresent(member -> hostedServices.add(new LeasedQuorum(simulation, this, member)));
             SimulatedSingletons singletons = simulation.singletons();
@@ -264,18 +266,19 @@ public final class SimulatedNode implements TotemListener {
         return clock;
     }
 
-    /** Selects the tolerant or the adaptive times, now as by a reload and for later starts. */
-    public void setTolerant(boolean tolerant) {
-        isTolerant = tolerant;
+    /** Selects the failure detection, now as by a reload and for later starts. */
+    public void setDetection(DetectionSetting next) {
+        detection = next;
         NodeLinks open = links;
         if (open != null) {
-            loop.execute(() -> open.configureFailover(settings, tolerant));
+            loop.execute(() -> open.configureFailover(settings, next));
         }
     }
 
     /** Forgets the ring sequence, as if the file were deleted. */
     public void loseStore() {
         storedSequence = 0;
+        storedPromises = null;
         storeLost = true;
         SimulatedSingletons singletons = simulation.singletons();
         if (singletons != null) {
@@ -518,6 +521,17 @@ public final class SimulatedNode implements TotemListener {
         @Override
         public void store(long ringSequence) {
             storedSequence = ringSequence;
+            storedPromises = null;
+        }
+
+        @Override
+        public void storePromises(OpenPromises promises) {
+            storedPromises = promises;
+        }
+
+        @Override
+        public Optional<OpenPromises> loadPromises() {
+            return Optional.ofNullable(storedPromises);
         }
     }
 }

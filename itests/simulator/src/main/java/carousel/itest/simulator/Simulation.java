@@ -70,7 +70,7 @@ public final class Simulation {
     /** Makes the nodes that start from now on run knet below the ring, and these quorum services with fixed votes. */
     public void useLinkLayer(LinkLayer layer, Supplier<VoteCounter> counters) {
         linkLayer = layer;
-        nodes.values().forEach(node -> node.setTolerant(layer.times().startsTolerant()));
+        nodes.values().forEach(node -> node.setDetection(layer.times().initial()));
         VoteFile file = new VoteFile(() -> VoteFile.votes(layer.votes(), null, false, false));
         votes = new QuorumCheck(this, counters, file, new Random(seed ^ VOTES));
     }

@@ -67,6 +67,7 @@ public final class CarouselOptions {
         }
         options.add(
                 frameworkProperty("carousel.conf").value(node.configuration().toString()));
+        options.add(frameworkProperty("carousel.embedded").value("true"));
         options.add(frameworkProperty("carousel.node").value(node.name()));
         options.add(frameworkProperty("carousel.state").value(node.state().toString()));
         options.add(frameworkProperty(CLUSTER).value(cluster.key()));

@@ -116,12 +116,15 @@ public final class ClusterCommand {
         if (operands.size() == 1) {
             throw line.usageError("adopt needs both ADDRESS and TOKEN, or neither");
         }
-        if (operands.isEmpty()) {
-            component.adopt("", null, ClusterSyntax.port(line), user);
-        } else {
-            component.adopt(operands.get(0), JoinToken.parse(operands.get(1)), ClusterSyntax.port(line), user);
-        }
+        boolean gainsLease = operands.isEmpty()
+                ? component.adopt("", null, ClusterSyntax.port(line), user)
+                : component.adopt(operands.get(0), JoinToken.parse(operands.get(1)), ClusterSyntax.port(line), user);
         output.accept("This node is now managed. Root on any managed node can change its corosync.conf.");
+        if (gainsLease) {
+            output.accept(
+                    "Its failure detection is now tolerant, with the quorum lease and relaying. Under Pacemaker or"
+                            + " dlm_controld, set totem.failure_detection to corosync.");
+        }
         status.show(true, false, output);
         Revision revision = component.node().participant().committed();
         if (!revision.memberIds().containsAll(revision.nodeIds())) {

@@ -1,5 +1,6 @@
 package carousel.config.internal.check;
 
+import carousel.api.cmap.CmapValue;
 import carousel.api.config.AccessRules;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ConfigurationException;
@@ -84,8 +85,10 @@ public final class ConfigurationCheck {
      * Validates the keys and returns the settings.
      *
      * @param strict whether every host name must have an address, as for {@code corosync -t}
+     * @param leaseReason why the node has the lease by default, or null
      */
-    public ClusterConfiguration check(Path file, LocalName localName, boolean strict) throws ConfigurationException {
+    public ClusterConfiguration check(Path file, LocalName localName, boolean strict, @Nullable CmapValue leaseReason)
+            throws ConfigurationException {
         LoggingConfiguration logging = new LoggingCheck(keys, problems).check();
         List<NodeEntry> entries = NodeEntries.of(keys);
         TotemTimers timers = new TotemTimers(keys, entries);
@@ -168,6 +171,7 @@ public final class ConfigurationCheck {
                                 interfaces)
                         .withSettings(timers, totem, knet)
                         .withLinks(interfaces)
+                        .withLeaseReason(leaseReason)
                         .build(),
                 keys.text(TotemKeys.CLUSTER_NAME),
                 totem,

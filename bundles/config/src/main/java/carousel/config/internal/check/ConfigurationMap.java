@@ -2,6 +2,7 @@ package carousel.config.internal.check;
 
 import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
+import carousel.api.config.FailureDetection;
 import carousel.api.config.InterfaceConfiguration;
 import carousel.api.knet.CompressionSettings;
 import carousel.api.knet.KnetSettings;
@@ -13,6 +14,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the cmap contents that Corosync has after startup: the keys of the file and the derived keys (services
@@ -79,6 +81,13 @@ public final class ConfigurationMap {
                 new CmapValue.IntegerValue(CmapType.INT32, compression == null ? 0 : compression.level()));
         map.put(RUNTIME + "knet_compression_model", CmapValue.of(compression == null ? "none" : compression.model()));
         runtime("knet_compression_threshold", compression == null ? 0 : compression.thresholdBytes());
+        return this;
+    }
+
+    ConfigurationMap withLeaseReason(@Nullable CmapValue reason) {
+        if (reason != null) {
+            map.put(FailureDetection.LEASE_REASON_KEY, reason);
+        }
         return this;
     }
 

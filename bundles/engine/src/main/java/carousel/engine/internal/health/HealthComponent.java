@@ -163,13 +163,29 @@ public final class HealthComponent implements ClusterHealth {
 
     private LocalHealth.Snapshot collect() throws InterruptedException {
         ClusterConfiguration configuration = await(node.configuration());
-        return local.collect(
+        LocalHealth.Snapshot snapshot = local.collect(
                 configuration.local().nodeId(),
                 NodeNames.of(configuration),
                 configuration.keys(),
                 configuration.witnessIds(),
                 new ExpectedVotes(
                         configuration.quorum(), await(node.status()).ring().members()));
+        List<Problem> problems = new ArrayList<>();
+        if (snapshot.reliesOnLease()) {
+            DetectionProblems.missingLease(await(Diagnosis.of(node))).ifPresent(problems::add);
+        }
+        if (DetectionProblems.mayRelay(configuration) && await(hasDlm())) {
+            problems.add(DetectionProblems.relayUnderDlm());
+        }
+        return snapshot.withShared(problems);
+    }
+
+    /** The query fails while the cpg service is not running, and dlm_controld then exits too. */
+    private synchronized CompletableFuture<Boolean> hasDlm() {
+        return cpg == null
+                ? CompletableFuture.completedFuture(false)
+                : cpg.members(DetectionProblems.DLM_GROUP)
+                        .handle((members, failure) -> failure == null && !members.isEmpty());
     }
 
     @Override

@@ -50,7 +50,23 @@ final class LocalHealth {
             List<ApplicationStatus> applications,
             BalancerStatus balancer,
             MaintenanceState maintenance,
-            NodeHealth health) {}
+            NodeHealth health) {
+        boolean reliesOnLease() {
+            return !balancer.floating().isEmpty()
+                    || applications.stream().anyMatch(application -> application.singleton() != null);
+        }
+
+        Snapshot withShared(List<Problem> problems) {
+            List<Problem> shared = new ArrayList<>(health.shared());
+            shared.addAll(problems);
+            return new Snapshot(
+                    applications,
+                    balancer,
+                    maintenance,
+                    new NodeHealth(health.own(), shared, health.served(), health.unserved())
+                            .withDigests(health.digests()));
+        }
+    }
 
     private record Call<T>(String bundle, CompletableFuture<T> result) {}
 

@@ -12,7 +12,8 @@ final class EngineKeys {
      * {@code tolerant} survives the same pauses as Corosync, and {@code adaptive} fails over faster. {@code corosync}
      * selects Corosync's exact timing, without early retransmission, probing, relaying, quarantine and the lease.
      */
-    static final Key FAILURE_DETECTION = FAILOVER.add(Key.text("totem.failure_detection", "tolerant"));
+    static final Key FAILURE_DETECTION =
+            FAILOVER.add(Key.text("totem.failure_detection").defaultIs("[by use](../operating/failure-detection.md)"));
 
     /** The milliseconds of healthy links before a quarantined node rejoins, at most 3600000. 0 disables quarantine. */
     static final Key QUARANTINE_TIME =

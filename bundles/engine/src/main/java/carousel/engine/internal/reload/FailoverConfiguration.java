@@ -21,7 +21,7 @@ final class FailoverConfiguration {
 
     static FailoverSettings forRing(ClusterConfiguration configuration) {
         FailureDetection detection = FailureDetection.of(configuration);
-        if (detection == FailureDetection.COROSYNC) {
+        if (isExactlyCorosync(configuration)) {
             return FailoverSettings.OFF;
         }
         // The quorum service reports the real votes. Without that service, all nodes count alike.
@@ -38,7 +38,7 @@ final class FailoverConfiguration {
             return adaptive;
         }
         Collection<InterfaceConfiguration> links = configuration.interfaces().values();
-        return adaptive.tolerant(
+        FailoverSettings tolerant = adaptive.tolerant(
                 configuration.totem(),
                 links.stream()
                         .mapToLong(InterfaceConfiguration::pingIntervalMillis)
@@ -48,14 +48,21 @@ final class FailoverConfiguration {
                         .mapToLong(InterfaceConfiguration::pingTimeoutMillis)
                         .max()
                         .orElse(0));
+        return detection == FailureDetection.TOLERANT ? tolerant : tolerant.onlyEarlyRetransmission();
+    }
+
+    /** Only the key turns off the additions that merely save time. */
+    private static boolean isExactlyCorosync(ClusterConfiguration configuration) {
+        return FailureDetection.COROSYNC.value().equals(configuration.keys().get(FailureDetection.KEY));
     }
 
     static ConnectivitySettings forLinks(ClusterConfiguration configuration) {
         return new ConnectivitySettings(
-                FailureDetection.of(configuration) != FailureDetection.COROSYNC,
+                !isExactlyCorosync(configuration),
                 FailureDetection.baseTokenMillis(configuration),
                 number(configuration, "totem.config_version", 0),
-                digest(configuration));
+                digest(configuration),
+                FailureDetection.of(configuration) != FailureDetection.COROSYNC);
     }
 
     /** Returns the pause that every ring tolerates. A ring with Corosync nodes can tolerate a longer one. */

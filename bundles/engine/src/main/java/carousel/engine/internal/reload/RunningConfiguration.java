@@ -4,6 +4,7 @@ import carousel.api.config.AddressText;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationProblem;
+import carousel.api.config.FailureDetection;
 import carousel.api.config.InterfaceConfiguration;
 import carousel.api.config.LoggingConfiguration;
 import carousel.api.config.NodeConfiguration;
@@ -15,6 +16,7 @@ import carousel.api.internal.LoopbackAddresses;
 import carousel.api.knet.Knet;
 import carousel.api.knet.KnetSettings;
 import carousel.api.knet.LinkSettings;
+import carousel.api.log.Priority;
 import carousel.api.node.ExitStatus;
 import carousel.api.totem.Totem;
 import java.io.IOException;
@@ -47,6 +49,7 @@ public final class RunningConfiguration {
     private final Log log;
     private final LinkKeyChange linkKey;
     private volatile ClusterConfiguration current;
+    private String loggedDetection = "";
     /** The knet crypto slot (1 or 2) for outgoing packets, or {@link Knet#CLEAR} if they are unencrypted. */
     private int cryptoSlot;
     /** The key change in progress, or null if there is none. */
@@ -96,6 +99,11 @@ public final class RunningConfiguration {
 
     /** Applies the settings that Corosync does not have. */
     private void configureExtensions() {
+        String detection = FailureDetection.explain(current);
+        if (!detection.equals(loggedDetection) && totem.parentTimeoutMillis() == 0) {
+            loggedDetection = detection;
+            LOG.info(Priority.NOTICE, "Failure detection is {}.", detection);
+        }
         knet.connectivity().configure(FailoverConfiguration.forLinks(current));
         totem.setFailover(FailoverConfiguration.forRing(current));
         totem.setTokenParking(!"no".equals(EngineKeys.TOKEN_PARKING.valueIn(current.keys())));

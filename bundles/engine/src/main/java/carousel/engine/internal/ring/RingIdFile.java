@@ -2,6 +2,7 @@ package carousel.engine.internal.ring;
 
 import carousel.api.os.FileErrors;
 import carousel.api.process.ThreadPools;
+import carousel.api.totem.OpenPromises;
 import carousel.api.totem.RingStore;
 import carousel.common.file.AtomicFiles;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -51,6 +53,7 @@ public final class RingIdFile implements RingStore, AutoCloseable {
     private static final long STORE_WAIT_MILLIS = 200;
 
     private final Path file;
+    private final PromisesFile promisesFile;
     private final long closeTimeoutSeconds;
     private final long storeWaitMillis;
     private final ExecutorService writer;
@@ -67,6 +70,8 @@ public final class RingIdFile implements RingStore, AutoCloseable {
     /** The most recently stored sequence, or null before the first. Written only by the event loop. */
     private volatile @Nullable Long newest;
 
+    private volatile @Nullable OpenPromises promisesAtStop;
+
     public RingIdFile(Path stateDirectory, int nodeId) {
         this(stateDirectory, nodeId, CLOSE_TIMEOUT_SECONDS, STORE_WAIT_MILLIS, newWriter());
     }
@@ -82,6 +87,7 @@ public final class RingIdFile implements RingStore, AutoCloseable {
         this.closeTimeoutSeconds = closeTimeoutSeconds;
         String name = "ringid_" + Integer.toUnsignedString(nodeId);
         file = stateDirectory.resolve(name);
+        promisesFile = new PromisesFile(stateDirectory.resolve("promises_" + Integer.toUnsignedString(nodeId)));
     }
 
     @Override
@@ -132,6 +138,16 @@ public final class RingIdFile implements RingStore, AutoCloseable {
         if (Long.compareUnsigned(ringSequence, durable) > 0 && (overdue == null || overdue.isDone())) {
             await(written);
         }
+    }
+
+    @Override
+    public void storePromises(OpenPromises promises) {
+        promisesAtStop = promises;
+    }
+
+    @Override
+    public Optional<OpenPromises> loadPromises() {
+        return promisesFile.take(durable);
     }
 
     private void await(Future<?> written) throws IOException {
@@ -210,6 +226,10 @@ public final class RingIdFile implements RingStore, AutoCloseable {
             boolean idle = writer.awaitTermination(closeTimeoutSeconds, TimeUnit.SECONDS);
             if (idle && last != null && last != durable) {
                 write(last);
+            }
+            OpenPromises promises = promisesAtStop;
+            if (idle && last != null && promises != null) {
+                promisesFile.write(last, promises);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -1,7 +1,6 @@
 package carousel.engine.internal.reload;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.totem.Totem;
@@ -23,15 +22,6 @@ class EngineKeysTest {
     }
 
     @Test
-    void failureDetectionHasTheDefinedDefault() {
-        String defined = EngineKeys.FAILURE_DETECTION.defaultValue();
-        String other = defined.equals("adaptive") ? "corosync" : "adaptive";
-
-        assertEquals(FailoverConfiguration.forRing(omitted), FailoverConfiguration.forRing(withDetection(defined)));
-        assertNotEquals(FailoverConfiguration.forRing(omitted), FailoverConfiguration.forRing(withDetection(other)));
-    }
-
-    @Test
     void tokenParkingHasTheDefinedDefault() {
         List<String> calls = new ArrayList<>();
         Totem totem = (Totem) Proxy.newProxyInstance(
@@ -39,16 +29,10 @@ class EngineKeysTest {
                     if (method.getName().equals("setTokenParking")) {
                         calls.add(Boolean.TRUE.equals(arguments[0]) ? "yes" : "no");
                     }
-                    return null;
+                    return method.getReturnType() == long.class ? 0L : null;
                 });
         new RunningConfiguration(omitted, new FakeKnet(new ArrayList<>()), totem, settings -> {}).openLinks();
 
         assertEquals(List.of(EngineKeys.TOKEN_PARKING.defaultValue()), calls);
-    }
-
-    private static ClusterConfiguration withDetection(String mode) {
-        ClusterConfiguration configuration = Configurations.threeNodes(Path.of("state"));
-        configuration.keys().put("totem.failure_detection", mode);
-        return configuration;
     }
 }

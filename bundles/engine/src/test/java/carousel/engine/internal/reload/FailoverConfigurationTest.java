@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.config.FailureDetection;
 import carousel.api.totem.FailoverSettings;
 import carousel.api.totem.TotemSettings;
 import carousel.engine.internal.Configurations;
@@ -73,13 +74,20 @@ class FailoverConfigurationTest {
     }
 
     @Test
-    void fileWithoutTheKeyWaitsAsLongAsADaemon() {
+    void fileWithoutTheKeyKeepsOnlyWhatSavesTimeUnlessItNeedsTheLease() {
         ClusterConfiguration migrated = with(3650, Map.of());
         migrated.keys().remove("totem.failure_detection");
 
+        assertFalse(FailoverConfiguration.forRing(migrated).enabled());
+        assertTrue(FailoverConfiguration.forRing(migrated).retransmitsEarly());
+        assertTrue(FailoverConfiguration.forLinks(migrated).enabled());
+        assertFalse(FailoverConfiguration.forLinks(migrated).supportsFailover());
+
+        migrated.map().put(FailureDetection.LEASE_REASON_KEY, CmapValue.of("the file has a singleton"));
+
         assertEquals(3650 + 4380, FailoverConfiguration.forRing(migrated).evictionMillis());
         assertTrue(FailoverConfiguration.forRing(migrated).enabled());
-        assertTrue(FailoverConfiguration.forLinks(migrated).enabled());
+        assertTrue(FailoverConfiguration.forLinks(migrated).supportsFailover());
     }
 
     @Test

@@ -87,14 +87,19 @@ public final class ConnectivityMonitor implements Connectivity {
         requestNanos = loop.nanoTime() - REQUEST_NANOS;
     }
 
-    /** Returns whether the node probes, reports and relays. */
+    /** Returns whether the node probes and reports. */
     public boolean isEnabled() {
         return settings.enabled() && !isClosed;
     }
 
+    /** Returns whether the node also relays, and exchanges data in pongs. */
+    public boolean supportsFailover() {
+        return isEnabled() && settings.supportsFailover();
+    }
+
     /** Lets the user of the heartbeat send its pings, which replace regular ones that are due. */
     public void beforeHeartbeat() {
-        if (user != null && isEnabled()) {
+        if (user != null && supportsFailover()) {
             user.heartbeat();
         }
     }
@@ -141,7 +146,7 @@ public final class ConnectivityMonitor implements Connectivity {
             boolean isWatched = silenceNanos >= WATCH_FROM_NANOS
                     && (silenceNanos < watchNanos || now - requestNanos < REQUEST_NANOS);
             boolean isHostBusy = prober.tick(host, now, isWatched);
-            isHostBusy |= router.tick(host, now, watchNanos);
+            isHostBusy |= router.tick(host, now, watchNanos, settings.supportsFailover());
             isBusy |= isHostBusy;
             // Once the ring has dealt with a silent peer, further news of it would only slow down the synchronisation.
             boolean isOfInterest = isRingWaiting || silenceNanos < tokenNanos;
@@ -209,7 +214,7 @@ public final class ConnectivityMonitor implements Connectivity {
 
     /** Passes the data of a valid pong, if it has any, to the user of the heartbeat. */
     public void readPongData(PeerHost host, ByteBuffer pong, int at, int length) {
-        if (length == Ping.LENGTH_WITH_DATA && user != null && isEnabled()) {
+        if (length == Ping.LENGTH_WITH_DATA && user != null && supportsFailover()) {
             host.pongDataReceived();
             user.readPong(host.id, Ping.nanoTime(pong, at), pong, at + Ping.LENGTH);
         }
@@ -295,8 +300,8 @@ public final class ConnectivityMonitor implements Connectivity {
             needsReset = true; // reset routes later: doing so here would call the listener
             reports.clear();
         }
-        control.setCapable(changed.enabled());
-        if (settings.enabled() != changed.enabled()) {
+        control.setCapable(changed.enabled(), changed.supportsFailover());
+        if (settings.enabled() != changed.enabled() || settings.supportsFailover() != changed.supportsFailover()) {
             announcementsLeft = ANNOUNCEMENTS;
             control.pingReachableHosts();
         }

@@ -267,7 +267,7 @@ final class Reporter {
                 note);
     }
 
-    private static Report.Entry entry(PeerHost host, long now) {
+    private Report.Entry entry(PeerHost host, long now) {
         List<PathReport> links = new ArrayList<>();
         for (Link link : host.links()) {
             links.add(new PathReport(
@@ -289,9 +289,9 @@ final class Reporter {
         return new Report.Entry(peer, canRelayTo(host, now));
     }
 
-    private static boolean canRelayTo(PeerHost host, long now) {
+    private boolean canRelayTo(PeerHost host, long now) {
         Link link = host.active(0);
-        return host.isCapable() && link != null && link.canTakeOver(now);
+        return settings.supportsFailover() && host.isCapable() && link != null && link.canTakeOver(now);
     }
 
     /**
@@ -299,7 +299,7 @@ final class Reporter {
      * detect a change without allocating.
      */
     @SuppressWarnings("EnumOrdinal") // the ordinals are neither stored nor sent
-    private static long fingerprint(PeerHost host, long now) {
+    private long fingerprint(PeerHost host, long now) {
         long bits = (long) host.relayId() << 6
                 | host.kind().ordinal() << 4
                 | host.route().ordinal() << 2;

@@ -50,10 +50,13 @@ final class Router {
      * @param watchNanos how long the search for a relay runs at full rate, and how long a failed relay is kept
      * @return whether the host needs another tick
      */
-    boolean tick(PeerHost host, long now, long watchNanos) {
+    boolean tick(PeerHost host, long now, long watchNanos, boolean mayRelay) {
         updateLinks(host, now);
         RelayPath relay = host.relay;
-        if (hasHealthyLink(host, now) || !host.hasLinkSwitchedOn() || (!relay.isInUse() && hasLinkComingUp(host))) {
+        if (!mayRelay
+                || hasHealthyLink(host, now)
+                || !host.hasLinkSwitchedOn()
+                || (!relay.isInUse() && hasLinkComingUp(host))) {
             stopRelaying(host);
             return false;
         }

@@ -314,6 +314,10 @@ public final class PacketReceiver {
     }
 
     private void receivedRelayed(Link link, ByteBuffer packet, int at, int length, InetSocketAddress source) {
+        if (!monitor.supportsFailover()) {
+            drop(DropReason.NO_ROUTE, "relaying is off on this node", source);
+            return;
+        }
         if (Relay.target(packet, at) != nodeId) {
             forward(link, packet, at, length, source);
             return;

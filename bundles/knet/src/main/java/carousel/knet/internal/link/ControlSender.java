@@ -36,6 +36,7 @@ public final class ControlSender {
     private final ByteBuffer plain = ByteBuffer.allocateDirect(Relay.MAX_BYTES);
     private final ByteBuffer encrypted = ByteBuffer.allocateDirect(ENCRYPTED_CAPACITY_BYTES);
     private boolean isCapable;
+    private boolean exchangesPongData;
     private @Nullable HeartbeatUser user;
 
     public ControlSender(
@@ -55,9 +56,10 @@ public final class ControlSender {
         this.counters = counters;
     }
 
-    /** Sets whether pings and pongs advertise that this node sends connectivity reports and relays packets. */
-    public void setCapable(boolean capable) {
+    /** Sets whether pings and pongs advertise that this node sends connectivity reports, and data in pongs. */
+    public void setCapable(boolean capable, boolean withPongData) {
         isCapable = capable;
+        exchangesPongData = capable && withPongData;
     }
 
     /** Sets the source of the data in pongs. */
@@ -108,7 +110,7 @@ public final class ControlSender {
         plain.clear().limit(at + Ping.LENGTH).order(ByteOrder.BIG_ENDIAN);
         Ping.put(plain, at, nodeId, linkNumber, now, sequence.last(), timed);
         Ping.putCarouselMark(plain, at);
-        if (isCapable && user != null) {
+        if (exchangesPongData && user != null) {
             Ping.putPongDataCapability(plain, at);
         } else if (isCapable) {
             Ping.putCapability(plain, at);
@@ -197,7 +199,7 @@ public final class ControlSender {
     }
 
     private void appendPongData(PeerHost target, ByteBuffer ping, int at) {
-        if (isCapable && user != null && Ping.acceptsPongData(ping, at)) {
+        if (exchangesPongData && user != null && Ping.acceptsPongData(ping, at)) {
             int end = plain.limit();
             user.writePong(target.id, plain.limit(end + HeartbeatUser.DATA_BYTES), end);
         }

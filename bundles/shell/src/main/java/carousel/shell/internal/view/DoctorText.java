@@ -39,6 +39,7 @@ final class DoctorText {
         if (quorum != null) {
             lines.add(line("Quorum", quorum.text()));
         }
+        failover.detection().ifPresent(detection -> lines.add(line("Detection", detection)));
         lines.add(line("Failover", failover.text()));
         failover.choice().ifPresent(choice -> lines.add(line("Choice", choice)));
         if (!diagnosis.failover().times().equals(FailoverTimes.UNKNOWN)) {

@@ -44,6 +44,13 @@ record FailoverView(FailoverStatus status, @Nullable ClusterConfiguration config
                 + "; pauses of up to " + toleratedPauseMillis() + " ms are tolerated";
     }
 
+    /** Returns the mode of this node's configuration, and why it applies. */
+    Optional<String> detection() {
+        return configuration == null || status.times().equals(FailoverTimes.UNKNOWN)
+                ? Optional.empty()
+                : Optional.of(FailureDetection.explain(configuration));
+    }
+
     /** Returns both possible times with the line that selects each, unless the ring has to use Corosync's timing. */
     Optional<String> choice() {
         if (configuration == null || status.mode() == Mode.COROSYNC) {

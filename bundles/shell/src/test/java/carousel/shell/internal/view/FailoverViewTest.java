@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /** The configuration has a token timeout of 1000 ms, and a consensus timeout of 1200 ms. */
 class FailoverViewTest {
+    private static final Map<String, String> TOLERANT = Map.of("totem.failure_detection", "tolerant");
+
     private static FailoverView view(Mode mode, long evictionMillis, Map<String, String> keys) {
         FailoverTimes times = new FailoverTimes(Guarantee.LEASE, 1000, 2700, 2700, 0, 0);
         return new FailoverView(
@@ -26,7 +28,7 @@ class FailoverViewTest {
 
     @Test
     void statesBothTimesAndTheLineThatChooses() {
-        FailoverView view = view(Mode.FAST, 2200, Map.of());
+        FailoverView view = view(Mode.FAST, 2200, TOLERANT);
 
         assertEquals(
                 "as tolerant as Corosync; a failed node is removed in about 2700 ms; pauses of up to 2200 ms are tolerated",
@@ -39,7 +41,7 @@ class FailoverViewTest {
 
     @Test
     void claimsCorosyncsToleranceOnlyIfTheRingHasIt() {
-        assertTrue(view(Mode.FAST, 1000, Map.of()).text().startsWith("limited by a node with shorter times;"));
+        assertTrue(view(Mode.FAST, 1000, TOLERANT).text().startsWith("limited by a node with shorter times;"));
         assertTrue(view(Mode.FAST, 1000, Map.of("totem.failure_detection", "adaptive"))
                 .text()
                 .startsWith("fast;"));

@@ -1,7 +1,6 @@
 package carousel.totem.internal.failover;
 
 import carousel.api.knet.Connectivity;
-import carousel.api.knet.PeerKind;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
 
@@ -20,17 +19,24 @@ public final class DetectionMode {
         return mayShortenTimeouts() && areAllCurrent(ring);
     }
 
-    /** Returns whether the members of the installed ring leave it by themselves when they are cut off (U-3). */
-    public boolean leavesWhenIsolated() {
-        return mayShortenTimeouts()
-                && peers.select(context.members, peers::isLegacy).isEmpty();
-    }
-
     /** Returns whether this node's settings, its transport and the quorum rule allow fast eviction. */
     public boolean mayShortenTimeouts() {
-        return peers.settings().enabled()
-                && !context.votes.hasTieBreaker()
-                && !peers.links().equals(Connectivity.NONE);
+        return peers.settings().enabled() && dependsOnSettings();
+    }
+
+    /** Returns whether the transport and the quorum rule allow fast eviction. */
+    boolean dependsOnSettings() {
+        return !context.votes.hasTieBreaker() && !peers.links().equals(Connectivity.NONE);
+    }
+
+    /** Returns whether this node keeps a silent member for its eviction time, and makes promises. */
+    public boolean measuresSilence() {
+        return peers.settings().enabled() && !peers.links().equals(Connectivity.NONE);
+    }
+
+    /** Returns the majority of a quorate peer whose expected votes have been lowered, or 0 (protocol rule O-18). */
+    public long loweredMajority(int nodeId) {
+        return peers.note(nodeId).loweredMajority();
     }
 
     /** Returns the ring in which a peer uses the lease but has lost contact with a majority, or 0 (protocol rule O-15). */
@@ -41,7 +47,7 @@ public final class DetectionMode {
 
     boolean areAllCurrent(NodeSet ring) {
         for (int i = 0; i < ring.size(); i++) {
-            if (ring.get(i) != context.nodeId && !peers.isCurrent(ring.get(i))) {
+            if (ring.get(i) != context.nodeId && peers.isLegacy(ring.get(i))) {
                 return false;
             }
         }
@@ -50,22 +56,10 @@ public final class DetectionMode {
 
     /** Returns whether U-2 applies now. The ring being formed counts too, because others may have installed it. */
     boolean isFast() {
-        return allowsFastEviction(context.members) && areAllCurrent(context.newMembers);
+        return mayShortenTimeouts() && hasNoLegacyMember();
     }
 
     boolean hasNoLegacyMember() {
-        return peers.select(context.members, peers::isLegacy).isEmpty()
-                && peers.select(context.newMembers, peers::isLegacy).isEmpty();
-    }
-
-    /** Returns whether a member may be a Carousel node of an earlier release. */
-    public boolean hasOlderMember() {
-        return !peers.select(context.members, id -> !peers.isCurrent(id) && isCarousel(id))
-                .isEmpty();
-    }
-
-    private boolean isCarousel(int nodeId) {
-        PeerKind kind = peers.links().kind(nodeId);
-        return kind == PeerKind.CAROUSEL || kind == PeerKind.OLDER_CAROUSEL;
+        return areAllCurrent(context.members) && areAllCurrent(context.newMembers);
     }
 }

@@ -12,6 +12,7 @@ import carousel.totem.internal.RingContext;
 import carousel.totem.internal.RingTransitions;
 import carousel.totem.internal.lease.LeaseKeeper;
 import carousel.totem.internal.membership.GatherReason;
+import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -125,6 +126,7 @@ public final class Failover {
         activity.setRecentNanos(activeTiming.idleNanos());
         published = RingNote.NONE;
         if (!settings.enabled()) {
+            peers.links().publish(ByteBuffer.allocate(0)); // The links may keep reporting, but not an outdated note.
             timer.cancel();
             isTokenHeartbeat = false;
             quality.reset();
@@ -137,6 +139,10 @@ public final class Failover {
 
     public boolean isEnabled() {
         return peers.settings().enabled();
+    }
+
+    public boolean retransmitsEarly() {
+        return peers.settings().retransmitsEarly();
     }
 
     public DetectionMode mode() {
@@ -167,8 +173,8 @@ public final class Failover {
         return isTokenHeartbeat;
     }
 
-    public boolean isLegacy(int nodeId) {
-        return nodeId != context.nodeId && peers.isLegacy(nodeId);
+    public boolean mayBeDaemon(int nodeId) {
+        return nodeId != context.nodeId && !peers.links().isCapable(nodeId);
     }
 
     /** Returns the timeouts that apply to the token that this node has last forwarded. */
@@ -258,7 +264,7 @@ public final class Failover {
 
     /** Probes the paths to all peers. The link layer limits the rate. */
     private void probePaths() {
-        if (isEnabled()) {
+        if (retransmitsEarly()) {
             peers.links().probeAll();
         }
     }
@@ -317,6 +323,7 @@ public final class Failover {
                 // The node can hold promises from the members of its new ring.
                 leaseKeeper.released(nodeId, peers.note(nodeId).ringSequence() - 1);
             }
+            leaseKeeper.peerWasReleased(peers.note(nodeId).releasedThroughRing());
         }
     }
 
@@ -340,7 +347,7 @@ public final class Failover {
 
     private void updateQuarantine() {
         quarantine.requestedReleases().toList().forEach(readmission::forget);
-        // A daemon or an older node would bring a quarantined node back into the ring.
+        // A legacy node would bring a quarantined node back into the ring.
         readmission.update(peers.settings().quarantineMillis() > 0
                 && !isQuorumDenied
                 && peers.isMajority(context.members)
@@ -366,7 +373,9 @@ public final class Failover {
         // These nodes have committed the same ring as this one, or will.
         NodeSet ring = states.is(RingState.GATHER) ? context.members : candidates;
         if (detector.isEvicted(ring)
-                || (mode.leavesWhenIsolated() && steadyNanos >= 2 * timing().checkNanos() && isIsolated(candidates))) {
+                || (mode.allowsFastEviction(context.members)
+                        && steadyNanos >= 2 * timing().checkNanos()
+                        && isIsolated(candidates))) {
             states.withdraw();
             return;
         }
@@ -425,7 +434,9 @@ public final class Failover {
                 peers.settings().evictionMillis(),
                 leaseKeeper.processId(),
                 quarantine.releases(),
-                readmission.requests());
+                readmission.requests(),
+                hasMajority() ? leaseKeeper.loweredMajority() : 0,
+                leaseKeeper.releases());
         if (!note.equals(published)) {
             peers.links().publish(note.encode());
         }
@@ -439,11 +450,11 @@ public final class Failover {
      * @param lost those of them that sent no leave message
      */
     public void installed(NodeSet left, NodeSet lost) {
+        mergeRules.installed(!lost.isEmpty());
         if (!isEnabled()) {
             return;
         }
         isQuorumDenied = false;
-        mergeRules.installed(!lost.isEmpty());
         isTokenHeartbeat = mode.hasNoLegacyMember();
         detector.installed();
         accusers.installed();
@@ -529,9 +540,12 @@ public final class Failover {
 
     public FailoverStatus status() {
         NodeSet older = new NodeSet();
-        if (mode.mayShortenTimeouts()) {
-            older.addAll(peers.select(context.members, id -> !peers.isCurrent(id)));
-            older.addAll(peers.select(context.newMembers, id -> !peers.isCurrent(id)));
+        if (retransmitsEarly() && mode.dependsOnSettings()) {
+            older.addAll(peers.select(context.members, peers::isLegacy));
+            older.addAll(peers.select(context.newMembers, peers::isLegacy));
+            if (!isEnabled()) {
+                older.add(context.nodeId);
+            }
         }
         Mode adaptiveMode = older.isEmpty() ? Mode.FAST : Mode.MIXED;
         Mode reported = mode.mayShortenTimeouts() ? adaptiveMode : Mode.COROSYNC;

@@ -10,6 +10,9 @@ public final class MergeRules {
     /** A ring that cannot synchronise may need the merge to recover. */
     private static final int MAX_SYNCHRONISATION_VISITS = 16;
 
+    /** Without relaying, a failed path repeats the merge, and clients that never get a view fence no node. */
+    private static final int MAX_VISITS_WITHOUT_RELAYING = 64;
+
     private final RingContext context;
     private final PeerMeasurements peers;
     private final DetectionMode mode;
@@ -30,6 +33,12 @@ public final class MergeRules {
 
     /** Records the installation of a ring. */
     void installed(boolean hasLostMembers) {
+        if (!peers.settings().enabled()) {
+            boolean waits = hasLostMembers && context.members.size() > 1;
+            visitsUntilSettled = waits ? VISITS_TO_SETTLE : 0;
+            synchronisationVisits = waits ? MAX_VISITS_WITHOUT_RELAYING : 0;
+            return;
+        }
         visitsUntilSettled = context.members.size() > 1 ? VISITS_TO_SETTLE : 0;
         boolean isFailover = hasLostMembers && mode.isFast() && peers.isMajority(context.members);
         synchronisationVisits = isFailover ? MAX_SYNCHRONISATION_VISITS : 0;
@@ -50,7 +59,7 @@ public final class MergeRules {
      * would also delay the messages that have already waited for the eviction (protocol rule U-8).
      */
     boolean isSettling() {
-        return peers.settings().enabled() && visitsUntilSettled > 0;
+        return peers.settings().retransmitsEarly() && visitsUntilSettled > 0;
     }
 
     /**

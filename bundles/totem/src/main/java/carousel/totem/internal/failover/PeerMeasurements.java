@@ -88,16 +88,11 @@ final class PeerMeasurements {
     }
 
     /**
-     * Returns whether the node detects failures with Corosync's timeouts. It is then a Corosync daemon, an older
-     * Carousel node, or a Carousel node that is configured to use those timeouts.
+     * Returns whether the node detects failures with Corosync's timeouts. It is then a Corosync daemon, or a Carousel
+     * node without the lease.
      */
     boolean isLegacy(int nodeId) {
-        return !links().isCapable(nodeId);
-    }
-
-    /** Returns whether the node runs a release with the lease, and has adaptive failure detection. */
-    boolean isCurrent(int nodeId) {
-        return links().hasHeartbeatUser(nodeId);
+        return !links().hasHeartbeatUser(nodeId);
     }
 
     /** Returns whether the node answers probes promptly, that is, within {@link FailoverTiming#responsiveNanos}. */

@@ -1,11 +1,14 @@
 package carousel.totem.internal.failover;
 
+import carousel.api.knet.Connectivity;
 import carousel.api.totem.QuarantinedNode;
 import carousel.api.totem.QuarantinedNode.Reason;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * @param processId a value that changes when the node restarts
  * @param releases the nodes that an administrator of this node has released from quarantine
  * @param requests the nodes that this node wants quarantined
+ * @param loweredMajority the votes that make the node quorate if its expected votes have been lowered, otherwise 0
+ * @param releasedThroughRing the ring up to which an absent node has discarded its promises, by node id. Entries that do
+ *     not fit are left out, which only costs a wait
  */
 record RingNote(
         boolean isFast,
@@ -35,10 +41,12 @@ record RingNote(
         long evictionMillis,
         long processId,
         List<Integer> releases,
-        List<QuarantinedNode> requests) {
+        List<QuarantinedNode> requests,
+        long loweredMajority,
+        Map<Integer, Long> releasedThroughRing) {
     /** The placeholder for a node that has published no note. */
-    static final RingNote NONE =
-            new RingNote(false, false, false, false, false, MessageGap.Report.NONE, 0, 0, 0, List.of(), List.of());
+    static final RingNote NONE = new RingNote(
+            false, false, false, false, false, MessageGap.Report.NONE, 0, 0, 0, List.of(), List.of(), 0, Map.of());
 
     static final int MAX_RELEASES = 6;
     static final int MAX_REQUESTS = 8;
@@ -47,6 +55,7 @@ record RingNote(
     private static final int HEADER_BYTES = 20;
     private static final int REQUEST_BYTES = 9;
     private static final int TRAILER_BYTES = 9;
+    private static final int RELEASED_RING_BYTES = 12;
 
     // The flags of the header. The others are reserved, and stay clear.
     private static final int MAJORITY = 4;
@@ -68,10 +77,7 @@ record RingNote(
     private static final int GAP_LEFT = GAP_RECEIVED | GAP_MISSING;
 
     ByteBuffer encode() {
-        ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES
-                        + Integer.BYTES * releases.size()
-                        + REQUEST_BYTES * requests.size()
-                        + TRAILER_BYTES)
+        ByteBuffer bytes = ByteBuffer.allocate(Connectivity.MAX_NOTE_BYTES)
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .put(VERSION)
                 .put((byte) ((hasMajority ? MAJORITY : 0) | (isDegraded ? DEGRADED : 0)))
@@ -79,7 +85,7 @@ record RingNote(
                 .put((byte) requests.size())
                 .putLong(ringSequence)
                 .putInt((int) Math.min(evictionMillis, Integer.MAX_VALUE))
-                .putInt(0); // reserved
+                .putInt((int) loweredMajority);
         releases.forEach(bytes::putInt);
         for (QuarantinedNode request : requests) {
             bytes.putInt(request.nodeId()).put((byte) flag(request.reason())).putInt((int)
@@ -89,7 +95,13 @@ record RingNote(
                 | (hasDiscardedPromises ? DISCARDED_PROMISES : 0)
                 | (hasLeftForItsPaths ? LEFT_FOR_ITS_PATHS : 0)
                 | gapFlags();
-        return bytes.put((byte) flags).putLong(processId).flip();
+        bytes.put((byte) flags).putLong(processId);
+        for (Map.Entry<Integer, Long> entry : releasedThroughRing.entrySet()) {
+            if (bytes.remaining() >= RELEASED_RING_BYTES) {
+                bytes.putInt(entry.getKey()).putLong(entry.getValue());
+            }
+        }
+        return bytes.flip();
     }
 
     /** Reads a note without modifying the buffer. Returns {@link #NONE} if it is malformed or has another version. */
@@ -103,7 +115,7 @@ record RingNote(
         int requestCount = Byte.toUnsignedInt(bytes.get());
         long ringSequence = bytes.getLong();
         int evictionMillis = bytes.getInt();
-        bytes.position(bytes.position() + Integer.BYTES); // reserved
+        long loweredMajority = Integer.toUnsignedLong(bytes.getInt());
         if (bytes.remaining() < Integer.BYTES * releaseCount + REQUEST_BYTES * requestCount + TRAILER_BYTES
                 || evictionMillis < 0) {
             return NONE;
@@ -123,6 +135,11 @@ record RingNote(
             requests.add(new QuarantinedNode(nodeId, reason, TimeUnit.SECONDS.toMillis(seconds)));
         }
         int trailerFlags = bytes.get();
+        long processId = bytes.getLong();
+        Map<Integer, Long> releasedThroughRing = new TreeMap<>();
+        while (bytes.remaining() >= RELEASED_RING_BYTES) {
+            releasedThroughRing.put(bytes.getInt(), bytes.getLong());
+        }
         return new RingNote(
                 (trailerFlags & FAST) != 0,
                 (flags & MAJORITY) != 0,
@@ -132,9 +149,11 @@ record RingNote(
                 gap(trailerFlags),
                 ringSequence,
                 evictionMillis,
-                bytes.getLong(),
+                processId,
                 releases,
-                requests);
+                requests,
+                loweredMajority,
+                releasedThroughRing);
     }
 
     private int gapFlags() {

@@ -1,15 +1,16 @@
 package carousel.totem.internal.lease;
 
-import carousel.api.knet.Connectivity;
-import carousel.api.knet.PeerKind;
+import carousel.api.totem.OpenPromises;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
-import carousel.totem.internal.failover.PeerTimes;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
 
-/** The promises that this node has made, and the wait that they impose on a ring (protocol rules O-1, O-4 to O-6). */
+/** The promises that this node has made, and the wait that they impose on a ring (protocol rules O-1, O-4, O-6). */
 final class GivenPromises {
     /** The promise to one peer that was in a ring with this node. */
     private static final class Promise {
@@ -19,6 +20,7 @@ final class GivenPromises {
         long lastRing;
         long endNanos;
         boolean isReleased;
+        long releasedThroughRing;
     }
 
     /** A promise to a peer whose ring this node is not in. It is valid up to the peer's ring {@code lastRing}. */
@@ -27,21 +29,14 @@ final class GivenPromises {
     private final RingContext context;
     private final Map<Integer, Promise> byNode = new HashMap<>();
     private final Map<Integer, OutsidePromise> fromOutside = new HashMap<>();
-    private final long startNanos;
-
-    /** The peers that have reported, since this process started, that they need no wait after their own start. */
-    private final NodeSet settledPeers = new NodeSet();
 
     private long lastCommittedRing;
 
     /** The last ring with a majority that this process has committed, or 0. */
     private long lastMajorityRing;
 
-    private boolean isSettled;
-
     GivenPromises(RingContext context) {
         this.context = context;
-        startNanos = context.loop.nanoTime();
     }
 
     /** Records the ring that this node has just committed. */
@@ -72,20 +67,16 @@ final class GivenPromises {
      * Makes a promise to a member of the last committed ring, and writes it into a pong (protocol rule O-1).
      *
      * @param durationNanos how long to promise; nothing is promised unless it is positive
-     * @param longestNanos the longest promise that this node makes
+     * @param hasSettled whether this process knows all promises that this node must keep
      * @return whether the pong has a promise
      */
-    boolean write(int nodeId, long durationNanos, long longestNanos, ByteBuffer pong, int at) {
-        long nowNanos = context.loop.nanoTime();
-        boolean hasSettled = startWaitNanos(longestNanos) == 0;
+    boolean write(int nodeId, long durationNanos, boolean hasSettled, ByteBuffer pong, int at) {
         Promise promise = byNode.get(nodeId);
         if (promise == null || promise.lastRing != lastCommittedRing || promise.isReleased || durationNanos <= 0) {
             PromiseField.put(pong, at, hasSettled, 0, 0, 0);
             return false;
         }
-        if (nowNanos + durationNanos - promise.endNanos > 0) {
-            promise.endNanos = nowNanos + durationNanos;
-        }
+        extend(promise, durationNanos);
         PromiseField.put(pong, at, hasSettled, durationNanos, promise.firstRing, promise.lastRing);
         return true;
     }
@@ -114,12 +105,19 @@ final class GivenPromises {
         PromiseField.putFromOutside(pong, at, durationNanos, lastMajorityRing, peerRing);
     }
 
-    /** Records whether a peer is past the wait after its start. Pass only answers to this process's own pings. */
-    void peerSettled(int nodeId, boolean settled) {
-        if (settled) {
-            settledPeers.add(nodeId);
-        } else {
-            settledPeers.remove(nodeId);
+    /** Takes over the previous process's promises to the members of the last committed ring (protocol rule O-17). */
+    void inherit(long durationNanos) {
+        for (Promise promise : byNode.values()) {
+            if (promise.lastRing == lastCommittedRing) {
+                extend(promise, durationNanos);
+            }
+        }
+    }
+
+    private void extend(Promise promise, long durationNanos) {
+        long endNanos = context.loop.nanoTime() + durationNanos;
+        if (endNanos - promise.endNanos > 0) {
+            promise.endNanos = endNanos;
         }
     }
 
@@ -140,6 +138,7 @@ final class GivenPromises {
             return releasesOutside;
         }
         promise.isReleased = true;
+        promise.releasedThroughRing = throughRing;
         return true;
     }
 
@@ -165,50 +164,33 @@ final class GivenPromises {
         return waitNanos;
     }
 
-    /**
-     * Returns how long the promises of a member's previous process can still forbid a ring, or 0 (protocol rules O-5,
-     * O-14). They do not matter if other members that have forgotten no promise have a majority, because one of those has
-     * then promised every node that holds a lease.
-     */
-    long restartWaitNanos(NodeSet ring, long longestNanos, PeerTimes peerTimes) {
-        long ownWaitNanos = startWaitNanos(longestNanos);
-        long waitNanos = ownWaitNanos;
-        long settledVotes = 0;
-        for (int i = 0; i < ring.size(); i++) {
-            int nodeId = ring.get(i);
-            long forgottenNanos = peerTimes.forgottenPromiseNanos(nodeId);
-            waitNanos = Math.max(waitNanos, forgottenNanos);
-            boolean hasSettled =
-                    nodeId == context.nodeId ? ownWaitNanos == 0 : forgottenNanos == 0 && hasForgottenNothing(nodeId);
-            settledVotes += hasSettled ? context.votes.of(nodeId) : 0;
-        }
-        return context.votes.isMajority(settledVotes) || !mayOthersHoldPromises(ring) ? 0 : waitNanos;
-    }
-
-    /** A node that has released this process has discarded the promises of every earlier process too. */
-    private boolean mayOthersHoldPromises(NodeSet ring) {
-        for (int i = 0; i < context.configuredNodes.size(); i++) {
-            int nodeId = context.configuredNodes.get(i);
-            if (!ring.contains(nodeId) && !isReleased(nodeId)) {
-                return true;
+    /** Returns the ring up to which each configured node has released this one since their last common ring. */
+    Map<Integer, Long> releases() {
+        Map<Integer, Long> releases = new TreeMap<>();
+        for (Map.Entry<Integer, Promise> entry : byNode.entrySet()) {
+            if (entry.getValue().isReleased && context.configuredNodes.contains(entry.getKey())) {
+                releases.put(entry.getKey(), entry.getValue().releasedThroughRing);
             }
         }
-        return false;
+        return releases;
     }
 
-    private boolean hasForgottenNothing(int nodeId) {
-        Connectivity links = context.network.connectivity();
-        boolean makesNoPromises = links.kind(nodeId) != PeerKind.UNKNOWN && !links.hasHeartbeatUser(nodeId);
-        return makesNoPromises || settledPeers.contains(nodeId);
-    }
-
-    private long startWaitNanos(long longestNanos) {
-        long waitNanos = startNanos + longestNanos - context.loop.nanoTime();
-        isSettled |= waitNanos <= 0; // a reload that lengthens the promises does not start the wait again
-        return isSettled ? 0 : waitNanos;
-    }
-
-    long startNanos() {
-        return startNanos;
+    /** Returns the promises that have neither expired nor been released, with those of earlier processes (O-16). */
+    OpenPromises open(OpenPromises inherited) {
+        long nowNanos = context.loop.nanoTime();
+        Map<Integer, Long> lastRings = new HashMap<>(inherited.lastRingByHolder());
+        BinaryOperator<Long> later = BinaryOperator.maxBy(Long::compareUnsigned);
+        byNode.forEach((nodeId, promise) -> {
+            if (nodeId != context.nodeId && !promise.isReleased && promise.endNanos - nowNanos > 0) {
+                lastRings.merge(nodeId, promise.lastRing, later);
+            }
+        });
+        fromOutside.forEach((nodeId, promise) -> {
+            if (promise.endNanos() - nowNanos > 0) {
+                lastRings.merge(nodeId, promise.lastRing(), later);
+            }
+        });
+        long ownMillis = TimeUnit.NANOSECONDS.toMillis(waitNanos(new NodeSet())) + 1;
+        return new OpenPromises(Math.max(ownMillis, inherited.remainingMillis()), lastRings);
     }
 }

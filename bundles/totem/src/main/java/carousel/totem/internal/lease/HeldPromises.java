@@ -33,9 +33,13 @@ final class HeldPromises {
     /** A time before every ping of this process. */
     private final long neverNanos;
 
+    /** The lease lasts at least until this time, whatever the promises (protocol rule O-18). */
+    private long keptUntilNanos;
+
     HeldPromises(RingContext context) {
         this.context = context;
         neverNanos = context.loop.nanoTime() - UNLIMITED_NANOS / 2;
+        keptUntilNanos = neverNanos;
     }
 
     /** Prepares for promises from the members of the ring that was just installed. */
@@ -86,10 +90,31 @@ final class HeldPromises {
 
     void discard() {
         promises.clear();
+        keptUntilNanos = neverNanos;
     }
 
-    /** Returns when the promises stop being a majority with this node's own votes. That time may have passed. */
+    void keepLeaseUntil(long endNanos) {
+        keptUntilNanos = endNanos;
+    }
+
+    /** Returns when the lease ends. That time may have passed. */
     long leaseEndNanos() {
+        long endNanos = majorityEndNanos();
+        return keptUntilNanos - endNanos > 0 ? keptUntilNanos : endNanos;
+    }
+
+    /** Pings the members without votes, which no renewal asks. A joining node gets its vote just after it has joined. */
+    void requestFromNonVoters(Connectivity links) {
+        for (int i = 0; i < context.members.size(); i++) {
+            int nodeId = context.members.get(i);
+            if (nodeId != context.nodeId && context.votes.of(nodeId) == 0 && links.hasHeartbeatUser(nodeId)) {
+                links.ping(nodeId);
+            }
+        }
+    }
+
+    /** Returns when the promises stop being a majority with this node's own votes. */
+    private long majorityEndNanos() {
         long votes = context.votes.of(context.nodeId);
         if (context.votes.isMajority(votes)) {
             return neverNanos + UNLIMITED_NANOS;

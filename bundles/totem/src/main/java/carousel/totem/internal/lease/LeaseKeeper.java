@@ -6,6 +6,7 @@ import carousel.api.loop.LoopTimer;
 import carousel.api.totem.FailoverTimes;
 import carousel.api.totem.FailoverTimes.Guarantee;
 import carousel.api.totem.Lease;
+import carousel.api.totem.OpenPromises;
 import carousel.api.totem.Votes.Rule;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
@@ -13,6 +14,8 @@ import carousel.totem.internal.failover.DetectionMode;
 import carousel.totem.internal.failover.FailoverTiming;
 import carousel.totem.internal.failover.PeerTimes;
 import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -48,9 +51,11 @@ public final class LeaseKeeper implements HeartbeatUser {
     private final RingContext context;
     private final Owner owner;
     private final GivenPromises given;
+    private final RestartWait restartWait;
     private final HeldPromises held;
     private final CoveredRings covered;
     private final LeftOutPeers leftOutPeers;
+    private final long startNanos;
 
     /** How long the host had been suspended when the held promises were last checked. */
     private long suspendedNanos;
@@ -84,17 +89,22 @@ public final class LeaseKeeper implements HeartbeatUser {
     /** Whether this node discarded all promises when it installed the current ring. */
     private boolean hasDiscarded;
 
+    /** Whether the published lease rests on expected votes that an administrator has lowered. */
+    private boolean hasLoweredMajority;
+
     public LeaseKeeper(RingContext context, Owner owner) {
         this.context = context;
         this.owner = owner;
+        startNanos = context.loop.nanoTime();
         given = new GivenPromises(context);
+        restartWait = new RestartWait(context, owner, given, startNanos);
         held = new HeldPromises(context);
         covered = new CoveredRings(context);
         leftOutPeers = new LeftOutPeers(context);
         suspendedNanos = context.loop.suspendedNanos();
-        clockValidSinceNanos = given.startNanos() - 1;
+        clockValidSinceNanos = startNanos - 1;
         earlyRenewal = context.newTimer(this::renew);
-        renewedEarlyNanos = given.startNanos();
+        renewedEarlyNanos = startNanos;
     }
 
     /** Returns the lease as it was last reported to the listener. */
@@ -102,9 +112,24 @@ public final class LeaseKeeper implements HeartbeatUser {
         return lease;
     }
 
+    /** Reads the promises of the previous process. Call it before the first ring forms. */
+    public void started() {
+        Optional<OpenPromises> stored = context.store.loadPromises();
+        if (stored.isPresent()) {
+            restartWait.restore(stored.get());
+        }
+    }
+
+    /** Stores the promises for the next process. This member must answer no further ping with a promise. */
+    public void stopped() {
+        restartWait.open().map(given::open).ifPresent(context.store::storePromises);
+    }
+
     /** Applies a change of this node's settings or of the votes. */
     public void settingsChanged() {
         checkSuspend();
+        keepLoweredLease();
+        settleIfPossible();
         if (lease.hasEnded(context.loop.nanoTime()) && isHeld()) {
             covered.interrupt(); // other votes have made a lease of promises that were not enough
         }
@@ -114,9 +139,40 @@ public final class LeaseKeeper implements HeartbeatUser {
         renew();
     }
 
+    /**
+     * Gives a returning node, which raises lowered votes again, the time for its first promise (protocol rule O-18). This
+     * only ever shortens the lease that the node would have kept without that return.
+     */
+    private void keepLoweredLease() {
+        long nowNanos = context.loop.nanoTime();
+        if (hasLoweredMajority && lease.isRequired() && context.votes.isMajority(context.members)) {
+            long limitNanos = FailoverTiming.withoutDrift(timing().interruptionNanos());
+            longestLeaseNanos = Math.max(longestLeaseNanos, limitNanos);
+            held.keepLeaseUntil(nowNanos + Math.min(lease.endNanos() - nowNanos, limitNanos));
+        }
+        // A change of the nodelist can lower the majority for a moment too, but makes no ring of half the votes
+        // quorate.
+        long votes = context.votes.sum(context.members);
+        hasLoweredMajority = isMajorityRule()
+                && context.votes.isAtMostHalf(context.votes.majority())
+                && (hasLoweredMajority || (context.votes.isMajority(votes) && context.votes.isAtMostHalf(votes)));
+    }
+
+    /** Returns the majority if an administrator has lowered it to continue without other nodes, and otherwise 0. */
+    public long loweredMajority() {
+        return hasLoweredMajority ? context.votes.majority() : 0;
+    }
+
+    private void settleIfPossible() {
+        if (isEnabled()) {
+            restartWait.settleIfPossible(hasLoweredMajority);
+        }
+    }
+
     /** Records the ring that this node has just committed. Call it before the commit token is sent. */
     public void committed() {
         given.committed();
+        settleIfPossible();
         leftOutPeers.committed();
     }
 
@@ -173,6 +229,9 @@ public final class LeaseKeeper implements HeartbeatUser {
         isRequired = isWanted();
         publish(times());
         renew();
+        if (isRequired) {
+            held.requestFromNonVoters(links());
+        }
     }
 
     /**
@@ -202,8 +261,23 @@ public final class LeaseKeeper implements HeartbeatUser {
 
     /** Handles a peer's statement that it has discarded the promises of all rings up to this sequence. */
     public void released(int nodeId, long throughRing) {
-        if (given.release(nodeId, throughRing)) {
+        boolean wasInherited = restartWait.release(nodeId, throughRing);
+        if (given.release(nodeId, throughRing) || wasInherited) {
             owner.promiseReleased();
+        }
+    }
+
+    /** Returns the releases that a peer may have missed while it was stopped (protocol rule O-16). */
+    public Map<Integer, Long> releases() {
+        return given.releases();
+    }
+
+    /** Applies a peer's {@link #releases} to the promises of the previous process. */
+    public void peerWasReleased(Map<Integer, Long> releases) {
+        for (Map.Entry<Integer, Long> release : releases.entrySet()) {
+            if (restartWait.release(release.getKey(), release.getValue())) {
+                owner.promiseReleased();
+            }
         }
     }
 
@@ -217,13 +291,16 @@ public final class LeaseKeeper implements HeartbeatUser {
         if (!context.votes.isMajority(ring)) {
             return 0;
         }
-        long restartNanos = isEnabled() ? given.restartWaitNanos(ring, timing().promiseNanos(), owner.peerTimes()) : 0;
+        if (!isMajorityRule()) {
+            return given.waitNanos(ring);
+        }
+        long restartNanos = isEnabled() ? restartWait.waitNanos(ring) : restartWait.waitWithoutLeaseNanos(ring);
         return Math.max(given.waitNanos(ring), restartNanos);
     }
 
     /** Returns a value that differs between two processes of this node. */
     public long processId() {
-        return given.startNanos();
+        return startNanos;
     }
 
     @Override
@@ -253,12 +330,11 @@ public final class LeaseKeeper implements HeartbeatUser {
     @Override
     public void writePong(int hostId, ByteBuffer pong, int at) {
         // A peer's silence shortens the promise, so that a node which can send but not receive cannot prolong it.
-        long longestNanos = timing().promiseNanos();
         long durationNanos =
                 context.running ? owner.peerTimes().promiseNanos(hostId) - links().unansweredNanos(hostId) : 0;
         boolean isCandidate = owner.isCandidate(hostId);
         renewAfterPongs();
-        if (!given.write(hostId, isCandidate ? durationNanos : 0, longestNanos, pong, at)
+        if (!given.write(hostId, isCandidate ? durationNanos : 0, restartWait.isSettled(), pong, at)
                 && (isCandidate || owner.isOperational())) {
             given.writeFromOutside(hostId, owner.mode().ringWithoutMajority(hostId), durationNanos, pong, at);
         }
@@ -280,10 +356,10 @@ public final class LeaseKeeper implements HeartbeatUser {
 
     @Override
     public void readPong(int hostId, long pingNanos, ByteBuffer pong, int at) {
-        if (pingNanos - given.startNanos() < 0 || context.loop.nanoTime() - pingNanos < 0) {
+        if (pingNanos - startNanos < 0 || context.loop.nanoTime() - pingNanos < 0) {
             return; // this process did not send the ping
         }
-        given.peerSettled(hostId, PromiseField.isSettled(pong, at));
+        restartWait.peerSettled(hostId, PromiseField.isSettled(pong, at));
         checkSuspend();
         if (context.running && context.members.contains(hostId)) {
             leftOutOf(PromiseField.leftOutOf(pong, at));
@@ -321,7 +397,7 @@ public final class LeaseKeeper implements HeartbeatUser {
     /** Reports the lease to the listener if it has changed (protocol rule O-3). */
     private void publish(FailoverTimes times) {
         long nowNanos = context.loop.nanoTime();
-        long endNanos = hasGivenUp ? given.startNanos() : held.leaseEndNanos();
+        long endNanos = hasGivenUp ? startNanos : held.leaseEndNanos();
         if (isRequired
                 && endNanos - nowNanos > longestLeaseNanos
                 && !context.votes.isMajority(context.votes.of(context.nodeId))) {
@@ -348,13 +424,14 @@ public final class LeaseKeeper implements HeartbeatUser {
         long corosyncMillis = tokenMillis + context.settings.consensusMillis();
         long deviceMillis = context.votes.deviceWaitMillis();
         FailoverTiming timing = timing();
-        // Older nodes form a ring of their own after the eviction time too, although their peers wait longer.
-        long pauseMillis = owner.mode().leavesWhenIsolated()
-                ? Math.min(toMillis(timing.evictionNanos()), tokenMillis)
-                : tokenMillis;
-        long detectionMillis = publishedFast
-                ? Math.min(toMillis(timing.idleNanos() + timing.silenceNanos()), corosyncMillis)
-                : corosyncMillis;
+        long pauseMillis = publishedFast ? Math.min(toMillis(timing.evictionNanos()), tokenMillis) : tokenMillis;
+        long detectionMillis = publishedFast ? 0 : corosyncMillis;
+        if (owner.mode().measuresSilence()) {
+            detectionMillis = Math.max(detectionMillis, toMillis(timing.idleNanos() + timing.silenceNanos()));
+            if (mayWaitForPromise()) {
+                detectionMillis = Math.max(detectionMillis, toMillis(publishedPromiseNanos) + 1);
+            }
+        }
         if (isRequired) {
             long leaseMillis = toMillis(publishedPromiseNanos) + 1;
             return new FailoverTimes(
@@ -364,6 +441,20 @@ public final class LeaseKeeper implements HeartbeatUser {
         Guarantee guarantee = isMajorityRule() || context.votes.hasTieBreaker() ? Guarantee.TIMEOUTS : Guarantee.NONE;
         return new FailoverTimes(
                 guarantee, pauseMillis, 0, detectionMillis, deviceMillis, corosyncMillis + deviceMillis);
+    }
+
+    /** Promises delay the removal of a member even if the ring does not use the lease (protocol rule O-8). */
+    private boolean mayWaitForPromise() {
+        long votes = context.votes.sum(context.members);
+        for (int i = 0; i < context.members.size(); i++) {
+            int nodeId = context.members.get(i);
+            if (nodeId != context.nodeId
+                    && links().hasHeartbeatUser(nodeId)
+                    && context.votes.isMajority(votes - context.votes.of(nodeId))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static long toMillis(long nanos) {

@@ -6,7 +6,6 @@ import carousel.api.totem.Votes.Rule;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
 import carousel.totem.internal.RingTransitions;
-import carousel.totem.internal.failover.DetectionMode;
 import carousel.totem.internal.lease.LeaseKeeper;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -29,7 +28,6 @@ public final class CommitGate {
 
     private final RingContext context;
     private final RingTransitions states;
-    private final DetectionMode mode;
     private final LeaseKeeper leaseKeeper;
     private final Retry retry;
     private final LoopTimer timer;
@@ -42,11 +40,9 @@ public final class CommitGate {
     /** Set if the owner has excluded a member since the last ring was installed. */
     private boolean hasExclusion;
 
-    public CommitGate(
-            RingContext context, RingTransitions states, DetectionMode mode, LeaseKeeper leaseKeeper, Retry retry) {
+    public CommitGate(RingContext context, RingTransitions states, LeaseKeeper leaseKeeper, Retry retry) {
         this.context = context;
         this.states = states;
-        this.mode = mode;
         this.leaseKeeper = leaseKeeper;
         this.retry = retry;
         timer = context.newTimer(this::waitEnded);
@@ -70,13 +66,12 @@ public final class CommitGate {
 
     /**
      * Returns how long a member without a lease can still be quorate. Corosync's own timers wait that long, so this
-     * matters only if something can bypass them: an exclusion, or an older Carousel node, which takes a closed port for
-     * the exit of a process.
+     * matters only if an exclusion bypasses them.
      */
     private long corosyncWaitNanos(NodeSet ring) {
         boolean mayBeQuorate = context.votes.hasTieBreaker()
                 || (context.votes.rule() == Rule.MAJORITY && context.votes.isMajority(ring));
-        if (!mayBeQuorate || leaseKeeper.lease().isRequired() || !(hasExclusion || mode.hasOlderMember())) {
+        if (!mayBeQuorate || leaseKeeper.lease().isRequired() || !hasExclusion) {
             return 0;
         }
         for (int i = 0; i < context.members.size(); i++) {

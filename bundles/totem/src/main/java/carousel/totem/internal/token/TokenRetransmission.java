@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Retransmits the last token until the next one arrives. Corosync does this at a fixed interval of about a quarter of
- * the token timeout. With adaptive failure detection, the delay before the first retransmission is derived from the
+ * the token timeout. With early retransmission, the delay before the first retransmission is derived from the
  * measured rotation time of the token (protocol rule T-17).
  *
  * <p>The rotation time is taken to be the shortest recent one, because a mean would include the delays caused by loss
@@ -49,7 +49,7 @@ final class TokenRetransmission {
 
     /** Starts the timer after a regular token was forwarded or is being held. */
     void tokenSent(long nowNanos, boolean isHeld) {
-        start(nowNanos, failover.isEnabled(), isHeld && !failover.isRepairing());
+        start(nowNanos, failover.retransmitsEarly(), isHeld && !failover.isRepairing());
         isMeasuring = !isHeld;
     }
 
@@ -59,13 +59,13 @@ final class TokenRetransmission {
      * commit token returning from its second rotation (protocol rule K-8).
      */
     void commitTokenSent(long nowNanos) {
-        start(nowNanos, failover.isEnabled() && !isNextLegacyRepresentative(), false);
+        start(nowNanos, failover.retransmitsEarly() && !isNextLegacyRepresentative(), false);
         isMeasuring = false;
     }
 
     boolean isNextLegacyRepresentative() {
         int representative = context.ringId.representative();
-        return context.newMembers.next(context.nodeId) == representative && failover.isLegacy(representative);
+        return context.newMembers.next(context.nodeId) == representative && failover.mayBeDaemon(representative);
     }
 
     private void start(long nowNanos, boolean adaptive, boolean idle) {
@@ -128,7 +128,7 @@ final class TokenRetransmission {
     private void retransmit() {
         context.statistics.tokenRetransmits++;
         context.lastToken.send();
-        if (!isAdaptive || !failover.isEnabled()) {
+        if (!isAdaptive || !failover.retransmitsEarly()) {
             context.start(timer, context.settings.tokenRetransmitMillis());
             return;
         }

@@ -262,7 +262,7 @@ class HolderRulesTest {
         "MAJORITY, CAROUSEL, LEASE, 3000, 4584, 4584, 0, 0",
         "MAJORITY, COROSYNC, TIMEOUTS, 3650, 0, 8030, 0, 8030",
         "DEVICE, CAROUSEL, TIMEOUTS, 3650, 0, 8030, 500, 8530",
-        "TWO_NODE, CAROUSEL, NONE, 3000, 0, 3864, 0, 8030"
+        "TWO_NODE, CAROUSEL, NONE, 3000, 0, 4584, 0, 8030"
     })
     void O8_onlyCurrentNodesWithAMajorityRuleUseTheLeaseAndOthersPublishAnOverlap(
             Rule rule,

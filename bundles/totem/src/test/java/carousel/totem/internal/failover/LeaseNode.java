@@ -7,7 +7,9 @@ import carousel.api.totem.ConfigurationChange;
 import carousel.api.totem.FailoverSettings;
 import carousel.api.totem.Lease;
 import carousel.api.totem.MessageGroup;
+import carousel.api.totem.OpenPromises;
 import carousel.api.totem.RingId;
+import carousel.api.totem.RingStore;
 import carousel.api.totem.TotemListener;
 import carousel.api.totem.TotemNetwork;
 import carousel.api.totem.Votes;
@@ -24,6 +26,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -32,7 +35,7 @@ import java.util.stream.IntStream;
  * The lease of node 1 without a ring or a network. A test commits and installs the rings, and writes the pongs. The token
  * timeout is 3 s, so the longest promise lasts 4583 ms and the longest lease 3750 ms.
  */
-public final class LeaseNode implements LeaseKeeper.Owner, TotemListener, TotemNetwork, Connectivity {
+public final class LeaseNode implements LeaseKeeper.Owner, TotemListener, TotemNetwork, Connectivity, RingStore {
     /** The data of a pong, as totem-wire 19 describes it. The duration is negative for a promise from outside. */
     public record Pong(int flags, int millis, long firstRing, long lastRing) {
         public static final int SETTLED = 1;
@@ -54,6 +57,7 @@ public final class LeaseNode implements LeaseKeeper.Owner, TotemListener, TotemN
     public int releases;
     public Lease lease = Lease.NOT_REQUIRED;
     public String failure = "";
+    public Optional<OpenPromises> stored = Optional.empty();
 
     private final Map<Integer, ByteBuffer> notes = new HashMap<>();
     private final PeerMeasurements peers;
@@ -68,7 +72,7 @@ public final class LeaseNode implements LeaseKeeper.Owner, TotemListener, TotemN
     /** Starts such a node at this reading of its clock. */
     public LeaseNode(int size, long clockMillis) {
         loop.sleepMillis(clockMillis);
-        context = Contexts.create(loop, this, this);
+        context = Contexts.create(loop, this, this, this);
         IntStream.rangeClosed(1, size).forEach(context.configuredNodes::add);
         peers = new PeerMeasurements(context);
         mode = new DetectionMode(context, peers);
@@ -132,6 +136,36 @@ public final class LeaseNode implements LeaseKeeper.Owner, TotemListener, TotemN
         note.putLong(ring).putInt((int) evictionMillis).putInt(0);
         notes.put(id, note.put((byte) 1).putLong(processId).flip());
         peerTimes.update();
+    }
+
+    /** Publishes the note of a quorate peer whose expected votes have been lowered. */
+    public void noteLoweredMajority(int id, int majority) {
+        note(id, 10, true, 3000, 1);
+        note(id).putInt(16, majority);
+    }
+
+    /** Changes the majority, as {@code quorumtool -e} or a returning node does. */
+    public void setMajority(long majority) {
+        Map<Integer, Long> byNode = new HashMap<>();
+        context.configuredNodes.toList().forEach(id -> byNode.put(id, 1L));
+        Contexts.setVotes(context, new Votes(Rule.MAJORITY, byNode, majority, 0));
+        keeper.settingsChanged();
+    }
+
+    /** Selects the settings of a file that does not ask for the lease. */
+    public LeaseNode withoutLease() {
+        peers.configure(peers.settings().onlyEarlyRetransmission());
+        return this;
+    }
+
+    /** Stops this node cleanly, and returns its next process. */
+    public LeaseNode restartCleanly() {
+        stored = Optional.empty();
+        keeper.stopped();
+        LeaseNode next = new LeaseNode(context.configuredNodes.size());
+        next.stored = stored;
+        next.keeper.started();
+        return next;
     }
 
     /** Returns this node's answer to a ping. */
@@ -268,4 +302,22 @@ public final class LeaseNode implements LeaseKeeper.Owner, TotemListener, TotemN
 
     @Override
     public void unicast(int nodeId, ByteBuffer datagram) {}
+
+    @Override
+    public long load() {
+        return 0;
+    }
+
+    @Override
+    public void store(long ringSequence) {}
+
+    @Override
+    public void storePromises(OpenPromises promises) {
+        stored = Optional.of(promises);
+    }
+
+    @Override
+    public Optional<OpenPromises> loadPromises() {
+        return stored;
+    }
 }

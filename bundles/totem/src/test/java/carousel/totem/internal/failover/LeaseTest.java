@@ -130,13 +130,13 @@ class LeaseTest {
         TestCluster cluster = quorate(3);
 
         for (int id = 1; id <= 3; id++) {
-            cluster.node(id).isOlder = true;
+            cluster.node(id).lacksLease = true;
             cluster.node(id).totem.setFailover(FailoverSettings.OFF);
             cluster.runMillis(5000);
             assertFalse(cluster.node(3).isLeased());
         }
         for (int id = 1; id <= 3; id++) {
-            cluster.node(id).isOlder = false;
+            cluster.node(id).lacksLease = false;
             cluster.node(id).totem.setFailover(FailoverSettings.defaults(3000, List.of(1, 2, 3)));
             cluster.runMillis(5000);
         }
@@ -146,36 +146,23 @@ class LeaseTest {
     }
 
     @Test
-    void O8_isolatedNodeKeepsTheLeaseWhenAMemberComesBackAsAnOlderRelease() {
+    void O8_isolatedNodeKeepsTheLeaseWhenAMemberComesBackWithoutIt() {
         TestCluster cluster = quorate(3);
         cluster.node(3).isCut = true;
         cluster.runMillis(1000);
 
-        cluster.node(1).isOlder = true;
+        cluster.node(1).lacksLease = true;
         cluster.node(3).totem.setVotes(cluster.votes(Rule.MAJORITY));
         cluster.runMillis(1000);
 
         assertTrue(cluster.node(3).isLeased());
     }
 
-    /** Node 2 stands in for release 0.3.0, which accuses a node as soon as a firewall rejects its packets. */
-    @Test
-    void O9_accusationOfAnOlderNodeWaitsForCorosyncsTimeouts() {
-        TestCluster cluster = quorate(3);
-        cluster.node(2).isOlder = true;
-        cluster.runMillis(2000);
-
-        cluster.node(3).isCut = true;
-        cluster.node(2).totem.memberGone(3);
-
-        assertBetween(3650 + 4380 - 700, 3650 + 4380 + 200, cluster.millisUntilSize(1, 2));
-    }
-
     @ParameterizedTest
     @CsvSource({
         "MAJORITY, LEASE, 3000, 4584, 4584, 0",
         "TIE_BREAKER, TIMEOUTS, 3650, 0, 8030, 8030",
-        "TWO_NODE, NONE, 3000, 0, 3864, 8030"
+        "TWO_NODE, NONE, 3000, 0, 4584, 8030"
     })
     void publishesTheTimesOfEachQuorumRule(
             Rule rule,

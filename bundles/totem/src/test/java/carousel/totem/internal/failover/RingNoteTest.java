@@ -8,6 +8,10 @@ import carousel.api.totem.QuarantinedNode;
 import carousel.api.totem.QuarantinedNode.Reason;
 import java.nio.ByteBuffer;
 import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RingNoteTest {
@@ -22,7 +26,9 @@ class RingNoteTest {
             3000,
             -77,
             Collections.nCopies(RingNote.MAX_RELEASES, 7),
-            Collections.nCopies(RingNote.MAX_REQUESTS, new QuarantinedNode(9, Reason.LOSES_MESSAGES, 10_000)));
+            Collections.nCopies(RingNote.MAX_REQUESTS, new QuarantinedNode(9, Reason.LOSES_MESSAGES, 10_000)),
+            2,
+            Map.of());
 
     @Test
     void longestNoteFitsIntoAReportAndRoundTrips() {
@@ -47,5 +53,15 @@ class RingNoteTest {
         int reasonAt = 20 + Integer.BYTES * RingNote.MAX_RELEASES + Integer.BYTES;
 
         assertEquals(32, bytes.get(reasonAt) & (16 | 32));
+    }
+
+    @Test
+    void carriesAsManyReleasedRingsAsFit() {
+        TreeMap<Integer, Long> rings = new TreeMap<>();
+        IntStream.rangeClosed(1, 20).forEach(id -> rings.put(id, 100L + id));
+        RingNote note = new RingNote(
+                true, true, false, false, false, MessageGap.Report.NONE, 1, 3000, 1, List.of(), List.of(), 0, rings);
+
+        assertEquals(rings.headMap(9), RingNote.decode(note.encode()).releasedThroughRing());
     }
 }

@@ -58,7 +58,7 @@ final class TestCluster {
         members.forEach(member -> member.totem.setVotes(votes(rule)));
     }
 
-    /** Gives these nodes the times of a file without {@code failure_detection}, as a reload does. */
+    /** Gives these nodes the times of {@code failure_detection: tolerant}, as a reload does. */
     void makeTolerant(int... ids) {
         long tokenMillis = 3000 + 650L * (members.size() - 2);
         for (int id : ids) {
@@ -136,8 +136,8 @@ final class TestCluster {
         /** Set whenever the node is not quorate. */
         boolean hasLostQuorum;
 
-        /** Whether the node appears to its peers as release 0.3.0. */
-        boolean isOlder;
+        /** Whether the node appears to its peers as one without the lease. */
+        boolean lacksLease;
 
         boolean isCut;
         boolean isCutPlanned;
@@ -285,7 +285,7 @@ final class TestCluster {
 
         @Override
         public boolean hasHeartbeatUser(int hostId) {
-            return isCapable(hostId) && !node(hostId).isOlder;
+            return isCapable(hostId) && !node(hostId).lacksLease;
         }
 
         @Override

@@ -29,7 +29,7 @@ class GateRulesTest implements CommitGate.Retry {
             RingTransitions.class.getClassLoader(),
             new Class<?>[] {RingTransitions.class},
             (self, method, arguments) -> arguments[0] == state);
-    private final CommitGate gate = new CommitGate(node.context, states, node.mode(), node.keeper, this);
+    private final CommitGate gate = new CommitGate(node.context, states, node.keeper, this);
 
     @Override
     public void proposal() {

@@ -64,7 +64,7 @@ import picocli.CommandLine.Spec;
             "poweroff NODE, separate 1 2 | 4 5, slow NODE 1500..3000 ms, blackhole BYTES [from 1] [to 2],",
             "unplug|disable|enable NODE link 0, when NODE gather|commit|recovery|operational ACTION,",
             "reject NODE [link 0] [drop-outgoing], drift NODE -1%%, filter BYTES [from 1] [to 2],",
-            "suspend|freeze NODE 500 ms, detection NODE tolerant|adaptive.",
+            "suspend|freeze NODE 500 ms, detection NODE tolerant|adaptive|default.",
             "See docs/internals/simulator.md for details."
         },
         mixinStandardHelpOptions = true,

@@ -161,16 +161,15 @@ public final class FailoverChecker implements RunObserver {
     private void sent(int from, ByteBuffer datagram) {
         if (!hasAccusation && Header.type(datagram, 0) == MessageType.JOIN && Join.failedEntries(datagram, 0) > 0) {
             hasAccusation = true;
-            isTimeoutOfOtherSoftware = !layer.isCarousel(from)
+            isTimeoutOfOtherSoftware = !layer.hasLease(from)
                     && simulation.node(from).totem().statistics().getOrDefault(RingCounter.CONSENSUS_TIMEOUTS, 0L) > 0;
         }
     }
 
     /** Checks W-3. A node that starts or stops makes even daemons gather before the token timeout. */
     private void checkCorosyncSchedule(SimulatedNode node, ConfigurationChange ring) {
-        if (!layer.daemons().contains(node.id())
-                || history.hadStartOrStop()
-                || !history.isIsolated(node, ring.members())) {
+        boolean hasCorosyncTimes = layer.times().usesBoth() ? !layer.isCarousel(node.id()) : !layer.hasLease(node.id());
+        if (!hasCorosyncTimes || history.hadStartOrStop() || !history.isIsolated(node, ring.members())) {
             return;
         }
         // The token timer may have started one hold time before the fault.
@@ -261,7 +260,9 @@ public final class FailoverChecker implements RunObserver {
                         .noneMatch(node -> layer.isMajority(node.members().stream()
                                 .filter(ids(healthy)::contains)
                                 .toList()));
-        boolean daemonsLackANode = layer.isMajority(layer.daemons())
+        boolean daemonsLackANode = layer.isMajority(layer.votes().keySet().stream()
+                        .filter(id -> !layer.hasLease(id))
+                        .toList())
                 && !simulation.nodes().stream().allMatch(SimulatedNode::isRunning);
         return needsFilteredNode || daemonsLackANode || simulation.network.isImpairedEverywhere(0);
     }

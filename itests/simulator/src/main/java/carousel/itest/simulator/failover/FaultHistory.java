@@ -93,7 +93,7 @@ final class FaultHistory {
         toleratedInterruptionMillis = layer.times().isOnlyTolerant()
                 ? Math.max(baseTokenMillis, layer.times().tolerantMillis() - settings.tokenMillis() / 4)
                 : baseTokenMillis;
-        toleratedLoss = layer.daemons().isEmpty() ? TOLERATED_LOSS : 0;
+        toleratedLoss = isMixed ? 0 : TOLERATED_LOSS;
         linkUpMillis = settings.tokenMillis();
         toleratedSeriesMillis = layer.times().startsTolerant() || layer.times().usesBoth()
                 ? layer.times().tolerantMillis() - settings.tokenMillis() / 4

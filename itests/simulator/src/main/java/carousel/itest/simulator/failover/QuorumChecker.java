@@ -158,9 +158,10 @@ final class QuorumChecker {
                 && !otherView.members().contains(node.id());
     }
 
-    /** Decides from the scenario, and not from what the node reports, whether its ring must use the lease. */
+    /** Returns whether the scenario requires the lease of a node, or the node claims to have it. */
     private boolean needsLease(SimulatedNode node) {
-        return node.members().stream().allMatch(layer::isCarousel);
+        return node.members().stream().allMatch(layer::hasLease)
+                || (node.isRunning() && node.totem().lease().isRequired());
     }
 
     /** Checks W-6, and W-7 for the quorum. */
@@ -215,7 +216,7 @@ final class QuorumChecker {
                 - history.pauseMillis(node);
         if (lateMillis > 0) {
             simulation.misses.add(
-                    layer.isCarousel(node.id()) ? Miss.Kind.FORBIDDEN : Miss.Kind.RARE,
+                    layer.hasLease(node.id()) ? Miss.Kind.FORBIDDEN : Miss.Kind.RARE,
                     "V-2: for more than the published overlap of " + overlapMillis + " ms, isolated "
                             + describe(node, answers.last) + ", and " + describe(rival.node, rival.last),
                     lateMillis);

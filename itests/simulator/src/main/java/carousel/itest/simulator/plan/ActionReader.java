@@ -3,6 +3,7 @@ package carousel.itest.simulator.plan;
 import carousel.api.knet.Knet;
 import carousel.api.totem.RingState;
 import carousel.itest.simulator.DelayShape;
+import carousel.itest.simulator.DetectionSetting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -27,7 +28,7 @@ final class ActionReader {
             case "pause" -> new Action.Pause(words.nodeOr("random"), millis(words, 0));
             case "suspend", "freeze" ->
                 new HostActions.StopClock(words.node(), millis(words, 0), verb.equals("suspend"));
-            case "detection" -> new HostActions.Detection(words.node(), isTolerant(words));
+            case "detection" -> new HostActions.Detection(words.node(), detection(words));
             case "backlog" -> new PathActions.Backlog(words.node(), millis(words, 0));
             case "clock" -> new Action.Clock(words.nodeOr("random"), millis(words, -MAX_MILLIS));
             case "send" ->
@@ -67,13 +68,15 @@ final class ActionReader {
     }
 
     /** Reads a value of {@code failure_detection}. */
-    static boolean isTolerant(LineScanner words) throws PlanFormatException {
-        String value = words.word("tolerant or adaptive");
-        if (!value.equals("tolerant") && !value.equals("adaptive")) {
-            throw new PlanFormatException(
-                    "failure_detection is \"" + value + "\"; use tolerant or adaptive, or the line \"daemons\"");
+    static DetectionSetting detection(LineScanner words) throws PlanFormatException {
+        String value = words.word("tolerant, adaptive or default");
+        for (DetectionSetting setting : DetectionSetting.values()) {
+            if (setting.toString().equals(value)) {
+                return setting;
+            }
         }
-        return value.equals("tolerant");
+        throw new PlanFormatException(
+                "failure_detection is \"" + value + "\"; use tolerant, adaptive or default, or the line \"daemons\"");
     }
 
     private static long millis(LineScanner words, long min) throws PlanFormatException {

@@ -1,5 +1,6 @@
 package carousel.itest.simulator.plan;
 
+import carousel.itest.simulator.DetectionSetting;
 import carousel.itest.simulator.SimulatedNode;
 import carousel.itest.simulator.Simulation;
 import java.util.List;
@@ -34,7 +35,7 @@ final class HostActions {
     }
 
     /** Changes {@code totem.failure_detection} in a node's file, and reloads it if the node is running. */
-    record Detection(int node, boolean isTolerant) implements Action {
+    record Detection(int node, DetectionSetting setting) implements Action {
         @Override
         public List<Integer> nodes() {
             return List.of(node);
@@ -42,12 +43,12 @@ final class HostActions {
 
         @Override
         public void apply(Simulation simulation) {
-            simulation.node(node).setTolerant(isTolerant);
+            simulation.node(node).setDetection(setting);
         }
 
         @Override
         public String toString() {
-            return "detection " + ActionText.name(node) + (isTolerant ? " tolerant" : " adaptive");
+            return "detection " + ActionText.name(node) + " " + setting;
         }
     }
 }

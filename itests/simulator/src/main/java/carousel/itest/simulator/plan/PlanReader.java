@@ -37,7 +37,7 @@ public final class PlanReader {
     private int maxBytes = 200;
     private Action.Delay delay = new Action.Delay(DelayShape.UNIFORM, 200_000, 400_000);
     private boolean mixedFaults;
-    private boolean changesTimes;
+    private final List<HostActions.Detection> detectionChanges = new ArrayList<>();
     private int links;
     private final Set<Integer> daemons = new TreeSet<>();
     private final Set<Integer> olderNodes = new TreeSet<>();
@@ -175,7 +175,7 @@ public final class PlanReader {
         for (Step step : steps) {
             checkNodes(step.action().toString(), step.action().nodes());
             checkLinks(step.action());
-            changesTimes |= changesTimes(step.action());
+            recordDetection(step.action());
         }
         checkLinkLayerLine("daemons", daemons);
         checkLinkLayerLine("older", olderNodes);
@@ -202,10 +202,12 @@ public final class PlanReader {
                 settings.parking());
     }
 
-    private static boolean changesTimes(Action action) {
-        return action instanceof PathActions.When when
-                ? changesTimes(when.action())
-                : action instanceof HostActions.Detection;
+    private void recordDetection(Action action) {
+        if (action instanceof PathActions.When when) {
+            recordDetection(when.action());
+        } else if (action instanceof HostActions.Detection change) {
+            detectionChanges.add(change);
+        }
     }
 
     private LinkLayer linkLayer() throws PlanFormatException {
@@ -213,7 +215,7 @@ public final class PlanReader {
             throw new PlanFormatException("a node cannot be in both \"daemons\" and \"older\"");
         }
         nodes.forEach(id -> votes.putIfAbsent(id, 1L));
-        LinkLayer layer = settings.linkLayer(links, daemons, olderNodes, votes, changesTimes);
+        LinkLayer layer = settings.linkLayer(links, daemons, olderNodes, votes, detectionChanges);
         if (layer.totalVotes() == 0) {
             throw new PlanFormatException("at least one node must have a vote");
         }

@@ -1,12 +1,15 @@
 package carousel.itest.simulator.plan;
 
 import carousel.api.totem.TotemSettings;
+import carousel.itest.simulator.DetectionSetting;
 import carousel.itest.simulator.EvictionTimes;
 import carousel.itest.simulator.LinkLayer;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Settings of the nodes by their names in corosync.conf. What is not set follows from the token time-out as in Corosync. */
 final class ScenarioSettings {
@@ -18,7 +21,7 @@ final class ScenarioSettings {
 
     private final Map<String, Long> values = new TreeMap<>();
     private Parking parking = Parking.YES;
-    private boolean isTolerant;
+    private DetectionSetting detection = DetectionSetting.ADAPTIVE;
 
     void read(LineScanner words) throws PlanFormatException {
         String name = words.word("a setting");
@@ -42,7 +45,7 @@ final class ScenarioSettings {
                     "miss_count_const",
                     "netmtu" -> values.put(name, words.integer(name, 0, MAX));
             case "cancel_token_hold_on_retransmit" -> values.put(name, words.takeIf("yes") ? 1L : no(words));
-            case "failure_detection" -> isTolerant = ActionReader.isTolerant(words);
+            case "failure_detection" -> detection = ActionReader.detection(words);
             case "token_parking" -> parking = parking(words);
             default -> throw new PlanFormatException("unknown setting \"" + name + "\"");
         }
@@ -77,7 +80,13 @@ final class ScenarioSettings {
             Set<Integer> daemons,
             Set<Integer> olderNodes,
             SortedMap<Integer, Long> votes,
-            boolean changesTimes) {
+            List<HostActions.Detection> changes) {
+        Set<Integer> defaultNodes = new TreeSet<>(detection == DetectionSetting.DEFAULT ? votes.keySet() : Set.of());
+        changes.stream()
+                .filter(change -> change.setting() == DetectionSetting.DEFAULT)
+                .forEach(change -> defaultNodes.add(change.node()));
+        defaultNodes.removeAll(daemons);
+        defaultNodes.removeAll(olderNodes);
         TotemSettings totem = of(1, votes.size(), true);
         long token = get("token", DEFAULT_TOKEN_MILLIS);
         long silence = values.containsKey("token_coefficient") ? effectiveTokenMillis(votes.size(), true) : token;
@@ -85,13 +94,14 @@ final class ScenarioSettings {
                 links,
                 daemons,
                 olderNodes,
+                defaultNodes,
                 votes,
                 token,
                 new EvictionTimes(
                         silence + get("consensus", 0),
                         totem.tokenMillis() + totem.consensusMillis(),
-                        isTolerant,
-                        changesTimes),
+                        detection,
+                        !changes.isEmpty()),
                 get("quarantine_time", DEFAULT_QUARANTINE_MILLIS));
     }
 

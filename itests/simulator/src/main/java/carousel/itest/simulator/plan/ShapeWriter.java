@@ -1,5 +1,6 @@
 package carousel.itest.simulator.plan;
 
+import carousel.itest.simulator.DetectionSetting;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -122,9 +123,15 @@ public final class ShapeWriter {
         lines.add("set token_parking " + oneOf("yes", "yes", "mixed", "no"));
     }
 
-    /** Gives a third of the scenarios tolerant times, and a sixth both kinds. */
+    /** Gives a third of the scenarios tolerant times, a sixth both kinds, and a sixth the default. */
     private void randomDetection(long durationMillis) {
         int kind = random.nextInt(6);
+        if (kind == 3) {
+            lines.add("set failure_detection default");
+            if (random.nextInt(3) == 0) {
+                shuffledNodes().subList(0, random.nextInt(1, nodeCount)).forEach(node -> detection(0, node, true));
+            }
+        }
         if (kind > 2) {
             return;
         }
@@ -153,7 +160,10 @@ public final class ShapeWriter {
     }
 
     private void detection(long millis, int node, boolean isTolerant) {
-        at(millis, new HostActions.Detection(node, isTolerant).toString());
+        at(
+                millis,
+                new HostActions.Detection(node, isTolerant ? DetectionSetting.TOLERANT : DetectionSetting.ADAPTIVE)
+                        .toString());
     }
 
     /** Replaces some nodes, but not all, by daemons, by older nodes or by both. */

@@ -25,7 +25,16 @@ public enum ExactScenario {
     MERGE_DURING_CUT("daemons 2; set consensus 4400; seconds 55; at 20 partition 3; at 40 heal; at 40 partition 1"),
     CUT_OF_A_DAEMON("daemons 3; at 20 partition 3"),
     POWER_LOSS_AFTER_CUT("set quarantine_time 120000; seconds 60; at 20 partition 3; at 26 heal; at 30 poweroff 1"),
-    SWITCH_OUTAGE("set quarantine_time 60000; at 20 partition 1 | 2 | 3; at 25 heal");
+    SWITCH_OUTAGE("set quarantine_time 60000; at 20 partition 1 | 2 | 3; at 25 heal"),
+    CUT_BY_DEFAULT("set failure_detection default; at 20 partition 3"),
+    CUT_DURING_UPGRADE("set failure_detection default; older 1 2; at 20 partition 3"),
+    /** Node 3's lease rests on node 1 alone, which then starts without the lease. */
+    UPGRADE_DURING_CUT("set failure_detection tolerant; older 2 3; seconds 55; at 20 partition 2; at 40 partition 3;"
+            + " at 40 pause 3 12000 ms; at 40 crash 1; at 40 detection 1 default; at 40.1 start 1"),
+    CLEAN_RESTART_DURING_CUT("seconds 45; at 20 partition 2; at 30 partition 3; at 30 pause 3 8000 ms; at 30 leave 1;"
+            + " at 30.2 start 1; traffic none"),
+    RELOADS_DURING_CUT("set failure_detection tolerant; at 20 partition 3; at 20 pause 3 12000 ms;"
+            + " at 20 detection 1 default; at 20 detection 2 default; at 0 drift 3 -10%");
 
     /** The seed of every run of these scenarios. */
     public static final long SEED = 1;

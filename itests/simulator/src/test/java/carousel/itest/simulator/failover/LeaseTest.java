@@ -141,4 +141,27 @@ class LeaseTest {
 
         assertEquals(losers, run.nodesThatLostQuorum().toString());
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "at 20 leave 3; at 22 leave 2",
+                "at 20 leave 2; at 22 leave 3",
+                "at 20 leave 3; at 21 leave 2; at 22 leave 1; at 25 start 1",
+                "at 20 leave 3; at 21 leave 2; at 22 start 2; at 24 leave 2"
+            })
+    void cleanRestartDoesNotWaitForANodeThatHasLeftCleanly(String stops) throws PlanFormatException {
+        LinkRun run = LinkRun.of("set failure_detection tolerant; seconds 38; " + stops + "; at 25 start 2");
+
+        assertTrue(run.ringMillis(25_000, 1, 2) < 27_000, run::toString);
+    }
+
+    @Test
+    void crashedNodeJoinsAMajorityOfNewProcessesWithoutAWait() throws PlanFormatException {
+        LinkRun run =
+                LinkRun.of("nodes 5; set failure_detection tolerant; seconds 55; at 20 poweroff 4; at 20 poweroff 5;"
+                        + " at 36 leave 3; at 37 start 3; at 40 start 4");
+
+        assertTrue(run.ringMillis(40_000, 1, 2, 3, 4) < 43_000, run::toString);
+    }
 }

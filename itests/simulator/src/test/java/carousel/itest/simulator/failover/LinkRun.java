@@ -31,6 +31,7 @@ final class LinkRun implements RunObserver {
     private final Map<Integer, Long> firstLossMillis = new TreeMap<>();
     private final Set<Integer> notifiedOfALoss = new TreeSet<>();
     private final Map<Integer, Reason> quarantined = new TreeMap<>();
+    private long firstQuorateViewMillis = Long.MAX_VALUE;
 
     private LinkRun(Simulation simulation) {
         this.simulation = simulation;
@@ -85,7 +86,13 @@ final class LinkRun implements RunObserver {
     public void quorumNotified(SimulatedNode node, QuorumState state) {
         if (simulation.nowMillis() >= FIRST_FAULT_MILLIS && !state.quorate()) {
             notifiedOfALoss.add(node.id());
+        } else if (simulation.nowMillis() >= FIRST_FAULT_MILLIS) {
+            firstQuorateViewMillis = Math.min(firstQuorateViewMillis, simulation.nowMillis());
         }
+    }
+
+    long firstQuorateViewMillis() {
+        return firstQuorateViewMillis;
     }
 
     List<Integer> nodesNotifiedOfALoss() {

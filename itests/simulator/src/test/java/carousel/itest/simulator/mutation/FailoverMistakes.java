@@ -26,9 +26,9 @@ final class FailoverMistakes {
 
     static final Mutation NO_WAIT_AFTER_RESTART = Mutation.of(
             "a restarted node ignores the promises of its previous process",
-            "GivenPromises",
-            "long ownWaitNanos = startWaitNanos(longestNanos);",
-            "long ownWaitNanos = 0;");
+            "RestartWait",
+            "return isSettled ? 0 : nanos;",
+            "return 0;");
 
     static final Mutation NO_OVERLAP_PUBLISHED = Mutation.of(
             "a ring without a lease publishes no overlap", "LeaseKeeper", "corosyncMillis + deviceMillis", "0");

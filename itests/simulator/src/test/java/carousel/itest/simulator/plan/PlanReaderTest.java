@@ -3,6 +3,7 @@ package carousel.itest.simulator.plan;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import carousel.itest.simulator.DetectionSetting;
 import carousel.itest.simulator.EvictionTimes;
 import carousel.itest.simulator.LinkLayer;
 import java.util.List;
@@ -75,9 +76,10 @@ class PlanReaderTest {
                         2,
                         Set.of(4, 5),
                         Set.of(1),
+                        Set.of(),
                         weighted,
                         1000,
-                        new EvictionTimes(1000, 6490, false, false),
+                        new EvictionTimes(1000, 6490, DetectionSetting.ADAPTIVE, false),
                         10_000),
                 plan.linkLayer());
         assertEquals(2950, plan.nodes().get(0).tokenMillis());

@@ -3,6 +3,8 @@ package carousel.service.cmap.internal;
 import carousel.api.config.ReloadPlan;
 import carousel.api.service.AbstractClusterService;
 import carousel.api.service.ServiceContext;
+import carousel.api.totem.Lease;
+import carousel.api.totem.LeaseListener;
 import carousel.api.totem.RingId;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -14,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * The cmap service (id 0): maintains the node's keys and exchanges {@code totem.config_version} (config reference 9.5).
  * A node that joins with an older configuration than the other members shuts down before it acts on it.
  */
-final class CmapService extends AbstractClusterService {
+final class CmapService extends AbstractClusterService implements LeaseListener {
     private static final int FUNCTIONS = 1;
     private static final Logger LOG = LoggerFactory.getLogger("CMAP");
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
@@ -33,6 +35,9 @@ final class CmapService extends AbstractClusterService {
     private boolean sent;
     private long highestVersion;
 
+    /** The published time of a failover, or 0. */
+    private long failoverMillis;
+
     CmapService(NodeAccess node, NodeKeys keys) {
         super(CmapMessage.SERVICE_ID, "cmap", "corosync configuration map access");
         this.node = node;
@@ -49,6 +54,8 @@ final class CmapService extends AbstractClusterService {
         context = newContext;
         hasJoinedOthers = false;
         keys.attached(newContext.control());
+        failoverMillis = -1;
+        leaseChanged(newContext.control().lease());
         node.attached(newContext);
     }
 
@@ -129,5 +136,14 @@ final class CmapService extends AbstractClusterService {
     @Override
     public void configurationChanged(ReloadPlan change) {
         keys.configurationChanged(change);
+        keys.failover(failoverMillis, change.next().totem());
+    }
+
+    @Override
+    public void leaseChanged(Lease lease) {
+        if (context != null && lease.times().failoverMillis() != failoverMillis) {
+            failoverMillis = lease.times().failoverMillis();
+            keys.failover(failoverMillis, context.control().configuration().totem());
+        }
     }
 }

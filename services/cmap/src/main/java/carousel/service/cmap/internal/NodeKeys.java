@@ -7,6 +7,7 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.NodeConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.service.NodeControl;
+import carousel.api.totem.TotemSettings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,6 +27,7 @@ final class NodeKeys {
     static final String FORCE_GATHER = "runtime.force_gather";
 
     private static final String MEMBERS = "runtime.members.";
+    private static final String FAILOVER = "runtime.totem.failover_ms";
     private static final String SERVICES = "internal_configuration.service.";
     private static final int COROSYNC_SERVICES = 8;
 
@@ -113,6 +115,15 @@ final class NodeKeys {
                         MEMBERS + id(member) + ".join_count", CmapValue.unsigned32(count),
                         MEMBERS + id(member) + ".status", CmapValue.of("joined")));
             }
+        }
+    }
+
+    /** Publishes the time of a failover, unless it is unknown or Corosync's own keys add up to it. */
+    void failover(long millis, TotemSettings totem) {
+        if (millis > 0 && millis != totem.tokenMillis() + totem.consensusMillis()) {
+            map.set(FAILOVER, CmapValue.unsigned64(millis));
+        } else {
+            map.delete(FAILOVER);
         }
     }
 

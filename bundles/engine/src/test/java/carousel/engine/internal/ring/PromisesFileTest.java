@@ -1,0 +1,67 @@
+package carousel.engine.internal.ring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import carousel.api.totem.OpenPromises;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PromisesFileTest {
+    private static final OpenPromises PROMISES = new OpenPromises(4584, Map.of(2, 10L, -1, -2L));
+
+    @TempDir
+    Path state;
+
+    @BeforeEach
+    void stopCleanly() throws IOException {
+        try (RingIdFile store = new RingIdFile(state, 1, 60, 60_000, RingIdFile.newWriter())) {
+            store.load();
+            store.store(14);
+            store.storePromises(PROMISES);
+        }
+    }
+
+    private Optional<OpenPromises> start() throws IOException {
+        try (RingIdFile store = new RingIdFile(state, 1)) {
+            store.load();
+            return store.loadPromises();
+        }
+    }
+
+    @Test
+    void onlyTheNextProcessGetsThePromises() throws IOException {
+        assertEquals(Optional.of(PROMISES), start());
+        assertEquals(Optional.empty(), start());
+    }
+
+    @Test
+    void ringOfAReleaseThatIgnoresTheFileMakesItVoid() throws IOException {
+        try (RingIdFile earlierRelease = new RingIdFile(state, 1, 60, 60_000, RingIdFile.newWriter())) {
+            earlierRelease.store(earlierRelease.load() + 5);
+        }
+
+        assertEquals(Optional.empty(), start());
+    }
+
+    @Test
+    void truncatedOrDamagedFileCountsAsACrash() throws IOException {
+        Path file = state.resolve("promises_1");
+        byte[] whole = Files.readAllBytes(file);
+
+        for (int i = 0; i < whole.length; i++) {
+            Files.write(file, Arrays.copyOf(whole, i));
+            assertEquals(Optional.empty(), start());
+            byte[] damaged = whole.clone();
+            damaged[i] ^= 1;
+            Files.write(file, damaged);
+            assertEquals(Optional.empty(), start());
+        }
+    }
+}

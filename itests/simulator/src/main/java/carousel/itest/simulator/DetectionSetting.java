@@ -1,0 +1,16 @@
+package carousel.itest.simulator;
+
+import java.util.Locale;
+
+/** What a node's file says about {@code totem.failure_detection}. */
+public enum DetectionSetting {
+    ADAPTIVE,
+    TOLERANT,
+    /** The file asks for nothing. That gives Corosync's behaviour, but tolerant times in release 0.6.0. */
+    DEFAULT;
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}
