@@ -14,7 +14,7 @@
 
 /* The bounds, the removed rule and the goal come from the environment, so that one verifier serves all runs. */
 hidden byte nodes, holders, lastVotes, maxSequence, leaseTicks, anyDrift, frozen, delayed, restarting, leaves, notes;
-hidden byte slowRate, fastRate, suspending, pausing, outside, shortNodes, shortening;
+hidden byte slowRate, fastRate, suspending, pausing, outside, shortNodes, shortening, cleanStops;
 hidden int memberSets;
 hidden byte noMemberCheck, noLatestEnd, noPromiseKept, noSince, noCurrent, noSendTime, noMargin;
 hidden byte noLeaseQuorum, noViewQuorum, noClockAtQuery, noFirstRing, noGate, noForwardGate, noSecondRotation;
@@ -23,6 +23,8 @@ hidden byte noLeaveDiscard, noLeaveStop, noNewerRing, noLeaveSequence, noNoteDis
 hidden byte noSecondClock, noSuspendDiscard, noSuspendPongs, noContinuity, noLeftOut;
 hidden byte noOutsideGate, noOutsideExtension, noOutsideRelease, noOwnRelease;
 hidden byte noPromisedTime, noShortestLease, noPeerWait, noSingleChange;
+hidden byte noStoredPromise, noStoredOutside, noStoredInherited, noSingleUse, noInheritedSequence;
+hidden byte noInheritedPromise, noSettleCheck, seekCleanRestart;
 hidden byte seekFailover, seekMerge, seekEviction, seekEarlyCommit, seekRenewal, seekStaleQuorum, seekRescue;
 
 c_decl {
@@ -63,6 +65,7 @@ typedef Node {
     byte settled;   /* The nodes that have reported that they are past their own wait. */
     byte longWait;  /* The rest of the wait of the nodes with the longer times, after this one's restart (O-14). */
     byte majority;  /* The last ring with a quorum that this process has committed. Used only with `outside`. */
+    bit hasRecord;  /* Whether the previous process has stored who can hold its promises (O-16). */
     bit isShort;    /* Whether the node has the shorter times. */
     bit forming     /* Whether the other members may still commit the ring. */
 }
@@ -78,6 +81,7 @@ typedef Promise {
     bit isReleased; /* Whether the holder has released this process. Used only after a restart. */
     byte outsideGiven; /* The time left of a promise from outside the ring, and the end of its range (O-15). */
     byte outsideRing;
+    byte inherited; /* The last ring of a promise that the previous process has stored, or 0 (O-16). */
     byte pongTicks; /* In flight: the time that the holder would count, the range of rings, and two flags. */
     byte pongSince;
     byte pongCurrent;
@@ -208,6 +212,11 @@ inline reportSettled() {
     set = 0;
     for (i : 0 .. nodes - 1) { set = set | (node[i].wait == 0) << i }
     for (i : 0 .. nodes - 1) { node[i].settled = (node[i].wait -> node[i].settled | set : 0) }
+    for (i : 0 .. nodes - 1) {
+        node[i].hasRecord = node[i].hasRecord && (node[i].wait || noSingleUse);
+        for (j : 0 .. holders - 1) { holder[j].from[i].inherited = (node[i].wait -> holder[j].from[i].inherited : 0) }
+    }
+    skip
 }
 
 /* Forgets the members of rings that can no longer form, so that equivalent states are equal. */
@@ -236,8 +245,11 @@ inline forgetFailedRings() {
         (noSettledCandidates -> ALL : members))
 #define MAY_HOLD(x) (!HAS(members, x) && !((x) < holders && holder[(x) % HOLDER_LIMIT].from[n].isReleased))
 #define OTHERS_MAY_HOLD (MAY_HOLD(0) || MAY_HOLD(1) || MAY_HOLD(2) || nodes > 3 && MAY_HOLD(3))
-#define WAIT_ALLOWS (!ME.wait && !(members & FORGETFUL) || !OTHERS_MAY_HOLD || IS_QUORUM(SETTLED) || \
-        noSettledQuorum && SETTLED)
+#define MAY_HOLD_OWN(x) ((x) < holders && MAY_HOLD(x) && holder[x].from[n].inherited)
+#define OTHERS_MAY_HOLD_OWN (ME.hasRecord -> MAY_HOLD_OWN(0) || MAY_HOLD_OWN(1) : OTHERS_MAY_HOLD)
+#define WAIT_ALLOWS (!(ME.wait && OTHERS_MAY_HOLD_OWN) && !(members & FORGETFUL && OTHERS_MAY_HOLD) || \
+        IS_QUORUM(SETTLED) || noSettledQuorum && SETTLED)
+#define MAX(a, b) ((a) > (b) -> (a) : (b))
 #define MAY_COMMIT(k) (HAS(members, k) && SEQUENCE(node[k].committed) < maxSequence)
 
 /* The commit token makes a second rotation, so a ring forms only if all members are committed to it at one instant. */
@@ -266,10 +278,25 @@ inline completeRing() {
     fi
 }
 
+/* O-17: the promises of the previous process become ordinary ones, if only members can hold them. */
+inline settleEarly() {
+    if
+    :: ME.wait && IS_QUORUM(members) && (!OTHERS_MAY_HOLD_OWN || noSettleCheck) ->
+        for (i : 0 .. holders - 1) {
+            holder[i].from[n].given = (i != n && HAS(members, i) && !noInheritedPromise ->
+                    MAX(holder[i].from[n].given, ME.wait) : holder[i].from[n].given)
+        }
+        ME.wait = 0;
+        reportSettled()
+    :: else
+    fi
+}
+
 inline commit() {
     printf("node %d commits ring %d of nodes", n, sequence);
     printNodes(members);
-    goalNotReached = !(seekEarlyCommit && ME.wait && IS_QUORUM(members) && members != ALL);
+    goalNotReached = !(seekEarlyCommit && ME.wait && IS_QUORUM(members) && members != ALL ||
+            seekCleanRestart && ME.wait && IS_QUORUM(members) && !HAS(members, 0) && !holder[0].from[n].isReleased);
     assert(goalNotReached);
     ME.abandoned = (noSecondRotation && ME.forming -> ME.committed : 0);
     ME.committed = RING(sequence, members);
@@ -288,6 +315,7 @@ inline commit() {
             holder[i].from[n].given = (noPromiseKept -> 0 : holder[i].from[n].given)
         fi
     }
+    settleEarly();
     completeRing();
     forgetFailedRings()
 }
@@ -418,6 +446,12 @@ proctype Pair(byte x, n) {
         release()
     }
     :: d_step {
+        PROMISE.inherited && (X.leave >= PROMISE.inherited || X.note > PROMISE.inherited ||
+                noInheritedSequence && (X.leave || X.note)) ->
+        printf("node %d learns, perhaps from a peer, that node %d has released its previous process\n", n, x);
+        PROMISE.inherited = 0
+    }
+    :: d_step {
         PROMISE.outsideRing && (X.leave >= PROMISE.outsideRing || X.note > PROMISE.outsideRing ||
                 noOutsideRelease && (X.leave || X.note)) ->
         printf("node %d is released by node %d from its promise from outside\n", n, x);
@@ -468,8 +502,23 @@ proctype Member(byte x) {
     od
 }
 
-/* A restart keeps only the ring sequence number. Messages from and to the old process stay in flight. */
-inline restart(shortens) {
+/* O-16: stores the open promises. Their last rings are known only in scenarios with releases, and otherwise 1. */
+#define OPEN holder[i].from[n]
+inline storePromises() {
+    printf("node %d stops cleanly\n", n);
+    for (i : 0 .. holders - 1) {
+        OPEN.inherited = (noStoredInherited -> 0 : OPEN.inherited);
+        ring = (OPEN.given && !noStoredPromise -> MAX(OPEN.lastRing, 1) : 0);
+        OPEN.inherited = MAX(OPEN.inherited, ring);
+        ring = (OPEN.outsideGiven && !noStoredOutside -> MAX(OPEN.outsideRing, 1) : 0);
+        OPEN.inherited = MAX(OPEN.inherited, ring);
+        ME.wait = MAX(ME.wait, MAX(OPEN.given, OPEN.outsideGiven))
+    }
+    skip
+}
+
+/* A crash keeps only the ring sequence number. Messages from and to the old process stay in flight. */
+inline restart(shortens, isClean) {
     printf("node %d restarts; it has the shorter times: %d\n", n, ME.isShort || shortens);
     restartsLeft--;
     ME.committed = RING((noStoredSequence -> 1 : SEQUENCE(ME.committed)), 0);
@@ -478,7 +527,8 @@ inline restart(shortens) {
     for (i : 0 .. nodes - 1) { node[i].forming = node[i].forming && !(shortens && HAS(node[i].committed, n)) }
     ME.majority = 0;
     ME.isShort = ME.isShort || shortens;
-    ME.wait = (noWait -> 0 : fastRate * STEPS_OF(n));
+    ME.wait = (noWait -> 0 : (isClean -> ME.wait : fastRate * STEPS_OF(n)));
+    ME.hasRecord = isClean || ME.hasRecord && noSingleUse;
     ME.longWait = (ME.isShort -> LONGEST_PROMISE : 0);
     ME.settled = (noFreshPong -> ALL - BIT(n) : 0);
     for (i : 0 .. holders - 1) {
@@ -502,8 +552,11 @@ inline restart(shortens) {
 /* The holders know the times that the nodes had at the start. Only one node may shorten its times unknown to them. */
 proctype Restart(byte n) {
     do
-    :: d_step { restartsLeft -> restart(false); skip }
-    :: d_step { restartsLeft && shortening && (SHORT_NODES == shortNodes || noSingleChange) -> restart(true); skip }
+    :: d_step { restartsLeft -> restart(false, false); skip }
+    :: d_step { restartsLeft && cleanStops && (!ME.wait || ME.hasRecord) -> storePromises(); restart(false, true); skip }
+    :: d_step {
+        restartsLeft && shortening && (SHORT_NODES == shortNodes || noSingleChange) -> restart(true, false); skip
+    }
     od
 }
 
@@ -601,7 +654,7 @@ init {
             restarting = SETTING("RESTARTING"); now.restartsLeft = SETTING("RESTARTS");
             slowRate = SETTING("REAL_RATES") ? 9 : 1; fastRate = SETTING("REAL_RATES") ? 11 : 2;
             suspending = SETTING("SUSPENDING"); pausing = SETTING("PAUSING"); outside = SETTING("OUTSIDE");
-            shortNodes = SETTING("SHORT"); shortening = SETTING("SHORTENING");
+            shortNodes = SETTING("SHORT"); shortening = SETTING("SHORTENING"); cleanStops = SETTING("CLEAN_STOPS");
             /* O-1: A node makes a promise to a node outside its last committed ring. */
             noMemberCheck = WITHOUT("promise-to-members");
             /* O-1: A shorter promise replaces a longer one. */
@@ -682,6 +735,21 @@ init {
             noPeerWait = WITHOUT("wait-for-shorter-peer");
             /* O-14: Two nodes shorten their times within one promise. No rule prevents that. */
             noSingleChange = WITHOUT("one-change-at-a-time");
+            /* O-16: A clean stop stores no promise to a member. */
+            noStoredPromise = WITHOUT("store-promises");
+            /* O-16: It stores no promise from outside the ring. */
+            noStoredOutside = WITHOUT("store-outside");
+            /* O-16: It does not pass on the promises of the process before. */
+            noStoredInherited = WITHOUT("store-inherited");
+            /* O-16: The record of an earlier stop still counts after a crash. */
+            noSingleUse = WITHOUT("record-used-once");
+            /* O-16: A release from an earlier ring ends a stored promise. */
+            noInheritedSequence = WITHOUT("stored-release-sequence");
+            /* O-17: A node that settles early drops the old promises to its members. */
+            noInheritedPromise = WITHOUT("settling-keeps-promises");
+            /* O-17: A node settles although a node outside its ring may hold a promise. */
+            noSettleCheck = WITHOUT("settling-needs-holders");
+            seekCleanRestart = GOAL("clean-restart");
             seekRenewal = GOAL("renewal");
             seekStaleQuorum = GOAL("stale-quorum");
             seekRescue = GOAL("rescue");

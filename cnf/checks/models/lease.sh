@@ -12,6 +12,7 @@ two_holders='NODES=3 LAST_VOTES=1 HOLDERS=2'
 releases='LEAVES=1 NOTES=1'
 three_rings="MEMBER_SETS=$((1 << 2#0011 | 1 << 2#1101 | 1 << 2#1010))"
 rescue_sets=$((1 << 2#011 | 1 << 2#100 | 1 << 2#110))
+settling_sets=$((1 << 2#1110 | 1 << 2#1010))
 outside='TICKS=2 OUTSIDE=1'
 
 scenario drift "$three SEQUENCES=2 TICKS=2 ANY_DRIFT=1 DELAYED=6" count-from-ping drift-margin clock-at-query
@@ -22,7 +23,7 @@ scenario merges "$three SEQUENCES=4 TICKS=1 NOTES=1" discard-before-note note-se
 scenario releases "$three SEQUENCES=3 TICKS=1 DELAYED=2 $releases" \
     accept-checks-current discard-before-leave leave-stops-accepting leave-until-newer-ring leave-sequence
 scenario restarts "$three SEQUENCES=3 TICKS=1 RESTARTS=1 RESTARTING=7" \
-    restart-wait settled-quorum settled-candidates settled-excludes-self stored-sequence
+    restart-wait settled-quorum settled-candidates settled-excludes-self stored-sequence settling-keeps-promises
 scenario all-faults "$three SEQUENCES=3 TICKS=1 DELAYED=2 RESTARTS=1 RESTARTING=7 $releases" release-after-restart
 scenario four-nodes "$four SEQUENCES=2 TICKS=1 DELAYED=14 $releases"
 scenario weighted-restarts "$weighted SEQUENCES=2 TICKS=1 RESTARTS=2 RESTARTING=6" \
@@ -40,6 +41,12 @@ scenario outside-releases "$three SEQUENCES=3 $outside $releases MEMBER_SETS=$((
     outside-release-sequence
 scenario outside-restarts "$three SEQUENCES=4 $outside RESTARTS=1 RESTARTING=4 MEMBER_SETS=$rescue_sets" \
     outside-only-extends
+scenario clean-restarts "$three SEQUENCES=3 TICKS=1 RESTARTS=2 RESTARTING=2 CLEAN_STOPS=1 $releases" \
+    store-promises store-inherited record-used-once stored-release-sequence
+scenario clean-outside "$three SEQUENCES=3 $outside RESTARTS=1 RESTARTING=4 CLEAN_STOPS=1 MEMBER_SETS=$rescue_sets" \
+    store-outside
+scenario settling "$weighted SEQUENCES=3 TICKS=1 RESTARTS=1 RESTARTING=2 CLEAN_STOPS=1 MEMBER_SETS=$settling_sets" \
+    settling-needs-holders
 scenario shortening "$three SEQUENCES=2 TICKS=2 RESTARTS=2 RESTARTING=6 SHORTENING=1" \
     count-promised-time wait-for-shorter-peer one-change-at-a-time
 scenario mixed-times "$three SEQUENCES=2 TICKS=2 RESTARTS=2 RESTARTING=6 SHORTENING=1 SHORT=2" lease-of-shortest
@@ -49,6 +56,7 @@ reachable merge "GOAL=merge $three SEQUENCES=3 TICKS=1"
 reachable release-by-leave "GOAL=eviction $three SEQUENCES=3 TICKS=1 FROZEN=1 LEAVES=1"
 reachable release-by-note "GOAL=eviction $three SEQUENCES=3 TICKS=1 FROZEN=1 NOTES=1"
 reachable early-commit "GOAL=early-commit $weighted SEQUENCES=2 TICKS=1 RESTARTS=2 RESTARTING=6"
+reachable clean-restart "GOAL=clean-restart $three SEQUENCES=2 TICKS=1 FROZEN=1 LEAVES=1 RESTARTS=1 RESTARTING=2 CLEAN_STOPS=1"
 reachable renewal "GOAL=renewal $three SEQUENCES=2 TICKS=1"
 reachable stale-quorum "GOAL=stale-quorum $three SEQUENCES=2 TICKS=1 PAUSING=1"
 reachable rescue "GOAL=rescue $three SEQUENCES=2 $outside"
