@@ -29,10 +29,10 @@ public enum ExactScenario {
     CUT_BY_DEFAULT("set failure_detection default; at 20 partition 3"),
     CUT_DURING_UPGRADE("set failure_detection default; older 1 2; at 20 partition 3"),
     /** Node 3's lease rests on node 1 alone, which then starts without the lease. */
-    UPGRADE_DURING_CUT("set failure_detection tolerant; older 2 3; seconds 55; at 20 partition 2; at 40 partition 3;"
-            + " at 40 pause 3 12000 ms; at 40 crash 1; at 40 detection 1 default; at 40.1 start 1"),
-    CLEAN_RESTART_DURING_CUT("seconds 45; at 20 partition 2; at 30 partition 3; at 30 pause 3 8000 ms; at 30 leave 1;"
-            + " at 30.2 start 1; traffic none"),
+    UPGRADE_DURING_CUT("set failure_detection tolerant; older 2 3; seconds 55; at 20 partition 2; at 40 heal;"
+            + " at 40 partition 3; at 40 pause 3 12000 ms; at 40 crash 1; at 40 detection 1 default; at 40.1 start 1"),
+    CLEAN_RESTART_DURING_CUT("seconds 45; at 20 partition 2; at 30 heal; at 30 partition 3; at 30 pause 3 8000 ms;"
+            + " at 30 leave 1; at 30.2 start 1; traffic none"),
     RELOADS_DURING_CUT("set failure_detection tolerant; at 20 partition 3; at 20 pause 3 12000 ms;"
             + " at 20 detection 1 default; at 20 detection 2 default; at 0 drift 3 -10%");
 

@@ -45,6 +45,9 @@ class FailoverMutationTest {
         return List.of(
                 arguments("V-1", FailoverMistakes.NO_GATE, ExactScenario.EARLY_CONSENSUS_TIMEOUT),
                 arguments("V-1", FailoverMistakes.NO_WAIT_AFTER_RESTART, ExactScenario.RESTARTS_DURING_CUT),
+                arguments("V-1", FailoverMistakes.NO_WAIT_AFTER_RESTART, ExactScenario.UPGRADE_DURING_CUT),
+                arguments("V-1", FailoverMistakes.NO_WAIT_AFTER_RESTART, ExactScenario.CLEAN_RESTART_DURING_CUT),
+                arguments("V-1", FailoverMistakes.NO_GATE, ExactScenario.RELOADS_DURING_CUT),
                 arguments("V-1", FailoverMistakes.MARGIN_FOR_ONE_CLOCK, ExactScenario.DRIFTING_CLOCKS),
                 arguments("V-3", FailoverMistakes.EVICTION_NOT_NOTICED, ExactScenario.FREEZE_DURING_CUT),
                 arguments("V-2", FailoverMistakes.NO_OVERLAP_PUBLISHED, ExactScenario.MERGE_DURING_CUT),
