@@ -99,7 +99,10 @@ final class CoveredRings {
             if (isNewer(origin.sequence(), context.installedRingId.sequence()) && !recoveredRings.contains(origin)) {
                 long votes = votesByRing.getOrDefault(origin, 0L) + context.votes.of(CommitToken.addr(token, at, i));
                 votesByRing.put(origin, votes);
-                leftOutOf = context.votes.isMajority(votes) ? origin.sequence() : leftOutOf;
+                // Nodes that are a majority only by this node's lowered count need not have been quorate.
+                if (context.votes.isMajority(votes) && !context.votes.isAtMostHalf(votes)) {
+                    leftOutOf = origin.sequence();
+                }
             }
         }
         if (recoveredRings.size() == MAX_RECOVERED_RINGS) {

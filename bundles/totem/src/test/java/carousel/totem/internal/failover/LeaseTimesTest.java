@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.totem.FailoverSettings;
+import carousel.api.totem.RingId;
+import carousel.api.totem.Votes;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -166,5 +168,30 @@ class LeaseTimesTest {
             cluster.runMillis(2);
             assertFalse(cluster.node(1).isQuorate());
         }
+    }
+
+    /** The returning node comes from a newer ring of its own, which is a majority by the lowered count. */
+    @Test
+    void O18_returningNodeNeitherStallsTheLastNodeNorEndsItsLease() {
+        TestCluster cluster = cluster();
+        cluster.node(2).isCut = true;
+        cluster.node(3).isCut = true;
+        cluster.runMillis(20_000);
+        Votes usual = cluster.votes(Votes.Rule.MAJORITY);
+        cluster.node(1).totem.setVotes(new Votes(usual.rule(), usual.byNode(), 1, 0));
+        RingId alone = cluster.node(1).ringId;
+        cluster.restart(2);
+        cluster.node(2).isCut = true;
+        cluster.runMillis(200);
+
+        cluster.node(2).isCut = false;
+        assertBetween(0, 1500, cluster.millisUntilSize(1, 2));
+        cluster.node(1).totem.setVotes(usual);
+
+        for (int step = 0; step < 3000; step++) {
+            cluster.runMillis(2);
+            assertTrue(cluster.node(1).isQuorate());
+        }
+        assertEquals(alone.sequence(), cluster.node(1).lease.firstRingSequence());
     }
 }
