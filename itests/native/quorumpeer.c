@@ -6,6 +6,8 @@
  *                           query NANOS QUORATE           NANOS is a time before the query was sent
  *                           view NANOS QUORATE ID,ID...   NANOS is a time after the notification arrived
  *                         The clock is CLOCK_MONOTONIC, which all nodes of a test share.
+ * quorumpeer rings MILLIS waits for the node to start, and then acts as "poll". It also prints each new ring:
+ *                           ring NANOS ID,ID... ID,ID...  the members, and the nodes that left, even if they are back
  * quorumpeer quorum       connects, and sends one query for each line of input. Prints "asking" before the query, and
  * quorumpeer votequorum N "quorate 0" or "quorate 1" after it.
  */
@@ -34,12 +36,42 @@ static long long now_nanos(void)
 	return now.tv_sec * 1000000000LL + now.tv_nsec;
 }
 
+static void print_ids(uint32_t count, const uint32_t *ids, char end)
+{
+	for (uint32_t i = 0; i < count; i++)
+		printf("%s%u", i == 0 ? "" : ",", ids[i]);
+	putchar(end);
+}
+
 static void print_view(quorum_handle_t handle, uint32_t quorate, uint64_t ring, uint32_t count, uint32_t *members)
 {
 	printf("view %lld %u ", now_nanos(), quorate);
-	for (uint32_t i = 0; i < count; i++)
-		printf("%s%u", i == 0 ? "" : ",", members[i]);
-	printf("\n");
+	print_ids(count, members, '\n');
+}
+
+static void print_view_v1(quorum_handle_t handle, uint32_t quorate, struct quorum_ring_id ring, uint32_t count,
+	const uint32_t *members)
+{
+	print_view(handle, quorate, ring.seq, count, (uint32_t *)members);
+}
+
+static void print_ring(quorum_handle_t handle, struct quorum_ring_id ring, uint32_t count, const uint32_t *members,
+	uint32_t joined_count, const uint32_t *joined, uint32_t left_count, const uint32_t *left)
+{
+	printf("ring %lld ", now_nanos());
+	print_ids(count, members, ' ');
+	print_ids(left_count, left, '\n');
+}
+
+static quorum_handle_t connect_when_started(int interval_millis)
+{
+	quorum_model_v1_data_t model = { .quorum_notify_fn = print_view_v1, .nodelist_notify_fn = print_ring };
+	quorum_handle_t handle;
+	uint32_t type;
+
+	while (quorum_model_initialize(&handle, QUORUM_MODEL_V1, (quorum_model_data_t *)&model, &type, NULL) != CS_OK)
+		poll(NULL, 0, interval_millis);
+	return handle;
 }
 
 static quorum_handle_t connect_to_quorum(void)
@@ -52,16 +84,17 @@ static quorum_handle_t connect_to_quorum(void)
 	return handle;
 }
 
-static void poll_forever(int interval_millis)
+static void poll_forever(quorum_handle_t handle, int interval_millis)
 {
-	quorum_handle_t handle = connect_to_quorum();
 	struct pollfd events = { .events = POLLIN };
+	cs_error_t status;
 
-	check("quorum_trackstart", quorum_trackstart(handle, CS_TRACK_CURRENT | CS_TRACK_CHANGES));
+	while ((status = quorum_trackstart(handle, CS_TRACK_CURRENT | CS_TRACK_CHANGES)) == CS_ERR_TRY_AGAIN)
+		poll(NULL, 0, interval_millis);
+	check("quorum_trackstart", status);
 	check("quorum_fd_get", quorum_fd_get(handle, &events.fd));
 	for (;;) {
 		long long sent_nanos;
-		cs_error_t status;
 		int quorate;
 
 		if (poll(&events, 1, interval_millis) > 0)
@@ -111,13 +144,15 @@ int main(int argc, char **argv)
 
 	setvbuf(stdout, NULL, _IOLBF, 0);
 	if (!strcmp(mode, "poll") && argc == 3) {
-		poll_forever(atoi(argv[2]));
+		poll_forever(connect_to_quorum(), atoi(argv[2]));
+	} else if (!strcmp(mode, "rings") && argc == 3) {
+		poll_forever(connect_when_started(atoi(argv[2])), atoi(argv[2]));
 	} else if (!strcmp(mode, "quorum")) {
 		ask_quorum();
 	} else if (!strcmp(mode, "votequorum") && argc == 3) {
 		ask_votequorum(argv[2]);
 	} else {
-		fprintf(stderr, "Usage: quorumpeer poll MILLIS | quorum | votequorum NODE_ID\n");
+		fprintf(stderr, "Usage: quorumpeer poll MILLIS | rings MILLIS | quorum | votequorum NODE_ID\n");
 		return 2;
 	}
 	return 0;
