@@ -47,7 +47,8 @@ class Guest:
         """Uses the files of a converted host, by default the one with the same name."""
         self.name = name
         self.address = address
-        # With "iscsi", the guest lacks the hosts' disk, and may run udev.
+        # With "iscsi", the guest lacks the hosts' disk, and may run udev. With any other value
+        # than "local", it has that disk only as /dev/ubdb.
         self.storage = "local"
         self.cpu = max(os.sched_getaffinity(0))
         self._hosts = hosts
@@ -97,10 +98,12 @@ class Guest:
     @contextlib.contextmanager
     def paused(self) -> Iterator[None]:
         """Stops the kernel, without which its processes cannot make a system call. See the library uml-pause."""
-        assert self._kernel
-        self._kernel.send_signal(signal.SIGSTOP)
+        # The guest may lose its power during the pause.
+        kernel = self._kernel
+        assert kernel
+        kernel.send_signal(signal.SIGSTOP)
         yield
-        self._kernel.send_signal(signal.SIGCONT)
+        kernel.send_signal(signal.SIGCONT)
 
     def is_on(self) -> bool:
         return self._kernel is not None and self._kernel.poll() is None
