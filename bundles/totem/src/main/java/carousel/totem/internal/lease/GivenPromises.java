@@ -20,6 +20,8 @@ final class GivenPromises {
         long lastRing;
         long endNanos;
         boolean isReleased;
+
+        /** The peer's newest release, or 0. It can be too old for this promise, but not for that of a stopped node. */
         long releasedThroughRing;
     }
 
@@ -134,11 +136,13 @@ final class GivenPromises {
             fromOutside.remove(nodeId);
         }
         Promise promise = byNode.get(nodeId);
+        if (promise != null && Long.compareUnsigned(throughRing, promise.releasedThroughRing) > 0) {
+            promise.releasedThroughRing = throughRing;
+        }
         if (promise == null || promise.isReleased || Long.compareUnsigned(throughRing, promise.lastRing) < 0) {
             return releasesOutside;
         }
         promise.isReleased = true;
-        promise.releasedThroughRing = throughRing;
         return true;
     }
 
@@ -164,12 +168,14 @@ final class GivenPromises {
         return waitNanos;
     }
 
-    /** Returns the ring up to which each configured node has released this one since their last common ring. */
+    /** Returns the ring up to which each absent node has discarded its promises. */
     Map<Integer, Long> releases() {
         Map<Integer, Long> releases = new TreeMap<>();
         for (Map.Entry<Integer, Promise> entry : byNode.entrySet()) {
-            if (entry.getValue().isReleased && context.configuredNodes.contains(entry.getKey())) {
-                releases.put(entry.getKey(), entry.getValue().releasedThroughRing);
+            Promise promise = entry.getValue();
+            boolean isAbsent = promise.isReleased || promise.lastRing != lastCommittedRing;
+            if (isAbsent && promise.releasedThroughRing != 0 && context.configuredNodes.contains(entry.getKey())) {
+                releases.put(entry.getKey(), promise.releasedThroughRing);
             }
         }
         return releases;

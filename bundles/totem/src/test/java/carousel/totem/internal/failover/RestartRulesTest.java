@@ -88,6 +88,15 @@ class RestartRulesTest {
     }
 
     @Test
+    void O16_leaveThatCrossedACommitIsPassedOnToo() {
+        node.commit(14, 1, 3);
+        node.keeper.released(3, 10);
+        node.install(18, 1);
+
+        assertEquals(Map.of(3, 10L), node.keeper.releases());
+    }
+
+    @Test
     void O17_ringWithAllPossibleHoldersSettlesTheProcessAndKeepsTheirPromises() {
         LeaseNode restarted = new LeaseNode(5);
         restarted.commit(6, 1, 2, 3, 4);
