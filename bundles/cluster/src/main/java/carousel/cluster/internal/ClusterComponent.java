@@ -3,6 +3,8 @@ package carousel.cluster.internal;
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.Icmap;
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.config.ConfigurationException;
+import carousel.api.config.ConfigurationReader;
 import carousel.api.config.FailureDetection;
 import carousel.api.crypto.ClusterSecret;
 import carousel.api.node.Node;
@@ -163,7 +165,11 @@ public final class ClusterComponent implements QuorumListener {
             throw new ClusterException("The cluster has no key file. Create one and turn on encryption first "
                     + "(docs/operating/encryption.md).");
         }
-        if (!running.key().equals(ClusterSecret.of(key.array()))
+        boolean gainsLease = FailureDetection.of(running) == FailureDetection.COROSYNC
+                && !running.keys().containsKey(FailureDetection.KEY);
+        // The reload that turns on the lease must not apply an edit on this node alone.
+        if ((gainsLease && !isLoaded(running))
+                || !running.key().equals(ClusterSecret.of(key.array()))
                 || ListedNode.find(text, nodeId).isEmpty()) {
             throw new ClusterException(
                     "The node does not run with its current files. Run \"corosync-cfgtool -R\" first.");
@@ -189,11 +195,21 @@ public final class ClusterComponent implements QuorumListener {
         new RevisionHistory(store).clear();
         start(store.save(
                 MemberState.initial(new MemberState.Local(nodeId, keyFile, new Bytes(identity.encode())), revision)));
-        boolean gainsLease = FailureDetection.of(running) == FailureDetection.COROSYNC
-                && !running.keys().containsKey(FailureDetection.KEY);
         if (gainsLease) {
             NodeServices.await(services.get(Node.class).reloadLocally());
         }
         return gainsLease;
+    }
+
+    private boolean isLoaded(ClusterConfiguration running) throws ClusterException {
+        try {
+            return services.get(ConfigurationReader.class)
+                    .reread(running, services.nodeName())
+                    .next()
+                    .keys()
+                    .equals(running.keys());
+        } catch (ConfigurationException e) {
+            throw new ClusterException(String.valueOf(e.getMessage()));
+        }
     }
 }
