@@ -1,5 +1,6 @@
 package carousel.itests.upgrade;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -12,6 +13,7 @@ import carousel.itests.fixture.RejectingFirewall;
 import carousel.itests.fixture.Soak;
 import carousel.itests.fixture.traffic.LoadPeer;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -63,11 +65,13 @@ class ToleranceUpgradeIT {
     @Test
     void modeChangesWithAnUpgradeAndARollback() throws Exception {
         cluster.upgrade(1);
-        assertTrue(cluster.node(1).log().contains("Failure detection is corosync (no quorum lease"));
+        assertTrue(Doctor.text(cluster.node(1)).contains("corosync (no quorum lease"));
+        assertTrue(Files.exists(cluster.node(1).state().resolve("cache/stores-promises")));
         awaitGuarantee("timeouts");
         cluster.upgrade(2);
         cluster.upgrade(3);
         cluster.rollBack(1);
+        assertFalse(Files.exists(cluster.node(1).state().resolve("cache/stores-promises")));
         cluster.rollBack(2);
         awaitGuarantee("timeouts");
         cluster.rollBack(3);

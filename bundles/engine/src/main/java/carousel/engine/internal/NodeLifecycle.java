@@ -147,6 +147,9 @@ final class NodeLifecycle implements NodeEngine.Owner {
             environment.applySystemSettings(configuration.system());
             RingIdFile ringId = new RingIdFile(directory, configuration.local().nodeId());
             ringIdFile = ringId;
+            if (Boolean.parseBoolean(bundle.getProperty("carousel.unstored.promises"))) {
+                ringId.assumeUnstoredPromises(configuration);
+            }
             LoopWait.run(loop, () -> createEngine(configuration, links, ringId));
             registration.register(() -> state.get() == State.RUNNING);
             onLoop(steps::componentStarted);

@@ -1,5 +1,7 @@
 package carousel.engine.internal.ring;
 
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.config.FailureDetection;
 import carousel.api.os.FileErrors;
 import carousel.api.process.ThreadPools;
 import carousel.api.totem.OpenPromises;
@@ -14,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -71,6 +75,7 @@ public final class RingIdFile implements RingStore, AutoCloseable {
     private volatile @Nullable Long newest;
 
     private volatile @Nullable OpenPromises promisesAtStop;
+    private volatile Optional<OpenPromises> assumedPromises = Optional.empty();
 
     public RingIdFile(Path stateDirectory, int nodeId) {
         this(stateDirectory, nodeId, CLOSE_TIMEOUT_SECONDS, STORE_WAIT_MILLIS, newWriter());
@@ -147,7 +152,25 @@ public final class RingIdFile implements RingStore, AutoCloseable {
 
     @Override
     public Optional<OpenPromises> loadPromises() {
-        return promisesFile.take(durable);
+        Optional<OpenPromises> stored = promisesFile.take(durable);
+        return stored.isPresent() ? stored : assumedPromises;
+    }
+
+    /** Lets a node that has lost the lease in an upgrade keep every promise that it can have made (protocol rule O-19). */
+    public void assumeUnstoredPromises(ClusterConfiguration configuration) {
+        if (FailureDetection.of(configuration) != FailureDetection.COROSYNC
+                || configuration.keys().containsKey(FailureDetection.KEY)
+                || !configuration.keys().getOrDefault("totem.transport", "knet").equals("knet")) {
+            return;
+        }
+        // A lease exceeds the eviction time by at most a quarter of the base token and 320 ms, and is 9/11 of a
+        // promise.
+        long leaseMillis = FailureDetection.TOLERANT.evictionMillis(configuration)
+                + FailureDetection.baseTokenMillis(configuration) / 4
+                + 320;
+        Map<Integer, Long> forAnyRing = new HashMap<>();
+        configuration.nodes().forEach(node -> forAnyRing.put(node.nodeId(), -1L));
+        assumedPromises = Optional.of(new OpenPromises(leaseMillis * 11 / 9 + 1, forAnyRing));
     }
 
     private void await(Future<?> written) throws IOException {
