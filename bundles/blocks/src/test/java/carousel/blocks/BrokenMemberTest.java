@@ -13,6 +13,7 @@ import carousel.common.log.Futures;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,6 +81,21 @@ class BrokenMemberTest {
     void failsIfAThreadStops(String thread) {
         process.block(thread);
         assertFailsAndLeaves();
+    }
+
+    @Test
+    void survivesATaskThatBlocksTheStateMachine() {
+        AtomicBoolean hasBlocked = new AtomicBoolean();
+        // The rounds pass while the task occupies its thread, so their probe cannot complete.
+        HostedCoordinator.of(member).replica().probe(() -> {
+            for (int round = 0; round < 10 * MemberWatchdog.MAX_STALLED_ROUNDS; round++) {
+                watchdog.check();
+            }
+            hasBlocked.set(true);
+        });
+        runRounds();
+        assertTrue(hasBlocked.get() && held.isHeld());
+        assertEquals(State.AVAILABLE, member.status().state());
     }
 
     @Test

@@ -177,9 +177,10 @@ public final class ClusterNode implements AutoCloseable {
         hosted.setNodeList(list);
     }
 
+    /** Unlike {@link EventLoop#isAlive}, accepts a blocked loop, which may be waiting for the application's logger. */
     private boolean isAlive() {
         EventLoop loop = services.find(EventLoop.class);
-        return framework.exitStatus().isEmpty() && loop != null && loop.isAlive();
+        return framework.exitStatus().isEmpty() && loop != null && loop.tryExecute(() -> {});
     }
 
     /** Throws an exception with the reason if the node has stopped by itself. */

@@ -197,7 +197,7 @@ public final class Callbacks {
 
     /** Returns an executor that runs tasks like {@link #runOwn}, in order and one at a time. */
     public Executor newOwnQueue() {
-        Executor queue = new SerialExecutor(own, failure -> {
+        Executor queue = new SerialExecutor(lostTasks.tracking(own), failure -> {
             lostTasks.add(failure);
             logFailure(failure);
         });

@@ -20,13 +20,13 @@ import org.slf4j.LoggerFactory;
  * what is broken. It counts its rounds instead of time, so a pause of the JVM is no failure. Thread-safe.
  */
 public final class MemberWatchdog {
-    /** The rounds for which a probe may be under way. No application code and no disk can delay it. */
+    /** The rounds for which a probe may be pending while no thread works for the member. */
     public static final int MAX_STALLED_ROUNDS = 20;
 
     /** A member that is joining can have a large state to load, perhaps with a fraction of a CPU. */
     private static final int MAX_JOINING_ROUNDS = 120;
 
-    /** An event loop can look blocked for a moment after a pause of the JVM. */
+    /** The event loop is absent for a moment while its bundle restarts. */
     private static final int MAX_DEAD_NODE_ROUNDS = 3;
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberWatchdog.class);
@@ -125,10 +125,14 @@ public final class MemberWatchdog {
         deadNodeRounds = isNodeAlive.getAsBoolean() ? 0 : deadNodeRounds + 1;
         // Tasks that wait for a thread are not lost. They run when the shortage has ended.
         long failedStarts = DaemonThreads.failedStarts();
-        stalledRounds = isProbing && failedStarts == failedThreadStarts ? stalledRounds + 1 : 0;
+        if (!isProbing || failedStarts != failedThreadStarts) {
+            stalledRounds = 0;
+        } else if (!lostTasks.isWorking()) { // Any task can block, for example in the application's logger.
+            stalledRounds++;
+        }
         failedThreadStarts = failedStarts;
         if (deadNodeRounds >= MAX_DEAD_NODE_ROUNDS) {
-            lostTasks.add(new IllegalStateException("The node's event loop has died or is blocked"));
+            lostTasks.add(new IllegalStateException("The node's event loop has died"));
         } else if (stalledRounds >= MAX_JOINING_ROUNDS
                 || (stalledRounds >= MAX_STALLED_ROUNDS && replica.status().state() != State.JOINING)) {
             lostTasks.add(new IllegalStateException("A task has not run for " + stalledRounds + " s"));

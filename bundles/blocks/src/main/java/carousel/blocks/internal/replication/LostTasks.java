@@ -1,5 +1,7 @@
 package carousel.blocks.internal.replication;
 
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -7,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * then lack a timer or keep a lock that has no holder, so it must not continue. Thread-safe.
  */
 public final class LostTasks {
+    private final AtomicInteger running = new AtomicInteger();
     private volatile @Nullable Throwable cause;
 
     /** Records a failure without allocating memory. */
@@ -36,5 +39,31 @@ public final class LostTasks {
                 add(e);
             }
         };
+    }
+
+    /** Marks the start of work for which the member's other tasks may have to wait. */
+    public void beginWork() {
+        running.incrementAndGet();
+    }
+
+    public void endWork() {
+        running.decrementAndGet();
+    }
+
+    /** Returns whether a thread works for the member, so that a task which has not run may be merely delayed. */
+    public boolean isWorking() {
+        return running.get() > 0;
+    }
+
+    /** Returns an executor whose tasks count as work. */
+    public Executor tracking(Executor target) {
+        return task -> target.execute(() -> {
+            beginWork();
+            try {
+                task.run();
+            } finally {
+                endWork();
+            }
+        });
     }
 }

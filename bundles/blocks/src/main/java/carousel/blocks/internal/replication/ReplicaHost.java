@@ -1,6 +1,7 @@
 package carousel.blocks.internal.replication;
 
 import carousel.api.cpg.CpgSession;
+import java.util.concurrent.Executor;
 
 /** The protocol's interface to its {@code GroupReplica}. Only the first three methods are thread-safe. */
 public interface ReplicaHost {
@@ -27,4 +28,7 @@ public interface ReplicaHost {
 
     /** Wraps a timer's task, so that the member fails if the task does. */
     Runnable guard(Runnable task);
+
+    /** Wraps an executor, so that the tasks which wait for a blocked one do not count as lost. */
+    Executor tracking(Executor target);
 }

@@ -48,7 +48,7 @@ final class Applier {
 
     Applier(Machine machine, Executor thread, ReplicaHost host) {
         this.machine = machine;
-        this.thread = thread;
+        this.thread = host.tracking(thread);
         this.host = host;
     }
 

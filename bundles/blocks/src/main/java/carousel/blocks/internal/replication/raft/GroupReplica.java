@@ -414,6 +414,7 @@ public final class GroupReplica implements Replica {
     }
 
     private void runTasks(int maxCount) {
+        lostTasks.beginWork();
         try {
             Throwable loss = lostTasks.cause();
             if (loss != null && !engine.hasStopped()) {
@@ -437,6 +438,7 @@ public final class GroupReplica implements Replica {
         } catch (RuntimeException | Error e) {
             stop("replication", e);
         } finally {
+            lostTasks.endWork();
             isScheduled.set(false);
             if (!tasks.isEmpty()) {
                 schedule();
@@ -476,6 +478,11 @@ public final class GroupReplica implements Replica {
         @Override
         public Runnable guard(Runnable task) {
             return lostTasks.guard(task);
+        }
+
+        @Override
+        public Executor tracking(Executor target) {
+            return lostTasks.tracking(target);
         }
 
         @Override
