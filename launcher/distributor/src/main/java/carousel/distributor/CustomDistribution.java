@@ -99,6 +99,20 @@ public final class CustomDistribution {
         }
     }
 
+    /** Copies the project's settings to the distribution's {@code etc}. The directory need not exist. */
+    public void addSettings(Path settings) throws IOException {
+        if (!Files.isDirectory(settings)) {
+            return;
+        }
+        try (Stream<Path> entries = Files.walk(settings)) {
+            for (Path entry : entries.filter(Files::isRegularFile).toList()) {
+                Path file = directory().resolve("etc").resolve(settings.relativize(entry));
+                Files.createDirectories(file.resolveSibling(""));
+                Files.write(file, Files.readAllBytes(entry));
+            }
+        }
+    }
+
     private void unpack(Path platform) throws IOException {
         try (FileSystem zip = FileSystems.newFileSystem(platform);
                 Stream<Path> entries = Files.walk(zip.getPath(""))) {

@@ -30,8 +30,13 @@ final class DebianPackage {
 
     /** Writes the package, with {@code time} as the modification time of all files. */
     void write(String name, String version, Instant time, Path target) throws IOException {
-        String packageVersion = PackageLayout.version(name, version);
+        boolean isCustom = PackageLayout.isCustom(name, version);
+        String packageVersion =
+                (isCustom ? PackageLayout.CUSTOM_EPOCH + ":" : "") + PackageLayout.version(name, version);
         FileTree files = PackageLayout.of(distribution, name, packaging.resolveSibling(""), "/etc/default/corosync");
+        if (isCustom) {
+            PackageLayout.addCustomSettings(files, distribution);
+        }
         PackageLayout.addPackageScripts(files, packaging.resolveSibling(""));
         files.file("etc/needrestart/conf.d/carousel.conf", read("needrestart"));
         files.file("etc/logrotate.d/carousel", read("logrotate"));

@@ -30,6 +30,14 @@ final class PackageLayout {
      */
     private static final List<String> NEEDED = List.of("carousel.ipc", "carousel.native");
 
+    private static final List<String> STOCK = List.of("minimal", "standard", "full", "satellite");
+
+    /**
+     * Sorts a custom package after every stock one, so that neither apt nor dnf takes that for an upgrade. With another
+     * package name, the change would run the removal scripts, and a later purge would delete the settings.
+     */
+    static final int CUSTOM_EPOCH = 1;
+
     private final Path distribution;
     private final FileTree files = new FileTree();
 
@@ -69,6 +77,23 @@ final class PackageLayout {
      */
     static String version(String name, String version) {
         return version.replace('-', '~') + (name.equals("standard") ? "" : "+" + name.replace('-', '.'));
+    }
+
+    /** Returns whether a distribution is a user's. The Maven plugin appends the project's version to Carousel's. */
+    static boolean isCustom(String name, String version) {
+        return !STOCK.contains(name) || version.replaceFirst("\\+git[^+]*", "").contains("+");
+    }
+
+    /** Adds the settings that a custom distribution ships, as configuration files. */
+    static void addCustomSettings(FileTree files, Path distribution) throws IOException {
+        for (Path entry : list(distribution.resolve("etc"))) {
+            String target = SETTINGS.substring(1) + "/" + fileName(entry);
+            if (Files.isDirectory(entry)) {
+                files.copy(entry, target);
+            } else if (!fileName(entry).equals("README")) {
+                files.file(target, Files.readAllBytes(entry), FileTree.FILE_MODE);
+            }
+        }
     }
 
     /**

@@ -57,7 +57,14 @@ final class RpmPackage {
         files.file(LICENCES + "/LICENSE", Files.readString(distribution.resolve("LICENSE")));
         files.file(LICENCES + "/copyright", Files.readString(debian.resolve("copyright")));
 
-        RpmVersion rpmVersion = new RpmVersion(PackageLayout.version(name, version), "1");
+        boolean isCustom = PackageLayout.isCustom(name, version);
+        if (isCustom) {
+            PackageLayout.addCustomSettings(files, distribution);
+        }
+        RpmVersion rpmVersion = new RpmVersion(
+                isCustom ? Integer.valueOf(PackageLayout.CUSTOM_EPOCH) : null,
+                PackageLayout.version(name, version),
+                "1");
         BuilderOptions options = new BuilderOptions();
         options.setFileDigestAlgorithm(DigestAlgorithm.SHA256); // Hosts in FIPS mode reject the default, MD5.
         Files.deleteIfExists(target);
@@ -86,7 +93,7 @@ final class RpmPackage {
         information.setPackager("Carousel");
         information.setBuildHost("localhost");
         // Tools treat a package without this tag as a source package.
-        information.setSourcePackage("carousel-" + version + ".src.rpm");
+        information.setSourcePackage("carousel-" + version.getVersion() + "-1.src.rpm");
     }
 
     private static void addDependencies(RpmBuilder builder) {

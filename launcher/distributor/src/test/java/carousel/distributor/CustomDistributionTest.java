@@ -142,6 +142,16 @@ class CustomDistributionTest {
     }
 
     @Test
+    void shipsTheSettingsOfTheProject() throws IOException {
+        CustomDistribution distribution = assemble(RING.getBytes(UTF_8));
+        Path etc = directory.resolve("etc");
+        distribution.addSettings(etc);
+        Files.writeString(Files.createDirectory(etc).resolve("orders.cfg"), "limit=1");
+        distribution.addSettings(etc);
+        assertEquals("limit=1", Files.readString(distribution.directory().resolve("etc/orders.cfg")));
+    }
+
+    @Test
     void readsAFileFromWindows() throws IOException {
         assertEquals(bundlesOf(RING), bundlesOf("\uFEFF" + RING.replace("\n", "  \r\n")));
         assertRejected(RING.getBytes(UTF_16), "UTF-8");

@@ -2,6 +2,7 @@ package carousel.distributor;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -22,6 +23,8 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DebianPackageTest {
     private static final Path PACKAGING = Path.of("../distributions/debian");
@@ -151,6 +154,34 @@ class DebianPackageTest {
     void outputIsReproducible() throws Exception {
         byte[] first = Files.readAllBytes(pack("standard"));
         assertArrayEquals(first, Files.readAllBytes(pack("standard")));
+    }
+
+    @Test
+    void customPackageSortsAfterStockOnesAndHasItsSettings() throws Exception {
+        write("etc/orders.cfg", "limit=1\n");
+        Map<String, String> custom = read(pack("lean"));
+        assertTrue(custom.getOrDefault("control/control", "").contains("Version: 1:1.2.0~SNAPSHOT+lean\n"));
+        assertTrue(custom.getOrDefault("control/conffiles", "").contains("/etc/carousel/orders.cfg\n"));
+        assertFalse(read(pack("full")).containsKey("data/etc/carousel/orders.cfg"));
+        assertTrue(PackageLayout.isCustom("full", "0.7.0+1.0.0"));
+        assertFalse(PackageLayout.isCustom("full", "0.7.0+git20270102.101426.2578.eaa44b81"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0.6.0+1.0.0+lean, 0.7.0+full, 1",
+        "0.6.0+1.0.0+lean, 1:0.7.0+1.0.0+lean, 0",
+        "0.6.0+git1.a+full, 0.7.0+full, 0",
+        "0.6.0, 0.7.0+git1.a+full, 0"
+    })
+    void stockPackageDoesNotUpgradeACustomOneWithoutEpoch(String installed, String next, int status) throws Exception {
+        String script = Files.readString(PACKAGING.resolve("control/preinst"));
+        String guard = script.substring(0, script.indexOf("#include"));
+        assertEquals(
+                status,
+                new ProcessBuilder("sh", "-c", guard, "preinst", "upgrade", installed, next)
+                        .start()
+                        .waitFor());
     }
 
     @Test

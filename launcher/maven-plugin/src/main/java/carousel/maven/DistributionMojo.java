@@ -53,6 +53,10 @@ public final class DistributionMojo extends AbstractMojo {
     @Parameter(defaultValue = "${project.basedir}/node.bndrun")
     private File bndrun;
 
+    /** The directory with the settings that the distribution ships. */
+    @Parameter(defaultValue = "${project.basedir}/etc")
+    private File etc;
+
     /** Whether to build the Debian package and the RPM, which need the features {@code ipc} and {@code os}. */
     @Parameter(property = "carousel.packages", defaultValue = "true")
     private boolean packages;
@@ -98,6 +102,7 @@ public final class DistributionMojo extends AbstractMojo {
             Files.deleteIfExists(output(type)); // A failed build must not leave the results of an earlier one.
         }
         distribution.assemble(platform.get(0).getFile().toPath(), bndrun.toPath(), ownBundles(), project.getVersion());
+        distribution.addSettings(etc.toPath());
         distribution.writeArchive(attached("tar.gz"));
         distribution.writeSbom(attached("cdx.json"));
         if (packages) {
