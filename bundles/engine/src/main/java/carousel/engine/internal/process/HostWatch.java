@@ -2,37 +2,50 @@ package carousel.engine.internal.process;
 
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.ProblemSource;
+import carousel.api.loop.EventLoop;
 import carousel.api.process.DaemonThreads;
 import carousel.api.process.ThreadPools;
 import carousel.common.log.Futures;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Looks for {@link HostProblems} periodically and on request, on a thread that may wait for the disk. */
+/**
+ * Looks for {@link HostProblems} periodically and on request, on a thread that may wait for the disk. The same thread
+ * notices a blocked event loop.
+ */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = ProblemSource.class, immediate = true)
 public final class HostWatch implements ProblemSource {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
     private static final long INTERVAL_SECONDS = 10;
+    private static final long BLOCKED_LOOP_SECONDS = 3;
     private static final long DISK_TIMEOUT_MILLIS = 500;
 
     private final ScheduledExecutorService thread = ThreadPools.timer("carousel-host");
     private final Runnable releaseSharedThread = ThreadPools.reserveSharedThread();
     private final HostProblems host;
+    private final BundleContext context;
+    private final Map<EventLoop, BlockedLoopReport> loops = new ConcurrentHashMap<>();
     private volatile List<Problem> latest = List.of();
 
     /**
@@ -41,19 +54,47 @@ public final class HostWatch implements ProblemSource {
      */
     @Activate
     public HostWatch(
+            BundleContext context,
             @Reference(target = "(carousel.replaced=true)", cardinality = ReferenceCardinality.OPTIONAL) @Nullable
                     Supplier<Map<String, String>> replacedFiles,
             @Reference(target = "(carousel.compiler-advice=true)", cardinality = ReferenceCardinality.OPTIONAL)
                     @Nullable
                     Supplier<Optional<String>> compilerAdvice) {
+        this.context = context;
         host = new HostProblems(
                 replacedFiles == null ? Map::of : replacedFiles,
                 compilerAdvice == null ? Optional::empty : compilerAdvice,
                 DaemonThreads::failedStarts,
                 System::nanoTime,
                 LOG::warn);
-        Runnable check = Futures.loggingFailure(LOG, "Checking the host", this::check);
+        Runnable check = Futures.loggingFailure(LOG, "Checking the host", () -> {
+            loops.values().forEach(this::probe);
+            check();
+        });
         Futures.ignore(thread.scheduleWithFixedDelay(check, INTERVAL_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS));
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void bindLoop(EventLoop loop) {
+        loops.put(loop, new BlockedLoopReport(loop, this::bundleOf, LOG::error));
+    }
+
+    void unbindLoop(EventLoop loop) {
+        loops.remove(loop);
+    }
+
+    private void probe(BlockedLoopReport report) {
+        report.probe();
+        Runnable check = Futures.loggingFailure(LOG, "Checking the event loop", report::check);
+        Futures.ignore(thread.schedule(check, BLOCKED_LOOP_SECONDS, TimeUnit.SECONDS));
+    }
+
+    /** Names the newest bundle that contains a class. A stack trace does not identify the class loader. */
+    private Optional<String> bundleOf(String className) {
+        return Stream.of(context.getBundles())
+                .filter(bundle -> bundle.getEntry(className.replace('.', '/') + ".class") != null)
+                .max(Comparator.comparingLong(Bundle::getLastModified))
+                .map(bundle -> bundle.getSymbolicName() + " " + bundle.getVersion());
     }
 
     @Deactivate

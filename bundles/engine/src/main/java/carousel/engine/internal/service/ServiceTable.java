@@ -34,7 +34,7 @@ public final class ServiceTable {
     private static final Logger LOG = LoggerFactory.getLogger("SERV");
     private static final int DROPS_PER_LOG_LINE = 1000;
     private static final int VOTE_QUORUM = 5;
-    private static final int MAX_COROSYNC_ID = 7;
+    static final int MAX_COROSYNC_ID = 7;
 
     /** The first table index for a {@link LocalService}, which sends no messages. Lower indexes are service ids. */
     static final int FIRST_LOCAL_SLOT = RequestHeader.MAX_SERVICE_ID + 1;
@@ -288,7 +288,7 @@ public final class ServiceTable {
     }
 
     /** Exhausted memory stops the node. A thread that cannot be started fails only the call that needed it. */
-    private static void rethrowIfFatal(Throwable failure) {
+    static void rethrowIfFatal(Throwable failure) {
         if (failure instanceof OutOfMemoryError error && !ThreadStartException.matches(error)) {
             throw error;
         }

@@ -36,6 +36,9 @@ public final class Synchronisation {
     /** A synchronisation has no timeout (protocol rule S-7), so the nodes that block it are logged at this interval. */
     private static final long WARNING_INTERVAL_SECONDS = 10;
 
+    /** Limits a user's service. Corosync's own are exempt: they must not be skipped, and may wait for a quorum device. */
+    private static final long SERVICE_TIMEOUT_SECONDS = 30;
+
     /** The phase of a round, which is one synchronisation of all services. */
     enum Phase {
         /** No round is running. */
@@ -52,6 +55,7 @@ public final class Synchronisation {
     }
 
     private final Totem totem;
+    private final EventLoop loop;
     private final Supplier<NodeNames> names;
     private final Runnable completed;
     private final LoopTimer warningTimer;
@@ -66,6 +70,7 @@ public final class Synchronisation {
     private final Map<Integer, Set<Integer>> servicesByNode = new HashMap<>();
     private final List<Integer> order = new ArrayList<>();
     private int current;
+    private long currentSinceNanos;
     private boolean processing;
     private @Nullable ByteBuffer unsent;
 
@@ -76,6 +81,7 @@ public final class Synchronisation {
      */
     public Synchronisation(Totem totem, EventLoop loop, Supplier<NodeNames> names, Runnable completed) {
         this.totem = totem;
+        this.loop = loop;
         this.names = names;
         this.completed = completed;
         warningTimer = loop.newTimer(this::warn);
@@ -199,6 +205,7 @@ public final class Synchronisation {
     private void next(int index) {
         responded.clear();
         current = index;
+        currentSinceNanos = loop.nanoTime();
         if (index < order.size()) {
             phase = Phase.PROCESS;
             totem.wantTokenSteps(true);
@@ -241,15 +248,26 @@ public final class Synchronisation {
         }
         processing = true;
         try {
-            return service.syncProcess();
-        } catch (RuntimeException | LinkageError e) {
+            if (service.syncProcess()) {
+                return true;
+            }
+            if (service.id() <= ServiceTable.MAX_COROSYNC_ID
+                    || loop.nanoTime() - currentSinceNanos < TimeUnit.SECONDS.toNanos(SERVICE_TIMEOUT_SECONDS)) {
+                return false;
+            }
+            LOG.error(
+                    "Service {} has not sent its state within {} s and is skipped for this ring, because all nodes wait for it",
+                    service.name(),
+                    SERVICE_TIMEOUT_SECONDS);
+        } catch (RuntimeException | Error e) {
+            ServiceTable.rethrowIfFatal(e);
             LOG.error("Service {} failed during synchronisation and is skipped for this ring", service.name(), e);
-            forget(service);
-            ServiceTable.guarded(service, ClusterService::syncAbort);
-            return true;
         } finally {
             processing = false;
         }
+        forget(service);
+        ServiceTable.guarded(service, ClusterService::syncAbort);
+        return true;
     }
 
     private void send(ByteBuffer message) {

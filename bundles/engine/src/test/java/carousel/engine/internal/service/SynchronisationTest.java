@@ -27,6 +27,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests rules S-1 to S-9 on one node. The test creates the other members' messages. */
 class SynchronisationTest {
@@ -206,6 +208,22 @@ class SynchronisationTest {
         assertEquals(List.of("s2 activate", "complete"), log);
         assertTrue(synchronisation.isComplete());
         assertFalse(totem.stepsWanted);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"40, true", "5, false"})
+    void S7_onlyAUsersServiceIsSkippedIfItNeverEnds(int id, boolean isSkipped) {
+        Service endless = new Service(id, Integer.MAX_VALUE);
+        synchronisation.start(RING, List.of(1, 2), List.of(1), services(endless));
+        build(1, RING, id);
+        build(2, RING, id);
+        loop.advanceMillis(29_000);
+        synchronisation.tokenSent();
+        assertFalse(log.contains("send barrier 1.8"));
+        loop.advanceMillis(1000);
+        synchronisation.tokenSent();
+        assertEquals(isSkipped, log.contains("send barrier 1.8"));
+        assertEquals(!isSkipped, synchronisation.includes(endless));
     }
 
     @Test
