@@ -10,8 +10,9 @@ import org.osgi.annotation.versioning.ConsumerType;
  * bundle provides the capability {@code carousel.transport;name=NAME}. The package's documentation has the
  * contract, and {@code docs/java/providers.md} shows how to build and deploy a provider.
  *
- * <p>When the provider is unregistered, its links go down as in a network failure. They come up again when a provider
- * with the same name is registered.
+ * <p>When the provider is unregistered or throws an unchecked exception, its links move to another provider with the
+ * same name. Without any provider, they are down. Before such a move, the node calls {@link #open} once while the
+ * address is still in use, and closes the result.
  */
 @ConsumerType
 public interface TransportProvider {

@@ -4,6 +4,7 @@ import carousel.api.compression.CompressionProvider;
 import carousel.api.crypto.CryptoProvider;
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.ProblemSource;
+import carousel.api.internal.ProviderTrials;
 import carousel.api.knet.Knet;
 import carousel.api.knet.KnetFactory;
 import carousel.api.knet.KnetListener;
@@ -15,9 +16,12 @@ import carousel.api.providers.ProviderUse;
 import carousel.api.transport.TransportProvider;
 import carousel.knet.internal.endpoint.InterfaceNumbers;
 import carousel.knet.internal.endpoint.SystemInterfaceNumbers;
+import carousel.knet.internal.provider.ProviderOrigin;
+import java.util.HexFormat;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -29,6 +33,7 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.Version;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -47,9 +52,9 @@ import org.slf4j.LoggerFactory;
  */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
-        service = {KnetFactory.class, ProviderUse.class, ProblemSource.class},
+        service = {KnetFactory.class, ProviderUse.class, ProviderTrials.class, ProblemSource.class},
         immediate = true)
-public final class KnetComponent implements KnetFactory, ProviderUse, ProblemSource {
+public final class KnetComponent implements KnetFactory, ProviderUse, ProviderTrials, ProblemSource {
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
 
     private final RankedProviders<TransportProvider> transports = new RankedProviders<>();
@@ -94,6 +99,25 @@ public final class KnetComponent implements KnetFactory, ProviderUse, ProblemSou
         return CompletableFuture.completedFuture(handles.stream()
                 .flatMap(handle -> handle.providerReport().problems().stream())
                 .toList());
+    }
+
+    @Override
+    public Optional<String> awaitFailure(long bundleId) throws InterruptedException {
+        for (KnetHandle handle : handles) {
+            List<String> causes = new CopyOnWriteArrayList<>();
+            CountDownLatch done = new CountDownLatch(1);
+            Runnable query = () -> handle.whenTried(bundleId, cause -> {
+                cause.ifPresent(causes::add);
+                done.countDown();
+            });
+            if (handle.loop().tryExecute(query) && !handle.loop().await(done)) {
+                return Optional.of("the event loop is blocked");
+            }
+            if (!causes.isEmpty()) {
+                return Optional.of(causes.get(0));
+            }
+        }
+        return Optional.empty();
     }
 
     @Override
@@ -200,9 +224,25 @@ public final class KnetComponent implements KnetFactory, ProviderUse, ProblemSou
     }
 
     private static ProviderOrigin describe(long id, @Nullable Bundle bundle) {
-        return new ProviderOrigin(
-                id,
-                (bundle == null ? "" : bundle.getSymbolicName() + " " + bundle.getVersion() + " ") + "(id " + id + ")");
+        if (bundle == null) {
+            return new ProviderOrigin(id, "(id " + id + ")");
+        }
+        String name = String.valueOf(bundle.getSymbolicName());
+        Version version = bundle.getVersion();
+        String location = bundle.getLocation();
+        ProviderOrigin.Source source = switch (location.substring(0, location.indexOf(':') + 1)) {
+            case SPARE_SCHEME -> ProviderOrigin.Source.SPARE;
+            case "reference:" -> ProviderOrigin.Source.DISTRIBUTION;
+            case "cluster:" -> ProviderOrigin.Source.CLUSTER;
+            default -> ProviderOrigin.Source.LOCAL;
+        };
+        HexFormat hex = HexFormat.of();
+        String sortable = hex.toHexDigits(version.getMajor())
+                + hex.toHexDigits(version.getMinor())
+                + hex.toHexDigits(version.getMicro())
+                + version.getQualifier();
+        String title = name + (source == ProviderOrigin.Source.SPARE ? ", spare copy of " : " ") + version;
+        return new ProviderOrigin(id, name, sortable, source, title + " (id " + id + ")");
     }
 
     private void providerAdded() {

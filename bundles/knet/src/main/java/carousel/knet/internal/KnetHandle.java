@@ -1,5 +1,6 @@
 package carousel.knet.internal;
 
+import carousel.api.crypto.CryptoProvider;
 import carousel.api.crypto.CryptoSettings;
 import carousel.api.knet.AccessRule;
 import carousel.api.knet.Channel;
@@ -15,6 +16,7 @@ import carousel.api.knet.LinkSettings;
 import carousel.api.knet.LinkStatus;
 import carousel.api.loop.EventLoop;
 import carousel.api.transport.LinkKeys;
+import carousel.api.transport.TransportProvider;
 import carousel.knet.internal.compression.Compression;
 import carousel.knet.internal.connectivity.ConnectivityMonitor;
 import carousel.knet.internal.crypto.CryptoMismatch;
@@ -35,11 +37,13 @@ import carousel.knet.internal.link.Link;
 import carousel.knet.internal.link.LinkStates;
 import carousel.knet.internal.link.PathMtuDiscovery;
 import carousel.knet.internal.link.PeerHost;
+import carousel.knet.internal.provider.ProviderFailures;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -52,6 +56,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class KnetHandle implements Knet {
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final long TRIAL_POLL_NANOS = 20_000_000L;
 
     private final int nodeId;
     private final CurrentSettings settings;
@@ -60,7 +65,8 @@ public final class KnetHandle implements Knet {
     private final HandleCounters counters = new HandleCounters();
     private final HostTable hosts = new HostTable();
     private final ReassemblyPool pool = new ReassemblyPool();
-    private final CryptoSlots crypto = new CryptoSlots();
+    private final CryptoSlots crypto;
+    private final ProviderFailures failures;
     private final Compression compression;
     private final LinkStates linkStates;
     private final ControlSender control;
@@ -101,6 +107,11 @@ public final class KnetHandle implements Knet {
         this.settings = new CurrentSettings(settings);
         this.loop = loop;
         this.whenClosed = whenClosed;
+        failures = new ProviderFailures(
+                logger,
+                (task, delayNanos) -> loop.newTimer(task).start(delayNanos),
+                () -> useProviders(currentProviders));
+        crypto = new CryptoSlots(failures);
         logManualMtu(settings.manualMtuBytes());
         CryptoSettings cryptoSettings = settings.crypto();
         if (cryptoSettings != null) {
@@ -109,7 +120,7 @@ public final class KnetHandle implements Knet {
             crypto.allowUnencrypted(false);
         }
         SequenceNumbers sequence = new SequenceNumbers();
-        compression = new Compression(loop, settings.compression(), counters, missingProviders);
+        compression = new Compression(loop, settings.compression(), counters, missingProviders, failures);
         linkStates = new LinkStates(loop, this.settings, hosts, crypto, listener);
         control = new ControlSender(nodeId, loop, hosts, sequence, crypto, compression, counters);
         monitor = new ConnectivityMonitor(nodeId, loop, hosts, linkStates, control, listener);
@@ -131,9 +142,17 @@ public final class KnetHandle implements Knet {
                 new CryptoMismatch(loop, hosts, logger),
                 monitor);
         endpoints = new SharedEndpoints(
-                loop, receiver, linkStates, crypto, interfaces, settings.ipDscp(), monitor::announceClosing);
+                loop,
+                receiver,
+                linkStates,
+                crypto,
+                interfaces,
+                settings.ipDscp(),
+                control,
+                failures,
+                monitor::announceClosing);
         heartbeat = new HeartbeatTimer(loop, hosts, linkStates, control, compression, monitor);
-        providerReport = new ProviderReport(endpoints, compression, crypto, logger);
+        providerReport = new ProviderReport(endpoints, compression, crypto, failures, logger);
     }
 
     void start(ProviderSet providers) {
@@ -170,13 +189,14 @@ public final class KnetHandle implements Knet {
             return;
         }
         currentProviders = providers;
-        compression.useProviders(providers.compressions());
+        failures.setProviders(providers.all(), providers.origins());
+        compression.useProviders(failures.named(providers.compressions(), Compression::checkedModel));
         CryptoOverhead before = crypto.overhead();
-        crypto.useProviders(providers.cryptos());
+        crypto.useProviders(failures.named(providers.cryptos(), CryptoProvider::model));
         if (!crypto.overhead().equals(before)) {
             linkStates.rediscoverMtus();
         }
-        endpoints.useProviders(providers.transports());
+        endpoints.useProviders(failures.named(providers.transports(), TransportProvider::name));
         monitor.linksReopened();
         reportProviders();
     }
@@ -194,6 +214,15 @@ public final class KnetHandle implements Knet {
         compression.missingProvider().ifPresent(warnings::add);
         missingProviders.report(crypto.missingProviders(), warnings);
         providerReport.update(currentProviders, missingProviders.isStartupFinished());
+    }
+
+    /** Passes on why a provider of a bundle was dropped, as soon as no transport is on trial. */
+    void whenTried(long bundleId, Consumer<Optional<String>> result) {
+        if (endpoints.isOnTrial()) {
+            loop.newTimer(() -> whenTried(bundleId, result)).start(TRIAL_POLL_NANOS);
+        } else {
+            result.accept(providerReport.failureOf(currentProviders, bundleId));
+        }
     }
 
     ProviderReport providerReport() {

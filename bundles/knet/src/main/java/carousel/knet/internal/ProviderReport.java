@@ -9,11 +9,16 @@ import carousel.api.transport.TransportProvider;
 import carousel.knet.internal.compression.Compression;
 import carousel.knet.internal.crypto.CryptoSlots;
 import carousel.knet.internal.endpoint.SharedEndpoints;
+import carousel.knet.internal.provider.ProviderFailures;
+import carousel.knet.internal.provider.ProviderOrigin;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.slf4j.Logger;
 
 /**
@@ -24,6 +29,7 @@ final class ProviderReport {
     private final SharedEndpoints endpoints;
     private final Compression compression;
     private final CryptoSlots crypto;
+    private final ProviderFailures failures;
     private final Logger logger;
     private Set<Object> used = Set.of();
     private volatile List<ProviderStatus> statuses = List.of();
@@ -31,7 +37,13 @@ final class ProviderReport {
 
     private record Entry(Object provider, String logPrefix, ProviderStatus status) {}
 
-    ProviderReport(SharedEndpoints endpoints, Compression compression, CryptoSlots crypto, Logger logger) {
+    ProviderReport(
+            SharedEndpoints endpoints,
+            Compression compression,
+            CryptoSlots crypto,
+            ProviderFailures failures,
+            Logger logger) {
+        this.failures = failures;
         this.endpoints = endpoints;
         this.compression = compression;
         this.crypto = crypto;
@@ -64,39 +76,68 @@ final class ProviderReport {
         }
         used = nowUsed;
         statuses = entries.stream().map(Entry::status).toList();
-        problems = isStartupFinished ? findProblems() : List.of();
+        problems = isStartupFinished ? findProblems(entries) : List.of();
     }
 
     private List<Entry> entries(ProviderSet providers) {
         List<Entry> entries = new ArrayList<>();
         for (TransportProvider provider : providers.transports()) {
-            long id = providers.origin(provider).bundleId();
-            entries.add(new Entry(
+            entries.add(entry(
                     provider,
                     "transport",
-                    new ProviderStatus(
-                            TransportProvider.NAMESPACE, provider.name(), id, endpoints.reasonUnused(provider))));
+                    TransportProvider.NAMESPACE,
+                    TransportProvider::name,
+                    endpoints::reasonUnused));
         }
         for (CompressionProvider provider : providers.compressions()) {
-            long id = providers.origin(provider).bundleId();
-            entries.add(new Entry(
+            entries.add(entry(
                     provider,
                     "compress",
-                    new ProviderStatus(
-                            CompressionProvider.NAMESPACE, provider.model(), id, compression.reasonUnused(provider))));
+                    CompressionProvider.NAMESPACE,
+                    CompressionProvider::model,
+                    compression::reasonUnused));
         }
         for (CryptoProvider provider : providers.cryptos()) {
-            long id = providers.origin(provider).bundleId();
-            entries.add(new Entry(
-                    provider,
-                    "crypto",
-                    new ProviderStatus(CryptoProvider.NAMESPACE, provider.model(), id, crypto.reasonUnused(provider))));
+            entries.add(
+                    entry(provider, "crypto", CryptoProvider.NAMESPACE, CryptoProvider::model, crypto::reasonUnused));
         }
         return entries;
     }
 
-    private List<Problem> findProblems() {
+    private <P> Entry entry(
+            P provider, String logPrefix, String namespace, Function<P, String> names, Function<P, String> reasons) {
+        String name = failures.nameOf(provider, names);
+        String reason =
+                failures.isDropped(provider) ? "it has failed: " + failures.cause(provider) : reasons.apply(provider);
+        return new Entry(
+                provider,
+                logPrefix,
+                new ProviderStatus(namespace, name, failures.origin(provider).bundleId(), reason));
+    }
+
+    /** Returns why a provider of a bundle was dropped. Call it on the event loop. */
+    Optional<String> failureOf(ProviderSet providers, long bundleId) {
+        return providers.all().stream()
+                .filter(provider -> providers.origin(provider).bundleId() == bundleId)
+                .filter(failures::isDropped)
+                .map(failures::cause)
+                .findFirst();
+    }
+
+    private List<Problem> findProblems(List<Entry> entries) {
         List<Problem> found = new ArrayList<>();
+        Set<String> failedBundles = new HashSet<>();
+        for (Entry entry : entries) {
+            String bundle = failures.origin(entry.provider).bundle();
+            if (failures.isDropped(entry.provider) && failedBundles.add(bundle)) {
+                found.add(new Problem(
+                        Severity.WARNING,
+                        "provider_failed",
+                        bundle,
+                        "A provider of the bundle " + bundle + " has failed: " + failures.cause(entry.provider),
+                        "Replace or remove that bundle. \"carousel bundle:restart\" tries it again."));
+            }
+        }
         for (String name : endpoints.missingTransports()) {
             found.add(missing(
                     "transport " + name, "No bundle provides the transport " + name + ", so its links are down."));

@@ -3,6 +3,8 @@ package carousel.knet.internal;
 import carousel.api.compression.CompressionProvider;
 import carousel.api.crypto.CryptoProvider;
 import carousel.api.transport.TransportProvider;
+import carousel.knet.internal.provider.ProviderOrigin;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
@@ -31,5 +33,12 @@ record ProviderSet(
 
     ProviderOrigin origin(Object provider) {
         return origins.apply(provider);
+    }
+
+    List<Object> all() {
+        List<Object> all = new ArrayList<>(transports);
+        all.addAll(compressions);
+        all.addAll(cryptos);
+        return all;
     }
 }

@@ -1,12 +1,16 @@
 package carousel.knet.internal;
 
+import carousel.knet.internal.provider.ProviderOrigin;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Services of one type in OSGi order: highest ranking first, then oldest first. Thread-safe. */
+/**
+ * Services of one type in OSGi order: highest ranking first, then oldest first. However, a later version of a bundle
+ * precedes the earlier ones. Thread-safe.
+ */
 final class RankedProviders<T> {
     private static final String RANKING = "service.ranking";
     private static final String ID = "service.id";
@@ -31,6 +35,15 @@ final class RankedProviders<T> {
     /** Returns the providers, and adds their origins to the map. */
     synchronized List<T> bestFirst(IdentityHashMap<Object, ProviderOrigin> origins) {
         entries.forEach(entry -> origins.put(entry.provider(), entry.origin()));
-        return entries.stream().map(Entry::provider).toList();
+        List<Entry<T>> ordered = new ArrayList<>();
+        for (Entry<T> entry : entries) {
+            int index = 0;
+            while (index < ordered.size()
+                    && !entry.origin().succeeds(ordered.get(index).origin())) {
+                index++;
+            }
+            ordered.add(index, entry);
+        }
+        return ordered.stream().map(Entry::provider).toList();
     }
 }

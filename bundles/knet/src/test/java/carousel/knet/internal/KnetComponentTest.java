@@ -16,6 +16,7 @@ import carousel.api.transport.TransportLink;
 import carousel.api.transport.TransportListener;
 import carousel.api.transport.TransportProvider;
 import carousel.api.transport.TransportSettings;
+import carousel.knet.internal.provider.ProviderOrigin;
 import carousel.loop.internal.NodeEventLoop;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;

@@ -11,7 +11,6 @@ import carousel.api.knet.LinkPolicy;
 import carousel.api.knet.LinkStatus;
 import carousel.itest.doubles.VirtualClock;
 import carousel.itest.doubles.VirtualNetwork;
-import carousel.knet.internal.crypto.CryptoSlots;
 import carousel.knet.internal.data.FragmentWriter;
 import carousel.knet.internal.wire.Ping;
 import java.io.IOException;
@@ -30,7 +29,7 @@ class LinkStateTest {
     }
 
     private static byte[] data(int node, int sequence, byte[] message) {
-        FragmentWriter writer = new FragmentWriter(node, new CryptoSlots());
+        FragmentWriter writer = new FragmentWriter(node, TestCrypto.emptySlots());
         writer.write(ByteBuffer.wrap(message), sequence, 0, true, 0, 1446);
         byte[] packet = new byte[writer.packets().remaining()];
         writer.packets().get(packet);

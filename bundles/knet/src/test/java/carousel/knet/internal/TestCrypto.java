@@ -3,8 +3,11 @@ package carousel.knet.internal;
 import carousel.api.crypto.CryptoProvider;
 import carousel.api.crypto.CryptoSettings;
 import carousel.api.crypto.PacketCrypto;
+import carousel.knet.internal.crypto.CryptoSlots;
+import carousel.knet.internal.provider.ProviderFailures;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32;
+import org.slf4j.LoggerFactory;
 
 /**
  * A fake cipher with the lengths of AES-CBC and SHA-256: a salt, the padded packet with inverted bits, and a keyed
@@ -31,6 +34,11 @@ public final class TestCrypto implements CryptoProvider {
 
     public static CryptoSettings settings(String model, int seed) {
         return new CryptoSettings(model, "aes256", "sha256", Payloads.random(seed, 128));
+    }
+
+    static CryptoSlots emptySlots() {
+        return new CryptoSlots(
+                new ProviderFailures(LoggerFactory.getLogger("KNET"), (task, delayNanos) -> {}, () -> {}));
     }
 
     @Override

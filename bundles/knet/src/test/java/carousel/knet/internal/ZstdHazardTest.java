@@ -14,7 +14,6 @@ import carousel.itest.doubles.VirtualClock;
 import carousel.itest.doubles.VirtualLoop;
 import carousel.itest.doubles.VirtualNetwork;
 import carousel.knet.internal.compression.Compression;
-import carousel.knet.internal.crypto.CryptoSlots;
 import carousel.knet.internal.data.FragmentWriter;
 import carousel.knet.internal.wire.Data;
 import carousel.knet.internal.wire.Header;
@@ -61,7 +60,7 @@ class ZstdHazardTest {
             CompressionProvider provider = model == Compression.ZSTD ? new TestZstd() : new TestZlib();
             ByteBuffer stream = ByteBuffer.allocate(MESSAGE.length);
             provider.newCompressor(3).compress(ByteBuffer.wrap(MESSAGE), stream);
-            FragmentWriter writer = new FragmentWriter(id, new CryptoSlots());
+            FragmentWriter writer = new FragmentWriter(id, TestCrypto.emptySlots());
             writer.write(stream.flip(), sequence, model, true, 0, 1446);
             link.send(writer.packets(), writer.packetSizeBytes());
         }

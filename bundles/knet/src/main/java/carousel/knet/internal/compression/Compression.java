@@ -2,15 +2,19 @@ package carousel.knet.internal.compression;
 
 import carousel.api.compression.CompressionProvider;
 import carousel.api.compression.Compressor;
-import carousel.api.compression.Decompressor;
 import carousel.api.knet.CompressionSettings;
 import carousel.api.knet.Knet;
 import carousel.api.loop.EventLoop;
 import carousel.knet.internal.HandleCounters;
 import carousel.knet.internal.MissingProviders;
+import carousel.knet.internal.provider.CodecChoice;
+import carousel.knet.internal.provider.FailedCheckException;
+import carousel.knet.internal.provider.ProviderFailures;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,8 +37,11 @@ public final class Compression {
     /** Names of libknet's models, by their numbers (knet-wire 2.3). */
     private static final List<String> MODELS = List.of("none", "zlib", "lz4", "lz4hc", "lzo2", "lzma", "bzip2", "zstd");
 
-    private static final int MAX_MODEL_NUMBER = 255;
+    /** The level for checking a model that only the peers use. All models have it. */
+    private static final int CHECK_LEVEL = 1;
+
     private static final int DEFAULT_THRESHOLD_BYTES = 100;
+    private static final long VERIFICATION_INTERVAL_NANOS = 100_000_000L;
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
 
     private final EventLoop loop;
@@ -44,20 +51,25 @@ public final class Compression {
     private @Nullable CompressionSettings settings;
     private List<CompressionProvider> available = List.of();
 
-    private @Nullable CompressionProvider transmitProvider;
-    private @Nullable Compressor compressor;
+    private final ProviderFailures failures;
+
+    /** The provider of the configured model. */
+    private CodecChoice<CompressionProvider, CompressionCodec> own;
+
     private @Nullable ByteBuffer compressed;
+    private @Nullable ByteBuffer verified;
+    private long verifiedNanos;
     private int usedModelNumber = NONE;
     /**
      * The number of the configured compression model, which the peers presumably use too; negative if it is unknown.
      */
     private int clusterModelNumber = NONE;
 
-    private boolean isFailureLogged;
     private boolean isPostponementLogged;
 
-    private final @Nullable CompressionProvider[] providers = new @Nullable CompressionProvider[MAX_MODEL_NUMBER + 1];
-    private final @Nullable Decompressor[] decompressors = new @Nullable Decompressor[MAX_MODEL_NUMBER + 1];
+    /** The providers of the other models that peers have used, by model number. */
+    private final Map<Integer, CodecChoice<CompressionProvider, CompressionCodec>> others = new TreeMap<>();
+
     private @Nullable ByteBuffer decompressed;
     private Consumer<String> missingModelListener = model -> {};
 
@@ -65,9 +77,13 @@ public final class Compression {
             EventLoop loop,
             @Nullable CompressionSettings settings,
             HandleCounters counters,
-            MissingProviders missingProviders) {
+            MissingProviders missingProviders,
+            ProviderFailures failures) {
+        this.failures = failures;
+        own = newChoice(settings);
         this.missingProviders = missingProviders;
         this.loop = loop;
+        verifiedNanos = loop.nanoTime();
         this.settings = settings;
         this.counters = counters;
         missingDecompressor = new MissingDecompressor(loop);
@@ -103,15 +119,18 @@ public final class Compression {
      * @throws IllegalArgumentException if the model rejects the level; the previous model stays in use
      */
     public void configure(@Nullable CompressionSettings wanted) {
-        CompressionProvider provider = wanted == null ? null : bestFor(wanted);
-        Compressor encoder = wanted == null || provider == null ? null : provider.newCompressor(wanted.level());
-        closeCompressor();
+        CodecChoice<CompressionProvider, CompressionCodec> next = newChoice(wanted);
+        next.select(providersOf(wanted));
+        IllegalArgumentException rejection = levelRejection(next);
+        if (rejection != null) {
+            next.close();
+            throw rejection;
+        }
+        close();
         settings = wanted;
-        transmitProvider = provider;
-        compressor = encoder;
-        isFailureLogged = false;
+        own = next;
         isPostponementLogged = false;
-        updateClusterModel(wanted, provider);
+        updateClusterModel(wanted, own.provider());
         // Reset the detection of a missing decompressor. The next received message triggers it again if necessary.
         missingDecompressor.found();
     }
@@ -126,8 +145,7 @@ public final class Compression {
 
     /** Returns the number of the model for outgoing messages, or {@link #NONE}. */
     public int transmitModelNumber() {
-        CompressionProvider provider = transmitProvider;
-        return provider == null || compressor == null ? NONE : provider.modelNumber();
+        return compressor() == null ? NONE : clusterModelNumber;
     }
 
     /**
@@ -149,9 +167,8 @@ public final class Compression {
         }
         int length = message.remaining();
         int thresholdBytes = configured.thresholdBytes() == 0 ? DEFAULT_THRESHOLD_BYTES : configured.thresholdBytes();
-        Compressor encoder = compressor;
-        CompressionProvider provider = transmitProvider;
-        if (encoder != null && provider != null && length > thresholdBytes) {
+        Compressor encoder = compressor();
+        if (encoder != null && length > thresholdBytes) {
             ByteBuffer target = compressed;
             if (target == null) {
                 target = ByteBuffer.allocateDirect(Knet.MAX_MESSAGE_BYTES);
@@ -159,9 +176,8 @@ public final class Compression {
             }
             // The limit makes the compressor fail unless the result is shorter.
             target.clear().limit(length - 1);
-            if (compress(encoder, message, target)) {
-                target.flip();
-                usedModelNumber = provider.modelNumber();
+            if (compress(encoder, message, target) && isReadable(target.flip(), message)) {
+                usedModelNumber = clusterModelNumber;
                 counters.txCompressedPackets++;
                 counters.txCompressedOriginalBytes += length;
                 counters.txCompressedSizeBytes += target.remaining();
@@ -186,22 +202,17 @@ public final class Compression {
         }
         target.clear();
         long begin = loop.nanoTime();
-        try {
-            Decompressor decoder = decompressor(modelNumber);
-            if (decoder == null) {
-                if (modelNumber < MODELS.size()) {
-                    missingModelListener.accept(MODELS.get(modelNumber));
-                }
-                if (modelNumber == clusterModelNumber) {
-                    missingDecompressor.missed();
-                }
-                return null;
+        CodecChoice<CompressionProvider, CompressionCodec> choice = choiceFor(modelNumber);
+        if (choice.codec() == null) {
+            if (modelNumber < MODELS.size()) {
+                missingModelListener.accept(MODELS.get(modelNumber));
             }
-            if (!decoder.decompress(message, target)) {
-                return null;
+            if (modelNumber == clusterModelNumber) {
+                missingDecompressor.missed();
             }
-        } catch (RuntimeException e) {
-            logFailure("decompress", e);
+            return null;
+        }
+        if (!choice.decode(message, target)) {
             return null;
         }
         target.flip();
@@ -215,45 +226,78 @@ public final class Compression {
     /** Sets the available providers, highest ranking first. A provider in use is replaced only by a better one. */
     public void useProviders(List<CompressionProvider> currentProviders) {
         available = currentProviders;
-        for (int number = 1; number <= MAX_MODEL_NUMBER; number++) {
-            CompressionProvider best = null;
-            for (CompressionProvider candidate : available) {
-                if (best == null && candidate.modelNumber() == number) {
-                    best = candidate;
-                }
-            }
-            if (best != providers[number]) {
-                closeDecompressor(number);
-                providers[number] = best;
-            }
-        }
+        others.forEach((number, choice) -> choice.select(providersOf(number)));
         if (settings != null) {
             useTransmitProvider(settings);
         }
-        if (clusterModelNumber > NONE && providers[clusterModelNumber] != null) {
+        if (own.provider() != null) {
             missingDecompressor.found();
         }
     }
 
     public void close() {
-        closeCompressor();
-        for (int number = 0; number <= MAX_MODEL_NUMBER; number++) {
-            closeDecompressor(number);
-        }
+        own.close();
+        others.values().forEach(CodecChoice::close);
+        others.clear();
     }
 
-    private @Nullable CompressionProvider bestFor(CompressionSettings wanted) {
-        for (CompressionProvider candidate : available) {
-            if (candidate.model().equals(wanted.model())) {
-                return candidate;
+    /** Creates a choice for the configured model, or with null for a model that is only received. */
+    private CodecChoice<CompressionProvider, CompressionCodec> newChoice(@Nullable CompressionSettings wanted) {
+        return new CodecChoice<>(failures, provider -> {
+            CompressionCodec codec = new CompressionCodec(provider, wanted == null ? CHECK_LEVEL : wanted.level());
+            if (wanted != null) {
+                codec.compressor(); // A rejected level must show now.
             }
+            return codec;
+        });
+    }
+
+    private CodecChoice<CompressionProvider, CompressionCodec> choiceFor(int modelNumber) {
+        CodecChoice<CompressionProvider, CompressionCodec> choice =
+                modelNumber == clusterModelNumber ? own : others.get(modelNumber);
+        if (choice == null) {
+            choice = newChoice(null);
+            choice.select(providersOf(modelNumber));
+            others.put(modelNumber, choice);
         }
-        return null;
+        return choice;
+    }
+
+    private List<CompressionProvider> providersOf(@Nullable CompressionSettings wanted) {
+        return available.stream()
+                .filter(provider -> wanted != null && provider.model().equals(wanted.model()))
+                .toList();
+    }
+
+    private List<CompressionProvider> providersOf(int modelNumber) {
+        return available.stream()
+                .filter(provider -> provider.modelNumber() == modelNumber)
+                .toList();
+    }
+
+    /** Returns a provider's model, and throws if the peers know that model under another number. */
+    public static String checkedModel(CompressionProvider provider) {
+        int expected = MODELS.indexOf(provider.model());
+        if (provider.modelNumber() != expected && expected > NONE) {
+            throw new FailedCheckException("its model number is " + provider.modelNumber() + ", expected " + expected);
+        }
+        return provider.model();
+    }
+
+    private @Nullable Compressor compressor() {
+        CompressionCodec codec = own.codec();
+        return codec == null ? null : codec.compressor();
+    }
+
+    private static @Nullable IllegalArgumentException levelRejection(
+            CodecChoice<CompressionProvider, CompressionCodec> choice) {
+        CompressionCodec codec = choice.codec();
+        return codec == null ? null : codec.levelRejection();
     }
 
     /** Returns a log message if the configured model has no provider. */
     public Optional<String> missingProvider() {
-        return settings == null || transmitProvider != null
+        return settings == null || own.provider() != null
                 ? Optional.empty()
                 : Optional.of(
                         "compress: No provider for model " + settings.model() + ": messages are sent uncompressed");
@@ -264,10 +308,10 @@ public final class Compression {
         if (settings == null || !settings.model().equals(provider.model())) {
             return "knet_compression_model is " + (settings == null ? "none" : settings.model());
         }
-        if (provider != transmitProvider) {
+        if (provider != own.provider()) {
             return "another provider of this model has a higher service.ranking, or the same and is older";
         }
-        return compressor == null ? "it rejected knet_compression_level " + settings.level() : "";
+        return compressor() == null ? "it rejected knet_compression_level " + settings.level() : "";
     }
 
     private void logPostponement(CompressionSettings wanted) {
@@ -282,71 +326,52 @@ public final class Compression {
     }
 
     private void useTransmitProvider(CompressionSettings wanted) {
-        CompressionProvider best = bestFor(wanted);
-        if (best == transmitProvider) {
-            return;
-        }
-        closeCompressor();
-        transmitProvider = best;
-        if (best == null) {
-            // The provider is gone. Keep clusterModelNumber, because the peers may still compress with this model.
+        CompressionProvider before = own.provider();
+        own.select(providersOf(wanted));
+        CompressionProvider best = own.provider();
+        if (best == null || best == before) {
+            // Keep clusterModelNumber, because the peers may still compress with this model.
             return;
         }
         updateClusterModel(wanted, best);
-        isFailureLogged = false;
-        try {
-            compressor = best.newCompressor(wanted.level());
-        } catch (RuntimeException e) {
+        IllegalArgumentException rejection = levelRejection(own);
+        if (rejection != null) {
             LOG.error(
                     "compress: Model {} rejected knet_compression_level {}, so messages are sent uncompressed: {}",
                     wanted.model(),
                     wanted.level(),
-                    e.getMessage());
+                    rejection.getMessage());
         }
     }
 
     private boolean compress(Compressor encoder, ByteBuffer message, ByteBuffer target) {
         long begin = loop.nanoTime();
+        int from = message.position();
+        int to = message.limit();
         try {
             boolean isShorter = encoder.compress(message, target);
             counters.txCompressTime.add(loop.nanoTime() - begin, 1);
             return isShorter;
-        } catch (RuntimeException e) {
-            logFailure("compress", e);
+        } catch (Throwable e) {
+            own.drop(e);
             return false;
+        } finally {
+            message.limit(to).position(from);
         }
     }
 
-    private void logFailure(String operation, RuntimeException e) {
-        if (!isFailureLogged) {
-            LOG.error("compress: The compression provider failed to {} a message", operation, e);
-            isFailureLogged = true;
+    /**
+     * Checks a sample of a deployed provider's output. Heartbeats are not compressed, so a node that sent unreadable
+     * messages would stay in the ring and halt it.
+     */
+    private boolean isReadable(ByteBuffer stream, ByteBuffer message) {
+        if (!own.hasReference() || loop.nanoTime() - verifiedNanos < VERIFICATION_INTERVAL_NANOS) {
+            return true;
         }
-    }
-
-    private void closeCompressor() {
-        Compressor encoder = compressor;
-        compressor = null;
-        if (encoder != null) {
-            encoder.close();
+        verifiedNanos = loop.nanoTime();
+        if (verified == null) {
+            verified = ByteBuffer.allocateDirect(Knet.MAX_MESSAGE_BYTES);
         }
-    }
-
-    private void closeDecompressor(int modelNumber) {
-        Decompressor decoder = decompressors[modelNumber];
-        decompressors[modelNumber] = null;
-        if (decoder != null) {
-            decoder.close();
-        }
-    }
-
-    private @Nullable Decompressor decompressor(int modelNumber) {
-        Decompressor decoder = decompressors[modelNumber];
-        CompressionProvider provider = providers[modelNumber];
-        if (decoder == null && provider != null) {
-            decoder = provider.newDecompressor();
-            decompressors[modelNumber] = decoder;
-        }
-        return decoder;
+        return own.verify(stream, message, verified);
     }
 }

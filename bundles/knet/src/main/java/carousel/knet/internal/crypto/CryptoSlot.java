@@ -2,7 +2,8 @@ package carousel.knet.internal.crypto;
 
 import carousel.api.crypto.CryptoProvider;
 import carousel.api.crypto.CryptoSettings;
-import carousel.api.crypto.PacketCrypto;
+import carousel.knet.internal.provider.CodecChoice;
+import carousel.knet.internal.provider.ProviderFailures;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -16,16 +17,16 @@ final class CryptoSlot {
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
 
     private final CryptoSettings settings;
-    private @Nullable CryptoProvider provider;
-    private @Nullable PacketCrypto packetCrypto;
+    private final CodecChoice<CryptoProvider, CryptoCodec> choice;
     private CryptoOverhead overhead = CryptoOverhead.NONE;
-    private boolean isFailureLogged;
-    private String lastError = "No crypto provider is installed.";
+
+    private String lastError = "No working crypto provider is installed.";
 
     /** The errors of the available providers that have rejected the settings. */
     private final IdentityHashMap<CryptoProvider, String> rejections = new IdentityHashMap<>();
 
-    CryptoSlot(CryptoSettings settings) {
+    CryptoSlot(CryptoSettings settings, ProviderFailures failures) {
+        choice = new CodecChoice<>(failures, this::newCodec);
         this.settings = settings;
     }
 
@@ -34,7 +35,7 @@ final class CryptoSlot {
     }
 
     boolean isReady() {
-        return packetCrypto != null;
+        return choice.codec() != null;
     }
 
     /** Returns the error of the last provider that rejected the settings. */
@@ -47,25 +48,24 @@ final class CryptoSlot {
     }
 
     boolean encrypt(ByteBuffer plain, int packetBytes, ByteBuffer encrypted) {
-        PacketCrypto crypto = packetCrypto;
-        if (crypto == null) {
+        CryptoCodec codec = choice.codec();
+        if (codec == null) {
             return false;
         }
+        int from = plain.position();
+        int to = plain.limit();
         try {
-            crypto.sealAll(plain, packetBytes, encrypted);
+            codec.crypto().sealAll(plain, packetBytes, encrypted);
             return true;
-        } catch (RuntimeException e) {
-            if (!isFailureLogged) {
-                LOG.error("crypto: Cannot encrypt with {}, so packets are not sent", settings, e);
-                isFailureLogged = true;
-            }
+        } catch (Throwable e) {
+            plain.limit(to).position(from);
+            choice.drop(e);
             return false;
         }
     }
 
     boolean decrypt(ByteBuffer encrypted, ByteBuffer plain) {
-        PacketCrypto crypto = packetCrypto;
-        return crypto != null && crypto.open(encrypted, plain);
+        return choice.decode(encrypted, plain);
     }
 
     /**
@@ -77,17 +77,19 @@ final class CryptoSlot {
         rejections.clear();
         List<CryptoProvider> candidates = new ArrayList<>(providers);
         candidates.sort((left, right) -> Boolean.compare(isConfiguredModel(right), isConfiguredModel(left)));
-        for (CryptoProvider candidate : candidates) {
-            if (candidate == provider || use(candidate)) {
-                return;
-            }
+        CryptoProvider before = choice.provider();
+        choice.select(candidates);
+        CryptoProvider selected = choice.provider();
+        CryptoCodec codec = choice.codec();
+        if (selected != null && codec != null && selected != before) {
+            overhead = codec.overhead();
+            LOG.info("crypto: {} is provided by model {}", settings, selected.model());
         }
-        close();
     }
 
     /** Returns why this slot does not use a provider, or an empty string if it does. */
     String reasonUnused(CryptoProvider candidate) {
-        if (candidate == provider) {
+        if (candidate == choice.provider()) {
             return "";
         }
         if (rejections.containsKey(candidate)) {
@@ -99,33 +101,21 @@ final class CryptoSlot {
     }
 
     void close() {
-        PacketCrypto crypto = packetCrypto;
-        packetCrypto = null;
-        provider = null;
-        if (crypto != null) {
-            crypto.close();
-        }
+        choice.close();
     }
 
     private boolean isConfiguredModel(CryptoProvider candidate) {
         return candidate.model().equals(settings.model());
     }
 
-    private boolean use(CryptoProvider candidate) {
+    private @Nullable CryptoCodec newCodec(CryptoProvider candidate) {
         try {
-            PacketCrypto created = candidate.newPacketCrypto(settings);
-            close();
-            isFailureLogged = false;
-            provider = candidate;
-            packetCrypto = created;
-            overhead = new CryptoOverhead(created.saltBytes(), created.hashBytes(), created.blockBytes());
-            LOG.info("crypto: {} is provided by model {}", settings, candidate.model());
-            return true;
-        } catch (RuntimeException e) {
+            return new CryptoCodec(candidate.newPacketCrypto(settings));
+        } catch (IllegalArgumentException e) {
             lastError = "Crypto model " + candidate.model() + " rejected " + settings + ": " + e.getMessage();
             rejections.put(candidate, String.valueOf(e.getMessage()));
             LOG.error("crypto: {}", lastError);
-            return false;
+            return null;
         }
     }
 }

@@ -4,6 +4,7 @@ import carousel.api.crypto.CryptoProvider;
 import carousel.api.crypto.CryptoSettings;
 import carousel.api.knet.Knet;
 import carousel.knet.internal.SettingsCheck;
+import carousel.knet.internal.provider.ProviderFailures;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,11 @@ public final class CryptoSlots {
     private List<CryptoProvider> providers = List.of();
     private int transmitSlot = Knet.CLEAR;
     private boolean unencryptedAllowed = true;
+    private final ProviderFailures failures;
+
+    public CryptoSlots(ProviderFailures failures) {
+        this.failures = failures;
+    }
 
     /**
      * Configures slot 1 or 2. Null empties it.
@@ -32,7 +38,7 @@ public final class CryptoSlots {
         }
         CryptoSlot filled = null;
         if (settings != null) {
-            filled = new CryptoSlot(settings);
+            filled = new CryptoSlot(settings, failures);
             filled.useProviders(providers);
             if (!providers.isEmpty() && !filled.isReady()) {
                 throw new IllegalArgumentException(filled.lastError());

@@ -11,9 +11,12 @@ import carousel.api.transport.TransportProvider;
 import carousel.api.transport.TransportSettings;
 import carousel.knet.internal.crypto.CryptoSlots;
 import carousel.knet.internal.data.PacketReceiver;
+import carousel.knet.internal.link.ControlSender;
 import carousel.knet.internal.link.Link;
 import carousel.knet.internal.link.LinkEndpoint;
 import carousel.knet.internal.link.LinkStates;
+import carousel.knet.internal.provider.FailedCheckException;
+import carousel.knet.internal.provider.ProviderFailures;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
@@ -44,10 +47,18 @@ final class SharedEndpoint implements LinkEndpoint, TransportListener {
     private final InterfaceNumbers interfaces;
     private final int ipDscp;
     private final LoopTimer pollTimer;
+    private final ProviderFailures failures;
+    private final TransportTrial trial;
     private final List<Link> links = new ArrayList<>();
     private InetSocketAddress local;
     private @Nullable TransportProvider provider;
     private @Nullable TransportEndpoint endpoint;
+
+    /** Whether the provider is dropped if its trial fails. Otherwise there is none to return to. */
+    private boolean hasFallback;
+
+    /** Whether the provider's links must establish a connection before they can send. */
+    private boolean needsConnections;
 
     /** The index of the interface that the endpoint is bound to, or 0. */
     private int interfaceNumber;
@@ -66,7 +77,9 @@ final class SharedEndpoint implements LinkEndpoint, TransportListener {
             String transport,
             InetSocketAddress local,
             InterfaceNumbers interfaces,
-            int ipDscp) {
+            int ipDscp,
+            ControlSender control,
+            ProviderFailures failures) {
         this.loop = loop;
         this.receiver = receiver;
         this.linkStates = linkStates;
@@ -76,6 +89,9 @@ final class SharedEndpoint implements LinkEndpoint, TransportListener {
         this.interfaces = interfaces;
         this.ipDscp = ipDscp;
         this.pollTimer = loop.newTimer(this::poll);
+        this.failures = failures;
+        // A transport may release its address late, so each round tries to open it.
+        this.trial = new TransportTrial(loop, control, this::open, this::trialFailed);
     }
 
     void add(Link link) {
@@ -130,28 +146,100 @@ final class SharedEndpoint implements LinkEndpoint, TransportListener {
     /** Removes a link, and returns whether it was the last one. */
     boolean remove(Link link) {
         links.remove(link);
+        trial.forget(link);
         disconnect(link);
         link.setEndpoint(null);
         return links.isEmpty();
     }
 
-    /**
-     * Keeps the current provider while it is available, because a change would interrupt the links. Otherwise selects
-     * the one with the highest ranking.
-     */
+    /** Selects the provider from the available ones, which are ordered by ranking. */
     void useProviders(List<TransportProvider> available, Consumer<Link> beforeClosing) {
-        if (provider != null && available.contains(provider)) {
+        List<TransportProvider> named = available.stream()
+                .filter(candidate -> candidate.name().equals(transport))
+                .toList();
+        List<TransportProvider> working = named.stream()
+                .filter(candidate -> !failures.isDropped(candidate))
+                .toList();
+        TransportProvider current = provider;
+        // A provider that has failed is better than none, because it may still serve some links.
+        TransportProvider next = choose(working.isEmpty() ? named : working);
+        if (next != null && next == current) {
+            hasFallback &= working.size() > 1;
+            if (working.isEmpty()) {
+                trial.cancel();
+            }
             return;
         }
         links.forEach(beforeClosing);
-        close();
-        for (TransportProvider candidate : available) {
-            if (candidate.name().equals(transport)) {
-                provider = candidate;
-                open();
-                return;
+        if (next != null && current != null) {
+            hasFallback = working.size() > 1 && !failures.isDropped(current);
+            replaceProvider(next);
+        } else {
+            close();
+            provider = next;
+            open();
+        }
+    }
+
+    /** Keeps the current provider, because a change can lose packets, unless its bundle has a later version. */
+    private @Nullable TransportProvider choose(List<TransportProvider> candidates) {
+        TransportProvider current = provider;
+        if (current == null || !candidates.contains(current)) {
+            return candidates.isEmpty() ? null : candidates.get(0);
+        }
+        return candidates.stream()
+                .filter(candidate -> failures.origin(candidate).succeeds(failures.origin(current)))
+                .findFirst()
+                .orElse(current);
+    }
+
+    /** Changes the provider within one task. The links stay up if the new one can send immediately. */
+    private void replaceProvider(TransportProvider next) {
+        trial.start(links, needsConnections);
+        loadCode(next);
+        links.forEach(this::closeTransportLink);
+        release(endpoint);
+        endpoint = null;
+        links.forEach(link -> link.reportedUnreachable = false);
+        provider = next;
+        open();
+        for (Link link : List.copyOf(links)) {
+            if (link.transportLink() == null || needsConnections) {
+                linkStates.down(link);
+            } else if (link.isConnected()) {
+                linkStates.transportReplaced(link);
             }
         }
+    }
+
+    /**
+     * Lets a provider load its classes while the address is still taken. That shortens the time in which the port is
+     * closed, and a peer that sends to a closed port takes its link down.
+     */
+    private void loadCode(TransportProvider next) {
+        try {
+            if (trial.isRunning()) {
+                next.open(loop, onInterface(local), new TransportSettings(ipDscp), this)
+                        .close();
+            }
+        } catch (Throwable expected) {
+            // Any failure other than the taken address repeats itself in the real attempt.
+        }
+    }
+
+    private void trialFailed(Link silent) {
+        if (provider != null && hasFallback) {
+            failures.drop(
+                    provider,
+                    new FailedCheckException("it did not bring back link " + silent.number + " to node "
+                            + silent.host.id + (problem.isEmpty() ? "" : ": " + problem)));
+        } else {
+            trial.cancel();
+        }
+    }
+
+    boolean isOnTrial() {
+        return trial.isRunning();
     }
 
     String transport() {
@@ -179,7 +267,7 @@ final class SharedEndpoint implements LinkEndpoint, TransportListener {
         }
         try {
             open.useKeys(newKeys);
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             closeEndpoint(); // the endpoint might otherwise still accept a removed key
             failed(Link.formatAddress(local) + ": " + transport + " failed to change its key: " + e, e);
         }
@@ -188,6 +276,7 @@ final class SharedEndpoint implements LinkEndpoint, TransportListener {
     /** Takes all links down and releases the address. */
     void close() {
         pollTimer.cancel();
+        trial.cancel();
         provider = null;
         problem = "";
         closeEndpoint();
@@ -199,10 +288,14 @@ final class SharedEndpoint implements LinkEndpoint, TransportListener {
         for (Link link : List.copyOf(links)) {
             disconnect(link);
         }
+        release(closing);
+    }
+
+    private void release(@Nullable TransportEndpoint closing) {
         if (closing != null) {
             try {
                 closing.close();
-            } catch (RuntimeException e) {
+            } catch (Throwable e) {
                 LOG.warn("transport: The {} transport failed to close its socket at {}", transport, local, e);
             }
         }
@@ -311,7 +404,7 @@ final class SharedEndpoint implements LinkEndpoint, TransportListener {
         } catch (IOException e) {
             failed(String.valueOf(e.getMessage()), null);
             return;
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             failed(Link.formatAddress(local) + ": " + transport + " failed: " + e, e);
             return;
         }
@@ -332,12 +425,15 @@ final class SharedEndpoint implements LinkEndpoint, TransportListener {
     }
 
     /**
-     * Logs why the address cannot be opened, once for each reason, and schedules a retry. Only an unexpected exception
-     * is logged with its stack trace.
+     * Logs why the address cannot be opened, once for each reason, and schedules a retry. An unexpected exception also
+     * drops the provider.
      */
-    private void failed(String reason, @Nullable RuntimeException bug) {
+    private void failed(String reason, @Nullable Throwable bug) {
+        if (bug != null && provider != null) {
+            failures.drop(provider, bug);
+        }
         if (!problem.equals(reason)) {
-            LOG.error("transport: {} (retrying every second)", reason, bug);
+            LOG.error("transport: {} (retrying every second)", reason);
             problem = reason;
         }
         pollTimer.start(POLL_INTERVAL_NANOS);
@@ -351,9 +447,17 @@ final class SharedEndpoint implements LinkEndpoint, TransportListener {
             return;
         }
         try {
-            link.opened(open.connect(onInterface(remote)), currentProvider.overheadBytes(), crypto.overhead());
-        } catch (RuntimeException e) {
+            TransportLink connected = open.connect(onInterface(remote));
+            needsConnections = !connected.isConnected();
+            GuardedLink guarded = new GuardedLink(connected, remote, failure -> {
+                link.reportedUnreachable = true;
+                failures.drop(currentProvider, failure);
+            });
+            link.opened(guarded, currentProvider.overheadBytes(), crypto.overhead());
+        } catch (IllegalArgumentException e) { // The address is at fault.
             LOG.error("transport: Cannot connect {} over {}", link, transport, e);
+        } catch (Throwable e) {
+            failures.drop(currentProvider, e);
         }
     }
 
@@ -370,16 +474,12 @@ final class SharedEndpoint implements LinkEndpoint, TransportListener {
             return;
         }
         link.closed();
-        try {
-            closing.close();
-        } catch (RuntimeException e) {
-            LOG.warn("transport: The {} transport failed to close the link ({})", transport, link, e);
-        }
+        closing.close();
     }
 
     private @Nullable Link find(TransportLink transportLink) {
         for (Link link : links) {
-            if (link.transportLink() == transportLink) {
+            if (link.transportLink() instanceof GuardedLink guarded && guarded.target() == transportLink) {
                 return link;
             }
         }

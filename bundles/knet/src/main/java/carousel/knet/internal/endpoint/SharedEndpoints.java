@@ -6,8 +6,10 @@ import carousel.api.transport.LinkKeys;
 import carousel.api.transport.TransportProvider;
 import carousel.knet.internal.crypto.CryptoSlots;
 import carousel.knet.internal.data.PacketReceiver;
+import carousel.knet.internal.link.ControlSender;
 import carousel.knet.internal.link.Link;
 import carousel.knet.internal.link.LinkStates;
+import carousel.knet.internal.provider.ProviderFailures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -21,6 +23,8 @@ public final class SharedEndpoints {
     private final CryptoSlots crypto;
     private final InterfaceNumbers interfaces;
     private final int ipDscp;
+    private final ControlSender control;
+    private final ProviderFailures failures;
 
     /** Called for each link before its transport is released. */
     private final Consumer<Link> beforeClosing;
@@ -36,6 +40,8 @@ public final class SharedEndpoints {
             CryptoSlots crypto,
             InterfaceNumbers interfaces,
             int ipDscp,
+            ControlSender control,
+            ProviderFailures failures,
             Consumer<Link> beforeClosing) {
         this.loop = loop;
         this.receiver = receiver;
@@ -43,6 +49,8 @@ public final class SharedEndpoints {
         this.crypto = crypto;
         this.interfaces = interfaces;
         this.ipDscp = ipDscp;
+        this.control = control;
+        this.failures = failures;
         this.beforeClosing = beforeClosing;
     }
 
@@ -82,7 +90,16 @@ public final class SharedEndpoints {
         SharedEndpoint endpoint = find(settings);
         if (endpoint == null) {
             endpoint = new SharedEndpoint(
-                    loop, receiver, linkStates, crypto, settings.transport(), settings.local(), interfaces, ipDscp);
+                    loop,
+                    receiver,
+                    linkStates,
+                    crypto,
+                    settings.transport(),
+                    settings.local(),
+                    interfaces,
+                    ipDscp,
+                    control,
+                    failures);
             endpoints.add(endpoint);
             endpoint.useKeys(keys);
             endpoint.useProviders(providers, beforeClosing);
@@ -137,5 +154,10 @@ public final class SharedEndpoints {
         for (SharedEndpoint endpoint : List.copyOf(endpoints)) {
             endpoint.useProviders(available, beforeClosing);
         }
+    }
+
+    /** Returns whether a new transport has yet to bring back its links. */
+    public boolean isOnTrial() {
+        return endpoints.stream().anyMatch(SharedEndpoint::isOnTrial);
     }
 }

@@ -13,15 +13,13 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One link to one host: its addresses, its transport and whether it is up. {@link LinkHeartbeat} and {@link LinkMtu}
  * hold its heartbeat and MTU state, and {@link LinkStates} brings it up and down.
  */
 public final class Link {
-    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+
     private static final int IPV4_HEADER_BYTES = 20;
     private static final int IPV6_HEADER_BYTES = 40;
 
@@ -166,17 +164,8 @@ public final class Link {
     /** Sends consecutive packets from one buffer. Does nothing if the link has no transport or is switched off. */
     public void send(ByteBuffer packets, int packetSizeBytes) {
         TransportLink out = transportLink;
-        if (out == null || !isSwitchedOn) {
-            return;
-        }
-        try {
+        if (out != null && isSwitchedOn) {
             out.send(packets, packetSizeBytes);
-        } catch (RuntimeException e) {
-            // A transport that is being stopped must not prevent sending on the other links.
-            if (!reportedUnreachable) {
-                LOG.warn("transport: Cannot send a packet on the link ({})", this, e);
-            }
-            reportedUnreachable = true;
         }
     }
 

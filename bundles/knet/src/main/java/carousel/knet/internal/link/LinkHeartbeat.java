@@ -160,6 +160,10 @@ public final class LinkHeartbeat {
         return hasReceivedPong ? lastPongNanos : 0;
     }
 
+    public boolean hasPongAfter(long nanos) {
+        return hasReceivedPong && lastPongNanos - nanos > 0;
+    }
+
     /** Returns whether a pong has been counted since the link last went down. */
     public boolean hasPong() {
         return pongCount > 0;

@@ -74,6 +74,12 @@ public final class LinkStates {
         }
     }
 
+    /** Keeps a link up whose transport has been replaced. The new one may have another MTU. */
+    public void transportReplaced(Link link) {
+        restartMtuDiscovery(link);
+        selectActiveLinks(link.host, false);
+    }
+
     /** Applies the result of path MTU discovery. */
     void mtuFound(Link link, int foundBytes) {
         int before = link.mtu.dataMtuBytes();
