@@ -94,7 +94,8 @@ public final class Administration implements ConfigurationListener {
                     store,
                     bundles,
                     new SharedConfigurations(context, admin, settings.groups()),
-                    new RemoteCommands(processor, peers));
+                    new RemoteCommands(processor, peers),
+                    AuthenticatedPeers::runLater);
             context.addBundleListener(localBundles);
             started.start();
             participant = started;

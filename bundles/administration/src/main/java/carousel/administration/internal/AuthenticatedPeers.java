@@ -102,13 +102,7 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
 
     /** @param joiner joins the administration process group with the given listener */
     AuthenticatedPeers(Function<GroupListener, CpgSession> joiner, MessageCipher cipher, RandomGenerator random) {
-        this(
-                joiner,
-                (task, delayNanos) -> CompletableFuture.delayedExecutor(
-                                delayNanos, TimeUnit.NANOSECONDS, ThreadPools.shared())
-                        .execute(task),
-                cipher,
-                random);
+        this(joiner, AuthenticatedPeers::runLater, cipher, random);
     }
 
     AuthenticatedPeers(
@@ -121,6 +115,11 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
         this.cipher = cipher;
         this.random = random;
         this.incarnation = random.nextLong();
+    }
+
+    static void runLater(Runnable task, long delayNanos) {
+        CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, ThreadPools.shared())
+                .execute(task);
     }
 
     /** Sets the source of the node names in messages. */

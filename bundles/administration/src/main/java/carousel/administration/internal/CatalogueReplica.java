@@ -4,6 +4,7 @@ import carousel.administration.internal.CatalogueEntry.Deployed;
 import carousel.administration.internal.CatalogueEntry.Setting;
 import carousel.api.cpg.GroupMember;
 import carousel.api.process.ThreadPools;
+import carousel.common.group.RejoiningSession;
 import carousel.common.wire.Encoder;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
@@ -28,14 +29,17 @@ import org.slf4j.LoggerFactory;
 /**
  * Executes the requests of peers, and keeps this node's bundles and settings as the shared catalogue describes.
  *
- * <p>A bundle change is first applied on trial, in memory only. If its initiator leaves before committing it, or this
- * node crashes, the node returns to the catalogue's state. A peer receives the whole catalogue when it joins and every
- * change after that, so catalogues converge after a partition.
+ * <p>A bundle change is first applied on trial, in memory only. If its initiator leaves or falls silent before
+ * committing it, or this node crashes, the node returns to the catalogue's state. A peer receives the whole catalogue
+ * when it joins and every change after that, so catalogues converge after a partition.
  */
 final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("ADMIN");
     private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(20);
     private static final int CLOSE_SECONDS = 3;
+
+    /** How long an applied change lasts without a request from its initiator, which sends one after each node. */
+    static final Duration TRIAL_TIMEOUT = Duration.ofSeconds(30);
 
     private record Trial(GroupMember initiator, Deployed change, ByteArrayOutputStream jar) {}
 
@@ -44,11 +48,15 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
     private final BundleRunner bundles;
     private final Configurations configurations;
     private final RemoteCommands commands;
+    private final RejoiningSession.Scheduler timer;
     private final Catalogue catalogue = new Catalogue();
     private final ExecutorService worker = ThreadPools.single("carousel-administration");
 
     // These fields are confined to the worker thread.
     private @Nullable Trial trial;
+    private long trialRenewals;
+    private boolean hasTrialExpired;
+
     /** The uncommitted bundle change that this node has applied on trial. Empty if there is none. */
     private List<Deployed> applied = List.of();
 
@@ -62,12 +70,14 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
             CatalogueStore store,
             BundleRunner bundles,
             Configurations configurations,
-            RemoteCommands commands) {
+            RemoteCommands commands,
+            RejoiningSession.Scheduler timer) {
         this.peers = peers;
         this.store = store;
         this.bundles = bundles;
         this.configurations = configurations;
         this.commands = commands;
+        this.timer = timer;
     }
 
     /** Restores the stored bundles and configurations without waiting for a ring, and joins the peers. */
@@ -124,6 +134,9 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
     private PeerReply handle(GroupMember sender, PeerRequest request)
             throws AdministrationException, InterruptedException {
         if (request instanceof PeerRequest.Latest) {
+            if (trial != null && trial.initiator.equals(sender)) {
+                renewTrial();
+            }
             return PeerReply.of(new Encoder().putLong(catalogue.latestMillis()).toBuffer());
         } else if (request instanceof PeerRequest.Adopt adopt) {
             return adopt(adopt.entries());
@@ -169,6 +182,7 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
             throw new AdministrationException("another command changed the deployment of this bundle in the meantime");
         }
         applied = List.of(change);
+        renewTrial();
         PeerReply others = runBundles();
         if (bundleProblems.containsKey(change.name()) || !(change.isRemoved() || bundles.isRunning(change))) {
             throw new AdministrationException(bundleProblems.getOrDefault(change.name(), "it is stopped"));
@@ -176,13 +190,44 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
         return others;
     }
 
+    private void renewTrial() throws AdministrationException {
+        if (hasTrialExpired) {
+            throw new AdministrationException(
+                    "the change was not confirmed within " + TRIAL_TIMEOUT.toSeconds() + " s");
+        }
+        long renewal = ++trialRenewals;
+        timer.schedule(
+                () -> submit(() -> renewal == trialRenewals ? expireTrial() : PeerReply.DONE), TRIAL_TIMEOUT.toNanos());
+    }
+
+    /** Undoes a change that may have halted the ring. Its jar stays, because the commit may already be in flight. */
+    private PeerReply expireTrial() throws InterruptedException {
+        if (catalogue.entries().containsAll(applied)) {
+            return PeerReply.DONE;
+        }
+        LOG.warn(
+                "Rolling back the change of bundle {}, because it was not confirmed within {} s",
+                applied.get(0).name(),
+                TRIAL_TIMEOUT.toSeconds());
+        hasTrialExpired = true;
+        applied = List.of();
+        return runBundles();
+    }
+
     private PeerReply end(Trial ended) throws InterruptedException {
-        if (!catalogue.entries().contains(ended.change)) {
+        boolean isCommitted = catalogue.entries().contains(ended.change);
+        boolean wasApplied = hasTrialExpired || !applied.isEmpty();
+        if (!isCommitted) {
             LOG.warn("Rolling back the change of bundle {}, because it was not committed", ended.change.name());
         }
         trial = null;
+        hasTrialExpired = false;
         applied = List.of();
-        return runBundles();
+        PeerReply others = runBundles();
+        String problem = bundleProblems.get(ended.change.name());
+        return !isCommitted && wasApplied && problem != null
+                ? PeerReply.failed("the previous version does not work: " + problem)
+                : others;
     }
 
     private PeerReply adopt(List<? extends CatalogueEntry> entries)

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -121,7 +122,7 @@ final class Initiator {
     private ChangeOutcome adopt(List<Setting> changes) throws AdministrationException, InterruptedException {
         SortedMap<GroupMember, PeerReply> replies = peers.request(nodes(), new PeerRequest.Adopt(changes), stepTimeout);
         AuthenticatedPeers.requireKnownOutcome(replies);
-        return new ChangeOutcome(true, replies);
+        return new ChangeOutcome(true, replies, Set.of());
     }
 
     /**

@@ -75,12 +75,32 @@ record ReplyPrinter(ClusterNodes names, boolean json) {
         replies.forEach((node, reply) -> error(node.nodeId(), reply.problem()));
         object(object.with("changed", outcome.isAdopted())
                 .with("nodes", nodes(replies))
+                .with(
+                        "rolled_back",
+                        outcome.rolledBack().stream()
+                                .map(member -> node(member.nodeId()))
+                                .toList())
                 .with("absent", absent(replies.keySet())));
         if (!outcome.isAdopted()) {
-            throw new AdministrationException(subject + " is not " + participle + "; the change was rolled back.");
+            throw new AdministrationException(subject + " is not " + participle + "; " + rollback(outcome));
         }
         requireDone(subject + " is " + participle + ", but with a problem on ", replies);
         line(subject + " is " + participle + ".");
+    }
+
+    private String rollback(ChangeOutcome outcome) {
+        List<String> confirmed = new ArrayList<>();
+        List<String> others = new ArrayList<>();
+        for (GroupMember node : outcome.replies().keySet()) {
+            (outcome.rolledBack().contains(node) ? confirmed : others).add(names.name(node.nodeId()));
+        }
+        if (others.isEmpty()) {
+            return "the change was rolled back.";
+        }
+        return (confirmed.isEmpty() ? "" : "the change was rolled back on " + String.join(", ", confirmed) + ", but ")
+                + String.join(", ", others)
+                + " did not confirm the previous version. A node returns to it by itself within "
+                + CatalogueReplica.TRIAL_TIMEOUT.toSeconds() + " s; check that with \"deploy\".";
     }
 
     /** Throws if any node failed. The message is {@code prefix} followed by the names of those nodes. */

@@ -5,6 +5,7 @@ import carousel.api.cpg.GroupMember;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -42,8 +43,10 @@ final class Rollout {
             peers.sendOneWay(nodes, end);
             throw e;
         }
-        step(nodes, end);
-        return new ChangeOutcome(isAdopted, replies);
+        SortedMap<GroupMember, PeerReply> ended = peers.request(nodes, end, stepTimeout);
+        addReplies(ended);
+        ended.values().removeIf(reply -> !reply.isDone());
+        return new ChangeOutcome(isAdopted, replies, isAdopted ? Set.of() : ended.keySet());
     }
 
     private boolean sendAndCheck(ByteBuffer jar) throws InterruptedException {

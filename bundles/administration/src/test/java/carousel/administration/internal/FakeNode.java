@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -24,6 +25,7 @@ public final class FakeNode implements BundleRunner, Configurations {
     final AuthenticatedPeers peers;
     final CatalogueReplica participant;
     final Initiator initiator;
+    final List<Runnable> timeouts = new CopyOnWriteArrayList<>();
     final Semaphore hanging = new Semaphore(0);
     final Semaphore interrupted = new Semaphore(0);
     volatile List<Deployed> running = List.of();
@@ -53,7 +55,8 @@ public final class FakeNode implements BundleRunner, Configurations {
                 (task, delayNanos) -> rejoins.execute(task),
                 new MessageCipher(key.getBytes(StandardCharsets.UTF_8)),
                 new SecureRandom());
-        participant = new CatalogueReplica(peers, store, this, this, new RemoteCommands(shell, peers));
+        participant = new CatalogueReplica(
+                peers, store, this, this, new RemoteCommands(shell, peers), (task, delayNanos) -> timeouts.add(task));
         initiator = initiator(Duration.ofSeconds(30));
         participant.start();
     }

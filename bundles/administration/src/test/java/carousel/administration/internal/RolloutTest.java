@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.cpg.GroupMember;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,6 +73,37 @@ class RolloutTest extends ThreeNodes {
         mayStart.release();
         assertTakenBack(deployment.get(), "the node has left", "", "");
         assertFalse(events.contains("2 on 3"));
+        assertEquals(List.of(2, 3), rolledBack(deployment.get()));
+    }
+
+    @Test
+    void doesNotConfirmARollbackThatHasFailed() throws Exception {
+        node(2).startsVersion = version -> false;
+        assertEquals(List.of(1, 3), rolledBack(deploy(1, "2")));
+    }
+
+    private static List<Integer> rolledBack(ChangeOutcome outcome) {
+        return outcome.rolledBack().stream().map(GroupMember::nodeId).toList();
+    }
+
+    @Test
+    void rollsBackWithoutAMessageWhenTheRolloutStalls() throws Exception {
+        Future<ChangeOutcome> deployment = deployUntilNode2Starts(3);
+        node(1).timeouts.forEach(Runnable::run);
+        awaitVersions("1", "1", "1");
+        mayStart.release();
+        assertTakenBack(deployment.get(), "the change was not confirmed within 30 s", "", "");
+        assertTrue(deploy(1, "3").isAdopted());
+    }
+
+    @Test
+    void commitThatArrivesAfterTheTimeoutReachesAllNodes() throws Exception {
+        Future<ChangeOutcome> deployment = deployUntilCommit();
+        ofEach(node -> node.timeouts).forEach(timeouts -> timeouts.forEach(Runnable::run));
+        awaitVersions("1", "1", "1");
+        mayStart.release();
+        assertTrue(deployment.get().isAdopted());
+        awaitVersions("2", "2", "2");
     }
 
     @Test
