@@ -19,6 +19,7 @@
     <module>itests/doubles</module>
     <module>itests/recordings</module>
     <module>bundles/shared/common</module>
+    <module>bundles/shared/replacement</module>
     <module>bundles/shared/tls</module>
     <module>bundles/shared/logging</module>
     <module>bundles/config</module>

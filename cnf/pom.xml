@@ -46,6 +46,7 @@
               </macrodef>
               <drop-stale of="bundles/shared/common" package="carousel/text"/>
               <drop-stale of="bundles/shared/common" package="carousel/common"/>
+              <drop-stale of="bundles/shared/replacement" package="carousel/replacement"/>
               <drop-stale of="bundles/shared/tls" package="carousel/tls"/>
               <drop-stale of="services/satellite/link" package="carousel/satellite/link"/>
               <drop-stale of="crypto-providers/packet" package="carousel/crypto/packet"/>

@@ -4,21 +4,19 @@ import carousel.api.cpg.Cpg;
 import carousel.api.node.Node;
 import carousel.api.node.NodeNames;
 import carousel.api.quorum.Quorum;
+import carousel.replacement.BundleReplacer;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
 import org.apache.felix.service.command.CommandProcessor;
 import org.jspecify.annotations.Nullable;
-import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
-import org.osgi.framework.BundleListener;
 import org.osgi.framework.Constants;
+import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.cm.ConfigurationEvent;
 import org.osgi.service.cm.ConfigurationListener;
@@ -28,8 +26,6 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
-import org.osgi.service.component.runtime.ServiceComponentRuntime;
-import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +44,8 @@ public final class Administration implements ConfigurationListener {
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
 
     private final BundleContext context;
-    private final BundleListener localBundles = this::bundleChanged;
+    private final FrameworkBundles bundles;
+    private final SynchronousBundleListener localBundles = this::bundleChanged;
     private volatile @Nullable CatalogueReplica participant;
     private volatile @Nullable Initiator initiator;
     private volatile String disabledReason = "";
@@ -64,14 +61,9 @@ public final class Administration implements ConfigurationListener {
             @Reference Quorum quorum,
             @Reference ConfigurationAdmin admin,
             @Reference CommandProcessor processor,
-            @Reference ServiceComponentRuntime components,
-            @Reference(
-                            target = "(carousel.check=signature)",
-                            cardinality = ReferenceCardinality.OPTIONAL,
-                            policyOption = ReferencePolicyOption.GREEDY)
-                    @Nullable
-                    UnaryOperator<String> signatures) {
+            @Reference StoredBundles stored) {
         this.context = context;
+        bundles = stored.bundles();
         Settings.unknownKeys(properties).forEach(problem -> LOG.warn("etc/{}.cfg: {}.", Settings.PID, problem));
         try {
             Settings settings = Settings.of(
@@ -81,17 +73,10 @@ public final class Administration implements ConfigurationListener {
                     MessageCipher.read(settings.key()),
                     new SecureRandom());
             peers.setNames(this::names);
-            String state = context.getProperty("carousel.state");
-            CatalogueStore store = new CatalogueStore(
-                    state == null ? context.getDataFile("administration").toPath() : Path.of(state, "administration"));
-            BundleRunner bundles = new FrameworkBundles(
-                    context,
-                    store,
-                    signatures == null ? file -> "" : signatures,
-                    bundle -> failure(components, bundle));
+
             CatalogueReplica started = new CatalogueReplica(
                     peers,
-                    store,
+                    stored.store(),
                     bundles,
                     new SharedConfigurations(context, admin, settings.groups()),
                     new RemoteCommands(processor, peers),
@@ -162,7 +147,9 @@ public final class Administration implements ConfigurationListener {
      */
     private void bundleChanged(BundleEvent event) {
         if ((event.getType() == BundleEvent.STARTED || event.getType() == BundleEvent.UNINSTALLED)
-                && !FrameworkBundles.isDeployed(event.getBundle())) {
+                && !FrameworkBundles.isDeployed(event.getBundle())
+                && !BundleReplacer.isCopy(event.getBundle())
+                && !bundles.isUpdating()) {
             retry();
         }
     }
@@ -172,23 +159,5 @@ public final class Administration implements ConfigurationListener {
         if (current != null) {
             current.retry();
         }
-    }
-
-    /** Returns the error of a failed component. The bundle itself is active even if its components throw. */
-    private static Optional<String> failure(ServiceComponentRuntime components, Bundle bundle) {
-        return components.getComponentDescriptionDTOs(bundle).stream()
-                .flatMap(description -> components.getComponentConfigurationDTOs(description).stream())
-                .filter(component -> component.state == ComponentConfigurationDTO.FAILED_ACTIVATION)
-                .map(component -> "its component " + component.description.name + " failed: "
-                        + cause(String.valueOf(component.failure)))
-                .findFirst();
-    }
-
-    private static String cause(String stackTrace) {
-        return stackTrace
-                .replaceFirst("(?s).*\nCaused by: ", "")
-                .lines()
-                .findFirst()
-                .orElse("");
     }
 }

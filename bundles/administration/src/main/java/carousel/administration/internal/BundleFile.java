@@ -51,7 +51,7 @@ record BundleFile(String name, String version, ByteBuffer content) {
         }
     }
 
-    private static Attributes headers(Path file) throws IOException {
+    static Attributes headers(Path file) throws IOException {
         try (JarFile jar = new JarFile(file.toFile(), false)) {
             Manifest manifest = jar.getManifest();
             return manifest == null ? new Attributes() : manifest.getMainAttributes();

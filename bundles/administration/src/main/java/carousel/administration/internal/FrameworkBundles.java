@@ -1,9 +1,11 @@
 package carousel.administration.internal;
 
 import carousel.administration.internal.CatalogueEntry.Deployed;
+import carousel.replacement.BundleJar;
+import carousel.replacement.BundleReplacer;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,94 +13,118 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CountDownLatch;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
-import org.osgi.framework.Constants;
+import org.osgi.framework.Version;
 import org.osgi.framework.startlevel.BundleStartLevel;
-import org.osgi.framework.wiring.FrameworkWiring;
 
 /**
- * Installs deployed bundles in the OSGi framework. A bundle's location contains its jar's digest, so the framework
- * itself records which jar is running.
+ * Installs deployed bundles in the OSGi framework. A file in each bundle's data area has the digest of its jar.
  */
 final class FrameworkBundles implements BundleRunner {
     private static final String SCHEME = "cluster:";
+    private static final String DIGEST_FILE = "carousel.digest";
 
     private final BundleContext context;
-    private final FrameworkWiring wiring;
+    private final BundleReplacer replacer;
     private final CatalogueStore store;
     private final UnaryOperator<String> signatures;
-    private final Function<Bundle, Optional<String>> componentFailure;
+    private volatile boolean isUpdating;
 
     /** Bundles that were active until a dependency was removed. They are restarted when it is back. */
     private final Set<Bundle> missingDependency = new HashSet<>();
 
     /** @param signatures returns why a jar's signature is rejected, or an empty string if the jar may run */
-    FrameworkBundles(
-            BundleContext context,
-            CatalogueStore store,
-            UnaryOperator<String> signatures,
-            Function<Bundle, Optional<String>> componentFailure) {
+    FrameworkBundles(BundleContext context, CatalogueStore store, UnaryOperator<String> signatures) {
         this.context = context;
-        this.wiring = context.getBundle(Constants.SYSTEM_BUNDLE_ID).adapt(FrameworkWiring.class);
+        this.replacer = new BundleReplacer(context);
         this.store = store;
         this.signatures = signatures;
-        this.componentFailure = componentFailure;
     }
 
     static boolean isDeployed(Bundle bundle) {
         return bundle.getLocation().startsWith(SCHEME);
     }
 
+    /** Returns whether an update is in progress, which restarts the local bundles that use the updated one. */
+    boolean isUpdating() {
+        return isUpdating;
+    }
+
     @Override
     public void check(Deployed bundle) throws AdministrationException {
-        admit(bundle);
-        try {
-            TrialResolution.check(context, wiring, bundle.name(), store.jar(bundle.digest()));
-        } catch (BundleException e) {
-            throw new AdministrationException("it cannot be installed: " + reason(e));
+        try (BundleJar jar = admit(bundle)) {
+            replacer.check(jar);
+        } catch (BundleException | IOException e) {
+            throw new AdministrationException(String.valueOf(e.getMessage()));
         }
     }
 
     @Override
     public boolean isRunning(Deployed bundle) {
-        Bundle installed = context.getBundle(SCHEME + bundle.digest());
-        return installed != null && installed.getState() == Bundle.ACTIVE;
+        return isInstalled(bundle)
+                && installed(bundle)
+                        .filter(found -> found.getState() == Bundle.ACTIVE)
+                        .isPresent();
+    }
+
+    private Optional<Bundle> installed(Deployed bundle) {
+        return Optional.ofNullable(context.getBundle(SCHEME + bundle.name()));
+    }
+
+    private boolean isInstalled(Deployed bundle) {
+        Optional<Bundle> found = installed(bundle);
+        try {
+            return found.isPresent()
+                    && Files.readString(digestFile(found.get())).equals(bundle.digest());
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static Path digestFile(Bundle bundle) {
+        return bundle.getDataFile(DIGEST_FILE).toPath();
     }
 
     @Override
     public Map<String, String> run(List<Deployed> wanted) throws InterruptedException {
         Map<String, String> problems = new HashMap<>();
-        List<Deployed> toInstall = new ArrayList<>();
         List<Bundle> toRemove = new ArrayList<>(deployed());
-        for (Deployed bundle : wanted) {
-            try {
-                if (!toRemove.remove(context.getBundle(SCHEME + bundle.digest()))) {
-                    admit(bundle);
-                    toInstall.add(bundle);
-                }
-            } catch (AdministrationException e) {
-                problems.put(bundle.name(), e.reason());
-                toRemove.removeIf(earlier -> bundle.name().equals(earlier.getSymbolicName()));
-            }
-        }
+        wanted.forEach(bundle -> installed(bundle).ifPresent(toRemove::remove));
+        List<Deployed> toUpdate = wanted.stream()
+                .filter(bundle -> installed(bundle).isPresent() && !isInstalled(bundle))
+                .toList();
         uninstall(toRemove, problems);
         // Install all bundles before starting any, so that each can resolve its imports.
-        Set<Bundle> starting = new TreeSet<>(install(toInstall, problems));
-        refresh(toRemove);
+        Set<Bundle> starting = new TreeSet<>(install(
+                wanted.stream().filter(bundle -> installed(bundle).isEmpty()).toList(), problems));
+        replacer.refresh(toRemove);
+        // A node that was down may have missed updates that depend on each other.
+        if (toUpdate.size() < 2 || update(toUpdate).isPresent()) {
+            for (Deployed bundle : toUpdate) {
+                update(List.of(bundle)).ifPresent(problem -> problems.put(bundle.name(), problem));
+            }
+        }
+        toUpdate.stream()
+                .filter(this::isInstalled)
+                .forEach(bundle -> installed(bundle).ifPresent(starting::add));
         missingDependency.removeIf(bundle -> bundle.getState() == Bundle.UNINSTALLED);
         // A bundle that an administrator has stopped on this node stays stopped.
         Stream.concat(deployed().stream(), missingDependency.stream())
                 .filter(bundle -> bundle.adapt(BundleStartLevel.class).isPersistentlyStarted())
                 .forEach(starting::add);
-        starting.forEach(
-                bundle -> start(bundle).ifPresent(problem -> problems.putIfAbsent(bundle.getSymbolicName(), problem)));
+        for (Bundle bundle : starting) {
+            try {
+                replacer.start(bundle, 0);
+            } catch (BundleException e) {
+                problems.putIfAbsent(bundle.getSymbolicName(), String.valueOf(e.getMessage()));
+            }
+        }
         missingDependency.removeIf(bundle -> bundle.getState() == Bundle.ACTIVE);
         return problems;
     }
@@ -113,7 +139,7 @@ final class FrameworkBundles implements BundleRunner {
      * Checks a bundle before it is installed. The check during deployment is not enough, because this node may have
      * been offline then.
      */
-    private void admit(Deployed bundle) throws AdministrationException {
+    private BundleJar admit(Deployed bundle) throws AdministrationException, IOException {
         if (!store.has(bundle.digest())) {
             throw new AdministrationException("its jar is missing or damaged");
         }
@@ -121,23 +147,26 @@ final class FrameworkBundles implements BundleRunner {
         if (!problem.isEmpty()) {
             throw new AdministrationException(problem);
         }
-        for (Bundle other : context.getBundles()) {
-            if (bundle.name().equals(other.getSymbolicName()) && !isDeployed(other)) {
-                throw new AdministrationException(
-                        "the node already has a local bundle with this name, from " + other.getLocation());
+        for (Bundle other : replacer.named(bundle.name())) {
+            // A provider takes over from a local version, which a new node needs in order to join the ring.
+            boolean isNewer = other.getVersion().compareTo(Version.parseVersion(bundle.version())) > 0;
+            if (!isDeployed(other) && (isNewer || !BundleReplacer.isProvider(other))) {
+                throw new AdministrationException("the node already has a local bundle with this name"
+                        + (isNewer ? " and a higher version" : "") + ", from " + other.getLocation());
             }
         }
+        return replacer.read(store.jar(bundle.digest()));
     }
 
     private void uninstall(List<Bundle> toRemove, Map<String, String> problems) {
-        wiring.getDependencyClosure(toRemove).stream()
+        replacer.withUsers(toRemove).stream()
                 .filter(bundle -> bundle.getState() == Bundle.ACTIVE)
                 .forEach(missingDependency::add);
         for (Bundle bundle : toRemove) {
             try {
-                bundle.uninstall();
+                replacer.uninstall(bundle);
             } catch (BundleException e) {
-                problems.put(bundle.getSymbolicName(), "it cannot be removed: " + reason(e));
+                problems.put(bundle.getSymbolicName(), "it cannot be removed: " + e.getMessage());
             }
         }
     }
@@ -145,44 +174,39 @@ final class FrameworkBundles implements BundleRunner {
     private List<Bundle> install(List<Deployed> toInstall, Map<String, String> problems) {
         List<Bundle> installed = new ArrayList<>();
         for (Deployed bundle : toInstall) {
-            try (InputStream jar = Files.newInputStream(store.jar(bundle.digest()))) {
-                installed.add(context.installBundle(SCHEME + bundle.digest(), jar));
+            try (BundleJar jar = admit(bundle)) {
+                Bundle added = replacer.install(SCHEME + bundle.name(), jar);
+                Files.writeString(digestFile(added), bundle.digest());
+                installed.add(added);
+            } catch (AdministrationException e) {
+                problems.put(bundle.name(), e.reason());
             } catch (BundleException | IOException e) {
-                problems.put(bundle.name(), "it cannot be installed: " + reason(e));
+                problems.put(bundle.name(), "it cannot be installed: " + e.getMessage());
             }
         }
         return installed;
     }
 
-    private void refresh(List<Bundle> removed) throws InterruptedException {
-        List<Bundle> inUse = wiring.getRemovalPendingBundles().stream()
-                .filter(removed::contains)
-                .toList();
-        if (!inUse.isEmpty()) {
-            CountDownLatch refreshed = new CountDownLatch(1);
-            wiring.refreshBundles(inUse, event -> refreshed.countDown());
-            refreshed.await();
-        }
-    }
-
-    private Optional<String> start(Bundle bundle) {
+    /** Updates installed bundles together, and returns why that has failed. */
+    private Optional<String> update(List<Deployed> bundles) throws InterruptedException {
+        Map<Bundle, BundleJar> jars = new TreeMap<>();
+        isUpdating = true;
         try {
-            bundle.start();
-            return componentFailure.apply(bundle);
-        } catch (BundleException e) {
-            return Optional.of(
-                    bundle.getState() == Bundle.INSTALLED
-                            ? TrialResolution.unresolvedReason(wiring, bundle)
-                            : "it failed to start: " + reason(e));
+            for (Deployed bundle : bundles) {
+                jars.put(installed(bundle).orElseThrow(), admit(bundle));
+            }
+            replacer.update(jars, true);
+            for (Deployed bundle : bundles) {
+                Files.writeString(digestFile(installed(bundle).orElseThrow()), bundle.digest());
+            }
+            return Optional.empty();
+        } catch (AdministrationException e) {
+            return Optional.of(e.reason());
+        } catch (BundleException | IOException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
         } finally {
-            Thread.interrupted(); // the node interrupts a bundle start that hangs; clear the interrupt flag
+            isUpdating = false;
+            jars.values().forEach(BundleJar::close);
         }
-    }
-
-    private static String reason(Throwable failure) {
-        if (failure.getCause() != null) {
-            return reason(failure.getCause());
-        }
-        return failure instanceof InterruptedException ? "it hung and was interrupted" : failure.toString();
     }
 }

@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.jar.JarOutputStream;
@@ -48,10 +47,7 @@ class FrameworkBundlesTest {
         store = new CatalogueStore(directory.resolve("state with blanks"));
         store.open();
         bundles = new FrameworkBundles(
-                framework.getBundleContext(),
-                store,
-                file -> unsigned.contains(file) ? "it is not signed" : "",
-                bundle -> Optional.empty());
+                framework.getBundleContext(), store, file -> unsigned.contains(file) ? "it is not signed" : "");
         library = jar("library", "Export-Package: a");
         assertEquals(Map.of(), bundles.run(List.of(library)));
     }

@@ -1,22 +1,15 @@
 package carousel.deployment.internal;
 
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.ProblemSource;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.net.URL;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
 import org.apache.felix.fileinstall.ArtifactListener;
 import org.apache.felix.fileinstall.ArtifactUrlTransformer;
 import org.jspecify.annotations.Nullable;
-import org.osgi.framework.Bundle;
-import org.osgi.framework.FrameworkUtil;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -26,25 +19,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Claims the jars that cannot be deployed, and reports the reason in the log and as a problem. These are jars that fail
- * the signature check, and jars that are not bundles, which FileInstall would skip silently. FileInstall checks a file
- * again only when it changes, so each problem is logged once. A file that has been fixed is deployed as usual.
+ * Claims the directories that cannot be deployed as bundles, and logs the reason. FileInstall packs each into a temporary
+ * jar, and would neither check its signature nor report that it is no bundle. {@link JarInstaller} takes all other jars.
  *
  * <p>This is not an {@code ArtifactInstaller}, because FileInstall would then take the fixed file for a removed one.
  */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
-        service = {ArtifactUrlTransformer.class, ArtifactListener.class, ProblemSource.class},
+        service = {ArtifactUrlTransformer.class, ArtifactListener.class},
         // Ranked above FileInstall's own handlers, which accept every bundle.
         property = "service.ranking:Integer=1000",
         immediate = true)
-public final class BrokenJarReport implements ArtifactUrlTransformer, ProblemSource {
+public final class BrokenJarReport implements ArtifactUrlTransformer {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
 
     /** The launcher's signature check. It maps a jar's path to the reason for rejecting it, or to an empty string. */
     private final @Nullable UnaryOperator<String> check;
-
-    private final UndeployedJars undeployed = new UndeployedJars(System::nanoTime);
 
     @Activate
     public BrokenJarReport(
@@ -58,26 +48,7 @@ public final class BrokenJarReport implements ArtifactUrlTransformer, ProblemSou
         if (!file.getName().endsWith(".jar") || !file.isFile()) {
             return false;
         }
-        String reason = rejectionReason(file);
-        // FileInstall packs a directory into a temporary jar, which can outlive that directory.
-        if (!file.getName().startsWith("..") && !isTemporary(file)) {
-            undeployed.checked(file, reason);
-        }
-        return reason != null;
-    }
-
-    private static boolean isTemporary(File file) {
-        Bundle own = FrameworkUtil.getBundle(BrokenJarReport.class);
-        String directory = own == null ? null : own.getBundleContext().getProperty("felix.fileinstall.tmpdir");
-        return directory != null && file.toPath().startsWith(directory);
-    }
-
-    @Override
-    public CompletionStage<List<Problem>> problems() {
-        return CompletableFuture.completedFuture(
-                undeployed.problems(() -> FrameworkUtil.getBundle(BrokenJarReport.class)
-                        .getBundleContext()
-                        .getBundles()));
+        return rejectionReason(file) != null;
     }
 
     /** Logs why the file is rejected, and returns null, so that FileInstall neither installs nor remembers it. */

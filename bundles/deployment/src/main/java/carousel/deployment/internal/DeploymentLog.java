@@ -1,5 +1,6 @@
 package carousel.deployment.internal;
 
+import carousel.replacement.BundleReplacer;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
@@ -46,7 +47,9 @@ public final class DeploymentLog implements BundleListener {
      */
     static String message(BundleEvent event) {
         Bundle bundle = event.getBundle();
-        if (bundle.getLocation().startsWith("reference:") || bundle.getBundleId() == 0) {
+        if (bundle.getLocation().startsWith("reference:")
+                || bundle.getBundleId() == 0
+                || BundleReplacer.isCopy(bundle)) {
             return "";
         }
         String name = "bundle " + bundle.getSymbolicName() + " " + bundle.getVersion();

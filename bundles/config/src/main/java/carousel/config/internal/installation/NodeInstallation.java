@@ -36,7 +36,12 @@ public final class NodeInstallation {
         Stream.of(directories.etc, directories.deploy)
                 .distinct()
                 .forEach(directory -> settingsFiles.addAll(files(directory, warnings)));
-        deployed = bundles(settingsFiles);
+        List<Path> jars = new ArrayList<>(settingsFiles);
+        // The node also starts the jars of "carousel deploy", and the last working versions. Only its user can read
+        // them.
+        Stream.of("administration", "deployed")
+                .forEach(name -> jars.addAll(files(directories.state.resolve(name), warning -> {})));
+        deployed = bundles(jars);
         settingsFiles.removeIf(NodeInstallation::isJar);
     }
 

@@ -1,6 +1,8 @@
 package carousel.shell.internal.bundle;
 
 import carousel.api.process.DaemonThreads;
+import carousel.replacement.BundleJar;
+import carousel.replacement.BundleReplacer;
 import carousel.shell.internal.command.Builtin;
 import carousel.shell.internal.command.FailureMessages;
 import carousel.shell.internal.command.Invocation;
@@ -8,11 +10,11 @@ import carousel.shell.internal.command.Services;
 import carousel.text.Printable;
 import carousel.text.command.CommandFailure;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -22,6 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
+import org.osgi.framework.Constants;
 import org.osgi.framework.wiring.FrameworkWiring;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -135,7 +138,7 @@ public record BundleLifecycle(Bundles bundles, Services services) {
     private static final Set<String> SHELL_RUNTIMES = Set.of(GOGO, Bundles.SCR);
 
     private interface Change {
-        void apply(Bundle bundle) throws BundleException, IOException;
+        void apply(Bundle bundle) throws BundleException, IOException, InterruptedException;
     }
 
     public List<Builtin> builtins() {
@@ -151,7 +154,10 @@ public record BundleLifecycle(Bundles bundles, Services services) {
                 new Builtin(
                         "bundle:uninstall uninstall felix:uninstall",
                         UNINSTALL,
-                        call -> change("uninstall", announced(call, named(call)), Bundle::uninstall)),
+                        call -> change(
+                                "uninstall",
+                                announced(call, named(call)),
+                                new BundleReplacer(bundles.context())::uninstall)),
                 new Builtin(
                         "bundle:resolve resolve felix:resolve",
                         RESOLVE,
@@ -232,13 +238,14 @@ public record BundleLifecycle(Bundles bundles, Services services) {
         Bundle target = bundles.require(call.operand(0));
         String location = call.operands().size() == 1 ? "" : BundleLocations.of(call, call.operand(1));
         return change("update", announced(call, List.of(target)), bundle -> {
-            boolean wasActive = bundle.getState() == Bundle.ACTIVE;
-            try (InputStream content =
-                    location.isEmpty() ? null : URI.create(location).toURL().openStream()) {
-                bundle.update(content);
+            if (bundle.getBundleId() == 0) {
+                throw new BundleException("It is the framework. Restart the node instead.");
             }
-            if (wasActive && bundle.getState() != Bundle.ACTIVE) {
-                startNow(bundle, 0); // The framework may report a failed restart only as an event.
+            BundleReplacer replacer = new BundleReplacer(bundles.context());
+            String own = Objects.requireNonNullElse(
+                    bundle.getHeaders().get(Constants.BUNDLE_UPDATELOCATION), bundle.getLocation());
+            try (BundleJar jar = replacer.read(location.isEmpty() ? own : location)) {
+                replacer.update(Map.of(bundle, jar), false);
             }
             if (SHELL_RUNTIMES.contains(String.valueOf(bundle.getSymbolicName()))) {
                 bundles.wiring().refreshBundles(withShellRuntime(List.of(bundle)));
@@ -276,7 +283,8 @@ public record BundleLifecycle(Bundles bundles, Services services) {
         wiring.refreshBundles(selected, event -> done.countDown());
         done.await();
         List<String> stopped = active.stream()
-                .filter(bundle -> bundle.getState() != Bundle.ACTIVE)
+                // A bundle with lazy activation waits in STARTING for its next use.
+                .filter(bundle -> (bundle.getState() & (Bundle.ACTIVE | Bundle.STARTING)) == 0)
                 .map(Bundles::name)
                 .toList();
         if (!stopped.isEmpty()) {

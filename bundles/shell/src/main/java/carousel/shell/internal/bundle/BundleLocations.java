@@ -21,7 +21,7 @@ final class BundleLocations {
         return argument.matches("[a-zA-Z][a-zA-Z0-9+.-]*:.*");
     }
 
-    /** Returns a URL. A local file is checked first, because an update stops the bundle before it reads the file. */
+    /** Returns a URL. A local file is checked first, so that a command fails before it changes a bundle. */
     static String of(Invocation call, String argument) throws CommandFailure {
         if (isUrl(argument) && !argument.startsWith("file:")) {
             return argument;

@@ -1,5 +1,6 @@
 package carousel.shell.internal.bundle;
 
+import carousel.replacement.BundleReplacer;
 import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
 import carousel.text.command.CommandFailure;
@@ -34,6 +35,7 @@ public record Bundles(BundleContext context) {
             return Optional.ofNullable(context.getBundle(Long.parseLong(argument)));
         }
         return all().stream()
+                .filter(bundle -> !BundleReplacer.isCopy(bundle))
                 .filter(bundle -> argument.equals(bundle.getSymbolicName())
                         || argument.equals(bundle.getSymbolicName() + "/" + bundle.getVersion()))
                 .max(Comparator.comparing(Bundle::getVersion));

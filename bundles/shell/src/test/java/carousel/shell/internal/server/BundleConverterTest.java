@@ -46,6 +46,7 @@ class BundleConverterTest {
                 (proxy, method, arguments) -> switch (method.getName()) {
                     case "getBundleId" -> id;
                     case "getSymbolicName" -> name;
+                    case "getLocation" -> "file:bundle.jar";
                     case "getVersion" -> Version.parseVersion(version);
                     default -> throw new AssertionError(method);
                 });

@@ -1,0 +1,394 @@
+package carousel.deployment.internal;
+
+import carousel.api.os.FileErrors;
+import carousel.replacement.BundleJar;
+import carousel.replacement.BundleReplacer;
+import carousel.text.Printable;
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleException;
+import org.osgi.framework.Constants;
+import org.osgi.framework.Version;
+import org.osgi.framework.startlevel.BundleStartLevel;
+import org.osgi.framework.wiring.FrameworkWiring;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the node's bundles in step with the jars in the watched directories. Thread-safe; its methods block. */
+final class DeployedFiles {
+    private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
+
+    private final BundleContext context;
+    private final BundleReplacer replacer;
+    private final UnaryOperator<String> signatures;
+    private final WorkingJars working;
+    private final UndeployedJars undeployed;
+
+    /** The files that were rejected because of other bundles, and so are tried again when those change. */
+    private final Set<File> waiting = new TreeSet<>();
+
+    /** The files whose update has broken a bundle or failed otherwise. They may work together with a waiting file. */
+    private final Set<File> rolledBack = new TreeSet<>();
+
+    /** The files whose bundles are installed, but have not started yet. */
+    private final Set<File> unstarted = new TreeSet<>();
+
+    DeployedFiles(
+            BundleContext context, UnaryOperator<String> signatures, WorkingJars working, UndeployedJars undeployed) {
+        this.context = context;
+        this.replacer = new BundleReplacer(context);
+        this.signatures = signatures;
+        this.working = working;
+        this.undeployed = undeployed;
+    }
+
+    static String location(File file) {
+        return file.toURI().toString();
+    }
+
+    /** Installs all files before it starts any, so that their order does not matter. */
+    synchronized void foundAtStart(List<File> files) throws InterruptedException {
+        working.retain(files);
+        Set<File> absent = new TreeSet<>(files);
+        absent.removeIf(file -> context.getBundle(location(file)) != null);
+        Set<File> failed = new TreeSet<>();
+        for (File file : new TreeSet<>(files)) {
+            if (working.hasFailed(file)) {
+                reject(file, "it has failed before; touch the file to try it again");
+                failed.add(file);
+            } else if (!install(file)) {
+                failed.add(file);
+            }
+        }
+        failed.retainAll(absent);
+        for (File file : failed) {
+            installWorkingCopy(file);
+        }
+        for (File file : List.copyOf(unstarted)) {
+            Optional<String> failure = start(file);
+            if (failure.isPresent() && absent.contains(file) && !failed.contains(file) && installWorkingCopy(file)) {
+                reject(file, failure.get());
+                start(file);
+            }
+        }
+        retryUnresolved();
+        // The engine may be waiting for a transport of "carousel deploy" whose library is one of these files.
+        startResolvable(location -> location.startsWith("cluster:"));
+    }
+
+    synchronized void changed(File file) throws InterruptedException {
+        if (!install(file) && (waiting.contains(file) || rolledBack.contains(file))) {
+            updateTogether();
+        }
+        for (File next : List.copyOf(unstarted)) {
+            start(next);
+        }
+        retryUnresolved();
+    }
+
+    synchronized void deleted(File file) throws BundleException, IOException, InterruptedException {
+        List.of(waiting, rolledBack, unstarted).forEach(files -> files.remove(file));
+        undeployed.forget(file);
+        try {
+            Bundle bundle = context.getBundle(location(file));
+            Optional<Path> copy = working.copyOf(file);
+            if (bundle != null) {
+                replacer.uninstall(bundle);
+                replacer.refresh(List.of(bundle));
+            } else if (copy.isPresent()) {
+                restoreDistribution(copy.get());
+            }
+        } finally {
+            working.forget(file);
+        }
+        retryUnresolved();
+    }
+
+    private void restoreDistribution(Path copy) throws BundleException, IOException, InterruptedException {
+        try (BundleJar deleted = replacer.read(copy)) {
+            for (Bundle bundle : replacer.named(deleted.name())) {
+                if (BundleReplacer.isOfDistribution(bundle) && replacer.hasContent(bundle, deleted)) {
+                    try (BundleJar original = replacer.read(bundle.getLocation())) {
+                        replacer.update(Map.of(bundle, original), true);
+                    }
+                }
+            }
+        }
+    }
+
+    /** Deploys the files and starts the bundles that have lacked another bundle. */
+    synchronized void retryUnresolved() throws InterruptedException {
+        for (File file : List.copyOf(waiting)) {
+            if (install(file) && unstarted.contains(file)) {
+                start(file);
+            }
+        }
+        startResolvable(this::isOfFile);
+    }
+
+    private boolean isOfFile(String location) {
+        try {
+            File file = new File(URI.create(location));
+            return unstarted.contains(file) || working.copyOf(file).isPresent();
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    private void startResolvable(Predicate<String> locations) throws InterruptedException {
+        FrameworkWiring wiring = context.getBundle(0).adapt(FrameworkWiring.class);
+        List<Bundle> unresolved = Stream.of(context.getBundles())
+                .filter(bundle -> bundle.getState() == Bundle.INSTALLED && locations.test(bundle.getLocation()))
+                .filter(bundle -> bundle.adapt(BundleStartLevel.class).isPersistentlyStarted())
+                .toList();
+        for (Bundle bundle : unresolved) {
+            if (!replacer.isChanging(bundle) && wiring.resolveBundles(List.of(bundle))) {
+                Optional<File> own = unstarted.stream()
+                        .filter(file -> location(file).equals(bundle.getLocation()))
+                        .findAny();
+                if (own.isPresent()) {
+                    start(own.get());
+                } else {
+                    start(bundle);
+                }
+            }
+        }
+    }
+
+    /** Installs or updates the bundle of a file, and returns whether that has succeeded. */
+    private boolean install(File file) throws InterruptedException {
+        waiting.remove(file);
+        rolledBack.remove(file);
+        try (BundleJar jar = read(file.toPath())) {
+            Bundle bundle = target(file, jar);
+            if (bundle == null) {
+                bundle = installNew(file, jar);
+            } else if (file.lastModified() > bundle.getLastModified() || !replacer.hasContent(bundle, jar)) {
+                working.beginAttempt(file);
+                replacer.update(Map.of(bundle, jar), true);
+                updated(file, bundle, jar);
+            }
+            undeployed.deployed(file, bundle);
+            replacer.refresh(NewWires.to(bundle, context));
+            return true;
+        } catch (BundleException e) {
+            if (e.getType() == BundleException.RESOLVE_ERROR || e.getType() == BundleException.DUPLICATE_BUNDLE_ERROR) {
+                working.excuse(file);
+                waiting.add(file);
+            } else {
+                rolledBack.add(file);
+            }
+            reject(file, String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            working.excuse(file);
+            reject(file, FileErrors.reason(e));
+        }
+        return false;
+    }
+
+    private void updated(File file, Bundle bundle, BundleJar jar) {
+        boolean isRunning = (bundle.getState() & (Bundle.ACTIVE | Bundle.STARTING)) != 0;
+        if (BundleReplacer.isOfDistribution(bundle)) {
+            LOGGER.info("bundle {} {} from {} replaces the distribution's", jar.name(), jar.version(), file);
+        } else if (!isRunning && bundle.adapt(BundleStartLevel.class).isPersistentlyStarted()) {
+            working.excuse(file);
+            unstarted.add(file);
+            return;
+        }
+        working.keep(file, jar);
+    }
+
+    /** Updates the rejected files at once, because a library and its user may each need the other's new version. */
+    private void updateTogether() throws InterruptedException {
+        Map<Bundle, File> files = new TreeMap<>();
+        Stream.concat(waiting.stream(), rolledBack.stream())
+                .forEach(file -> Optional.ofNullable(context.getBundle(location(file)))
+                        .ifPresent(bundle -> files.put(bundle, file)));
+        Set<Bundle> related = new HashSet<>();
+        for (Bundle bundle : files.keySet()) {
+            List<Bundle> users = replacer.withUsers(List.of(bundle)).stream()
+                    .filter(files::containsKey)
+                    .toList();
+            if (users.size() > 1) {
+                related.addAll(users);
+            }
+        }
+        files.keySet().retainAll(related);
+        Map<Bundle, BundleJar> jars = new TreeMap<>();
+        try {
+            for (Map.Entry<Bundle, File> file : files.entrySet()) {
+                jars.put(file.getKey(), read(file.getValue().toPath()));
+            }
+            replacer.update(jars, true);
+            files.forEach((bundle, file) -> {
+                updated(file, bundle, Objects.requireNonNull(jars.get(bundle)));
+                undeployed.deployed(file, bundle);
+                waiting.remove(file);
+                rolledBack.remove(file);
+            });
+        } catch (BundleException | IOException e) {
+            LOGGER.info(
+                    "The files {} do not work together either: {}",
+                    files.values(),
+                    Printable.of(String.valueOf(e.getMessage())));
+        } finally {
+            jars.values().forEach(BundleJar::close);
+        }
+    }
+
+    /**
+     * Returns the bundle that a file updates: its own, or the distribution's version unless that is newer. A provider
+     * or a library is installed next to the distribution's instead, as is the bundle that runs this code.
+     */
+    private @Nullable Bundle target(File file, BundleJar jar) {
+        Bundle own = context.getBundle(location(file));
+        boolean isLibrary = jar.header("Service-Component").isEmpty()
+                && jar.header(Constants.BUNDLE_ACTIVATOR).isEmpty();
+        if (own != null || isLibrary) {
+            return own;
+        }
+        return replacer.named(jar.name()).stream()
+                .filter(bundle -> BundleReplacer.isOfDistribution(bundle) && !BundleReplacer.isProvider(bundle))
+                .filter(bundle -> !bundle.equals(context.getBundle())
+                        && replacer.withUsers(List.of(bundle)).size() == 1)
+                .filter(bundle -> shippedVersion(bundle).compareTo(jar.version()) <= 0)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private Version shippedVersion(Bundle bundle) {
+        try (BundleJar shipped = replacer.read(bundle.getLocation())) {
+            return shipped.version();
+        } catch (IOException e) {
+            return bundle.getVersion(); // An upgrade has removed the file.
+        }
+    }
+
+    private Bundle installNew(File file, BundleJar jar) throws BundleException, IOException {
+        Bundle bundle = replacer.install(location(file), jar);
+        String level = context.getProperty("felix.fileinstall.start.level");
+        if (level != null && level.matches("[1-9][0-9]{0,8}")) {
+            bundle.adapt(BundleStartLevel.class).setStartLevel(Integer.parseInt(level));
+        }
+        if (BundleReplacer.isFragment(bundle)) {
+            working.keep(file, jar);
+        } else if (isOn("felix.fileinstall.bundles.new.start")) {
+            unstarted.add(file);
+        }
+        return bundle;
+    }
+
+    /** Returns whether the file's last working version was not installed yet, and is now. */
+    private boolean installWorkingCopy(File file) throws InterruptedException {
+        Optional<Path> copy = working.copyOf(file);
+        if (copy.isEmpty()) {
+            return false;
+        }
+        try (BundleJar jar = read(copy.get())) {
+            Bundle bundle = target(file, jar);
+            if (bundle == null) {
+                installNew(file, jar);
+            } else if (replacer.hasContent(bundle, jar)) {
+                return false;
+            } else {
+                if (bundle.getState() == Bundle.INSTALLED) {
+                    waiting.add(file);
+                }
+                replacer.update(Map.of(bundle, jar), true);
+            }
+            LOGGER.warn("The node uses {} {}, the last version of {} that worked", jar.name(), jar.version(), file);
+            return true;
+        } catch (BundleException | IOException e) {
+            LOGGER.error(
+                    "The last version of {} that worked cannot be installed: {}",
+                    file,
+                    Printable.of(String.valueOf(e.getMessage())));
+            return false;
+        }
+    }
+
+    /** Starts the bundle of a file, and returns why it has failed. A failed provider gives way to its predecessor. */
+    private Optional<String> start(File file) throws InterruptedException {
+        Bundle bundle = context.getBundle(location(file));
+        if (bundle == null) {
+            unstarted.remove(file);
+            return Optional.empty();
+        }
+        Optional<String> failure = start(bundle);
+        if (failure.isEmpty() || bundle.getState() == Bundle.ACTIVE) {
+            unstarted.remove(file);
+        }
+        try {
+            if (failure.isEmpty()) {
+                keepIfRunning(file, bundle);
+            } else if (bundle.getState() != Bundle.INSTALLED
+                    && replacer.predecessors(bundle).stream().anyMatch(BundleReplacer::isProvider)) {
+                working.beginAttempt(file);
+                replacer.uninstall(bundle);
+                reject(file, failure.get());
+            }
+        } catch (BundleException e) {
+            LOGGER.error("The failed bundle of {} cannot be removed", file, e);
+        }
+        return failure;
+    }
+
+    private void keepIfRunning(File file, Bundle bundle) {
+        try (BundleJar jar = replacer.read(file.toPath())) {
+            if (replacer.hasContent(bundle, jar)) {
+                working.keep(file, jar);
+            }
+        } catch (IOException e) {
+            LOGGER.debug("{} is not the version that runs", file, e);
+        }
+    }
+
+    private Optional<String> start(Bundle bundle) throws InterruptedException {
+        try {
+            replacer.start(
+                    bundle,
+                    isOn("felix.fileinstall.bundles.startActivationPolicy") ? Bundle.START_ACTIVATION_POLICY : 0);
+            return Optional.empty();
+        } catch (BundleException e) {
+            String reason = Printable.of(String.valueOf(e.getMessage()));
+            LOGGER.warn("bundle {} {} does not work: {}", bundle.getSymbolicName(), bundle.getVersion(), reason);
+            return Optional.of(reason);
+        }
+    }
+
+    private boolean isOn(String property) {
+        return Boolean.parseBoolean(Objects.requireNonNullElse(context.getProperty(property), "true"));
+    }
+
+    private BundleJar read(Path file) throws IOException {
+        BundleJar jar = replacer.read(file);
+        String problem = signatures.apply(file.toString());
+        if (!problem.isEmpty()) {
+            jar.close();
+            throw new IOException(problem);
+        }
+        return jar;
+    }
+
+    private void reject(File file, String reason) {
+        if (undeployed.rejected(file, reason)) {
+            LOGGER.error("{} is not deployed: {}", file, Printable.of(reason));
+        }
+    }
+}

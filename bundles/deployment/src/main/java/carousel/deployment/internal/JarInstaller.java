@@ -1,0 +1,151 @@
+package carousel.deployment.internal;
+
+import carousel.api.diagnosis.Problem;
+import carousel.api.diagnosis.ProblemSource;
+import carousel.api.process.ThreadPools;
+import carousel.common.log.Futures;
+import carousel.replacement.BundleReplacer;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.function.UnaryOperator;
+import org.apache.felix.fileinstall.ArtifactInstaller;
+import org.apache.felix.fileinstall.ArtifactListener;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleEvent;
+import org.osgi.framework.BundleException;
+import org.osgi.framework.SynchronousBundleListener;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Takes over the jars from FileInstall, which would remove a working bundle before it has read the new one. */
+@Component(
+        configurationPolicy = ConfigurationPolicy.IGNORE,
+        service = {ArtifactInstaller.class, ArtifactListener.class, ProblemSource.class},
+        // FileInstall asks the listener with the highest ranking first.
+        property = "service.ranking:Integer=1001",
+        immediate = true)
+public final class JarInstaller implements ArtifactInstaller, ProblemSource, SynchronousBundleListener {
+    private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
+    private static final String FILE_INSTALL = "org.apache.felix.fileinstall";
+
+    private final BundleContext context;
+    private final UndeployedJars undeployed = new UndeployedJars();
+    private final DeployedFiles files;
+    private final ExecutorService retries = ThreadPools.upTo(1, "carousel-deployment-retry", Duration.ofSeconds(1));
+
+    /** Collects the files of the first scan, which FileInstall runs while it starts. Null at other times. Guarded by this. */
+    private @Nullable List<File> firstScan;
+
+    /** @param check the launcher's signature check, which returns why a jar is rejected, or an empty string */
+    @Activate
+    public JarInstaller(
+            BundleContext context,
+            @Reference(target = "(carousel.check=signature)", cardinality = ReferenceCardinality.OPTIONAL) @Nullable
+                    UnaryOperator<String> check) {
+        this.context = context;
+        String state = context.getProperty("carousel.state");
+        WorkingJars working =
+                new WorkingJars(state == null ? context.getDataFile("deployed").toPath() : Path.of(state, "deployed"));
+        files = new DeployedFiles(context, check == null ? file -> "" : check, working, undeployed);
+        context.addBundleListener(this);
+    }
+
+    @Deactivate
+    public void close() {
+        context.removeBundleListener(this);
+        retries.shutdown();
+    }
+
+    @Override
+    public boolean canHandle(File file) {
+        String temporary = context.getProperty("felix.fileinstall.tmpdir");
+        if ((temporary != null && file.toPath().startsWith(temporary))
+                || file.getName().matches(".*\\.(cfg|properties|txt|xml)")) {
+            return false;
+        }
+        // FileInstall would deploy a bundle with any other name too.
+        return file.getName().endsWith(".jar")
+                || context.getBundle(DeployedFiles.location(file)) != null
+                || BrokenJarReport.problem(file) == null;
+    }
+
+    @Override
+    public void install(File file) throws InterruptedException {
+        synchronized (this) {
+            if (firstScan != null) {
+                firstScan.add(file);
+                return;
+            }
+        }
+        files.changed(file);
+    }
+
+    @Override
+    public void update(File file) throws InterruptedException {
+        install(file);
+    }
+
+    @Override
+    public void uninstall(File file) throws BundleException, IOException, InterruptedException {
+        files.deleted(file);
+    }
+
+    @Override
+    public CompletionStage<List<Problem>> problems() {
+        return CompletableFuture.completedFuture(undeployed.problems());
+    }
+
+    @Override
+    public void bundleChanged(BundleEvent event) {
+        if (BundleReplacer.isCopy(event.getBundle()) || Thread.holdsLock(files)) {
+            return;
+        }
+        if (FILE_INSTALL.equals(event.getBundle().getSymbolicName())) {
+            fileInstallChanged(event.getType());
+        } else if (event.getType() == BundleEvent.INSTALLED || event.getType() == BundleEvent.UPDATED) {
+            retries.execute(Futures.loggingFailure(LOGGER, "Deploying the waiting jars", this::retry));
+        }
+    }
+
+    private void fileInstallChanged(int event) {
+        List<File> found;
+        synchronized (this) {
+            found = firstScan;
+            firstScan = event == BundleEvent.STARTING ? new ArrayList<>() : null;
+        }
+        try {
+            // Otherwise the first scan has not happened yet.
+            if (found != null
+                    && event == BundleEvent.STARTED
+                    && Boolean.parseBoolean(context.getProperty("felix.fileinstall.noInitialDelay"))) {
+                files.foundAtStart(found);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void retry() {
+        try {
+            // An update must start its bundles itself, or it would check them before their components are active.
+            new BundleReplacer(context).awaitIdle();
+            files.retryUnresolved();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
