@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.zip.CRC32;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,20 +22,24 @@ import org.slf4j.LoggerFactory;
  * that stop, so it is void once any release, or Corosync, has formed a ring. Losing it only costs a wait.
  *
  * <pre>
- * version (1) | ring sequence (8) | remaining ms (8) | for each holder: node id (4), last ring (8) | CRC-32 (4)
+ * version (1) | ring sequence (8) | remaining ms (8) | boot id (16) | uptime in ms (8) |
+ * for each holder: node id (4), last ring (8) | CRC-32 (4)
  * </pre>
  */
 record PromisesFile(Path file) {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
     private static final byte VERSION = 1;
-    private static final int EMPTY_BYTES = 21;
+    private static final int EMPTY_BYTES = 45;
     private static final int HOLDER_BYTES = 12;
     private static final int MAX_BYTES = EMPTY_BYTES + 65_535 * HOLDER_BYTES;
 
-    void write(long ringSequence, OpenPromises promises) {
+    void write(long ringSequence, OpenPromises promises, Uptime now) {
         ByteBuffer bytes = ByteBuffer.allocate(
                 EMPTY_BYTES + HOLDER_BYTES * promises.lastRingByHolder().size());
         bytes.put(VERSION).putLong(ringSequence).putLong(promises.remainingMillis());
+        bytes.putLong(now.bootId().getMostSignificantBits())
+                .putLong(now.bootId().getLeastSignificantBits())
+                .putLong(now.millis());
         promises.lastRingByHolder()
                 .forEach((nodeId, ring) -> bytes.putInt(nodeId).putLong(ring));
         bytes.putInt(checksum(bytes.array()));
@@ -45,15 +50,15 @@ record PromisesFile(Path file) {
         }
     }
 
-    /** Returns the promises if they were written at this ring sequence, and deletes the file. */
-    Optional<OpenPromises> take(long ringSequence) {
+    /** Returns the rest of the promises if they were written at this ring sequence, and deletes the file. */
+    Optional<OpenPromises> take(long ringSequence, Uptime now) {
         try {
             byte[] content;
             try (InputStream in = Files.newInputStream(file)) {
                 content = in.readNBytes(MAX_BYTES);
             }
             Files.delete(file);
-            return decode(content, ringSequence);
+            return decode(content, ringSequence, now);
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException e) {
@@ -62,7 +67,7 @@ record PromisesFile(Path file) {
         }
     }
 
-    private static Optional<OpenPromises> decode(byte[] content, long ringSequence) {
+    private static Optional<OpenPromises> decode(byte[] content, long ringSequence, Uptime now) {
         ByteBuffer bytes = ByteBuffer.wrap(content);
         if (content.length < EMPTY_BYTES
                 || bytes.getInt(content.length - Integer.BYTES) != checksum(content)
@@ -71,11 +76,12 @@ record PromisesFile(Path file) {
             return Optional.empty();
         }
         long remainingMillis = bytes.getLong();
+        Uptime stop = new Uptime(new UUID(bytes.getLong(), bytes.getLong()), bytes.getLong());
         Map<Integer, Long> holders = new HashMap<>();
         while (bytes.remaining() >= HOLDER_BYTES + Integer.BYTES) {
             holders.put(bytes.getInt(), bytes.getLong());
         }
-        return Optional.of(new OpenPromises(remainingMillis, holders));
+        return Optional.of(new OpenPromises(Math.max(0, remainingMillis - now.millisSince(stop)), holders));
     }
 
     private static int checksum(byte[] content) {

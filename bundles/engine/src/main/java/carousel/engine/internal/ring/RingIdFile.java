@@ -152,7 +152,7 @@ public final class RingIdFile implements RingStore, AutoCloseable {
 
     @Override
     public Optional<OpenPromises> loadPromises() {
-        Optional<OpenPromises> stored = promisesFile.take(durable);
+        Optional<OpenPromises> stored = promisesFile.take(durable, Uptime.now());
         return stored.isPresent() ? stored : assumedPromises;
     }
 
@@ -252,7 +252,7 @@ public final class RingIdFile implements RingStore, AutoCloseable {
             }
             OpenPromises promises = promisesAtStop;
             if (idle && last != null && promises != null) {
-                promisesFile.write(last, promises);
+                promisesFile.write(last, promises, Uptime.now());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

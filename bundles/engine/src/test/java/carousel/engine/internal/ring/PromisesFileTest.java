@@ -13,9 +13,14 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PromisesFileTest {
     private static final OpenPromises PROMISES = new OpenPromises(4584, Map.of(2, 10L, -1, -2L));
@@ -41,7 +46,7 @@ class PromisesFileTest {
 
     @Test
     void onlyTheNextProcessGetsThePromises() throws IOException {
-        assertEquals(Optional.of(PROMISES), start());
+        assertEquals(PROMISES.lastRingByHolder(), start().orElseThrow().lastRingByHolder());
         assertEquals(Optional.empty(), start());
     }
 
@@ -81,5 +86,24 @@ class PromisesFileTest {
             assertEquals(Map.of(1, -1L, 2, -1L, 3, -1L), assumed.lastRingByHolder());
             assertTrue(assumed.remainingMillis() > FailureDetection.TOLERANT.evictionMillis(configuration) * 11 / 9);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 51000, 3594", "1, 99000, 0", "1, 1000, 4584", "2, 99000, 4584"})
+    void onlyTimeOfTheSameBootShortensThePromises(long boot, long uptimeMillis, long remainingMillis) {
+        PromisesFile file = new PromisesFile(state.resolve("promises_1"));
+        file.write(14, PROMISES, new Uptime(new UUID(7, 1), 50_000));
+
+        assertEquals(
+                remainingMillis,
+                file.take(14, new Uptime(new UUID(7, boot), uptimeMillis))
+                        .orElseThrow()
+                        .remainingMillis());
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void readsTheKernelsClock() {
+        assertTrue(Uptime.now().millis() > 0);
     }
 }

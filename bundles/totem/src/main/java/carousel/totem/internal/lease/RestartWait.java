@@ -42,7 +42,7 @@ final class RestartWait {
     /** Limits the wait to what the previous process stored at its clean stop (protocol rule O-16). */
     void restore(OpenPromises promises) {
         holders = new HashMap<>(promises.lastRingByHolder());
-        storedNanos = TimeUnit.MILLISECONDS.toNanos(promises.remainingMillis());
+        storedNanos = context.loop.nanoTime() - startNanos + TimeUnit.MILLISECONDS.toNanos(promises.remainingMillis());
         isSettled = false;
     }
 
