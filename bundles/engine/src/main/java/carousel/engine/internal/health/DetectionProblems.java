@@ -54,8 +54,9 @@ final class DetectionProblems {
                 Problem.Severity.WARNING,
                 "dlm_relayed",
                 "",
-                "dlm_controld runs on a ring that relays. The kernel's DLM cannot use a relay, so one failed path would"
+                "dlm_controld runs on a ring that may relay. The kernel's DLM cannot use a relay, so one failed path would"
                         + " hang GFS2 and lvmlockd on all nodes.",
-                "Set " + FailureDetection.KEY + " to corosync on all nodes, and reload.");
+                "Set " + FailureDetection.KEY
+                        + " to corosync on all nodes, and reload. Singletons then have no lease.");
     }
 }
