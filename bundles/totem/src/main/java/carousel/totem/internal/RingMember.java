@@ -248,6 +248,7 @@ public final class RingMember implements Totem {
 
     @Override
     public void connectivityChanged() {
+        states.leaseKeeper().peersChanged();
         states.failover().scheduleCheck();
     }
 

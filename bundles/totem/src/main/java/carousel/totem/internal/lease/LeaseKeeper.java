@@ -316,6 +316,13 @@ public final class LeaseKeeper implements HeartbeatUser {
         }
     }
 
+    /** Updates the times of a node without the lease, which gets no heartbeats, when a peer may have changed its mode. */
+    public void peersChanged() {
+        if (!owner.mode().measuresSilence()) {
+            isModeOutdated |= times().failoverMillis() != lease.times().failoverMillis();
+        }
+    }
+
     private void renew() {
         if (context.running && isMajorityRule() && context.votes.isMajority(context.members)) {
             held.renew(links(), neededNanos());
@@ -431,6 +438,8 @@ public final class LeaseKeeper implements HeartbeatUser {
             if (mayWaitForPromise()) {
                 detectionMillis = Math.max(detectionMillis, toMillis(publishedPromiseNanos) + 1);
             }
+        } else if (doPeersPromiseEachOther()) {
+            detectionMillis = Math.max(detectionMillis, toMillis(publishedPromiseNanos) + 1);
         }
         if (isRequired) {
             long leaseMillis = toMillis(publishedPromiseNanos) + 1;
@@ -455,6 +464,15 @@ public final class LeaseKeeper implements HeartbeatUser {
             }
         }
         return false;
+    }
+
+    private boolean doPeersPromiseEachOther() {
+        int count = 0;
+        for (int i = 0; i < context.members.size(); i++) {
+            int nodeId = context.members.get(i);
+            count += nodeId != context.nodeId && links().hasHeartbeatUser(nodeId) ? 1 : 0;
+        }
+        return count > 1;
     }
 
     private static long toMillis(long nanos) {

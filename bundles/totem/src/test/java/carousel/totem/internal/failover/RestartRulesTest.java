@@ -182,4 +182,17 @@ class RestartRulesTest {
         next.setVotes(Rule.DEVICE, 1);
         assertEquals(0, next.waitMillis(1, 2));
     }
+
+    @Test
+    void O8_nodeWithoutTheLeasePublishesTheWaitOfItsPeers() {
+        node.configure(10_000);
+        node.withoutLease().keeper.settingsChanged();
+        assertEquals(15_278, node.lease.times().failoverMillis());
+
+        node.kinds.put(2, PeerKind.COROSYNC);
+        node.keeper.peersChanged();
+        node.keeper.visited();
+
+        assertEquals(8030, node.lease.times().failoverMillis());
+    }
 }
