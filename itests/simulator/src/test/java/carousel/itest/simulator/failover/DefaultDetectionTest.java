@@ -19,7 +19,7 @@ class DefaultDetectionTest {
     void powerLossTakesCorosyncsTime(String others) throws PlanFormatException {
         LinkRun run = LinkRun.of(DEFAULT + others + "seconds 32; at 20 poweroff 3");
 
-        assertEquals(27_700, run.ringMillis(20_000, 1, 2), 450, run::toString);
+        assertTrue(Math.abs(run.ringMillis(20_000, 1, 2) - 27_700) <= 450, run::toString);
     }
 
     @ParameterizedTest
