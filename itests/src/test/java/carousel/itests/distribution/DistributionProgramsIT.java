@@ -66,7 +66,13 @@ class DistributionProgramsIT {
     @Test
     void configurationIsCheckedWithoutANode() throws Exception {
         Path good = node.state().resolve("corosync.conf");
-        assertEquals(List.of("0", "Corosync Cluster Engine exiting normally"), check(good));
+        assertEquals(
+                List.of(
+                        "0",
+                        "note: failure detection is corosync (no quorum lease, no relaying), because the file has no"
+                                + " totem.failure_detection, singleton or floating address.",
+                        "Corosync Cluster Engine exiting normally"),
+                check(good));
         Path bad = Files.writeString(directory.resolve("bad.conf"), "totem {\nversion: 2\ntoken: x\nhold: y\n");
         assertEquals(
                 List.of(

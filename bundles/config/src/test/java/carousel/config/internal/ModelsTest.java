@@ -65,7 +65,7 @@ class ModelsTest {
                 arguments -> arguments[0].equals(CompressionProvider.NAMESPACE) ? List.of(zstd) : List.of());
         BundleStartLevel level = provider(BundleStartLevel.class, isMarkedAsStarted);
         Bundle bundle = fake(Bundle.class, arguments -> arguments[0].equals(BundleRevision.class) ? revision : level);
-        reader.activate(provider(BundleContext.class, new Bundle[] {bundle}));
+        reader.activate(fake(BundleContext.class, arguments -> arguments == null ? new Bundle[] {bundle} : ""));
     }
 
     private Path write(String... totemLines) throws IOException {
