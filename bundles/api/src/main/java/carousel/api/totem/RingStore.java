@@ -1,7 +1,6 @@
 package carousel.api.totem;
 
 import java.io.IOException;
-import java.util.Optional;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /** Persists the ring sequence number across restarts (totem-protocol A-1). Methods are called on the event loop. */
@@ -19,15 +18,4 @@ public interface RingStore {
      * disk. An implementation may return earlier if the disk is so slow that waiting would endanger the ring.
      */
     void store(long ringSequence) throws IOException;
-
-    /** Keeps the promises of a member that has stopped cleanly. It must not block, and may lose them. */
-    default void storePromises(OpenPromises promises) {}
-
-    /**
-     * Returns the promises that the previous process has stored, after {@link #load}. It must return empty if any process
-     * has stored a ring sequence since, because that one may have made further promises.
-     */
-    default Optional<OpenPromises> loadPromises() {
-        return Optional.empty();
-    }
 }

@@ -1,13 +1,13 @@
 package carousel.itest.simulator;
 
+import carousel.api.internal.OpenPromises;
+import carousel.api.internal.PromiseStore;
 import carousel.api.quorum.QuorumState;
 import carousel.api.totem.ConfigurationChange;
 import carousel.api.totem.Lease;
 import carousel.api.totem.MessageGroup;
-import carousel.api.totem.OpenPromises;
 import carousel.api.totem.RingId;
 import carousel.api.totem.RingStatus;
-import carousel.api.totem.RingStore;
 import carousel.api.totem.Totem;
 import carousel.api.totem.TotemFactory;
 import carousel.api.totem.TotemListener;
@@ -512,7 +512,7 @@ public final class SimulatedNode implements TotemListener {
     }
 
     /** The file of the ring sequence. */
-    private final class Disk implements RingStore {
+    private final class Disk implements PromiseStore {
         @Override
         public long load() {
             return storedSequence;

@@ -1,7 +1,7 @@
 package carousel.engine.internal.ring;
 
+import carousel.api.internal.OpenPromises;
 import carousel.api.os.FileErrors;
-import carousel.api.totem.OpenPromises;
 import carousel.common.file.AtomicFiles;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,10 +2,10 @@ package carousel.engine.internal.ring;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.FailureDetection;
+import carousel.api.internal.OpenPromises;
+import carousel.api.internal.PromiseStore;
 import carousel.api.os.FileErrors;
 import carousel.api.process.ThreadPools;
-import carousel.api.totem.OpenPromises;
-import carousel.api.totem.RingStore;
 import carousel.common.file.AtomicFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * <p>If the ring sequence overtakes the stored number, the event loop waits briefly for that thread. After that, the
  * ring continues with an unsynced number, as Corosync always does.
  */
-public final class RingIdFile implements RingStore, AutoCloseable {
+public final class RingIdFile implements PromiseStore, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
     private static final int LENGTH = Long.BYTES;
 

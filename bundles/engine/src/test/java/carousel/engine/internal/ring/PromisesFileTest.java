@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.FailureDetection;
-import carousel.api.totem.OpenPromises;
+import carousel.api.internal.OpenPromises;
 import carousel.engine.internal.Configurations;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package carousel.totem.internal.lease;
 
-import carousel.api.totem.OpenPromises;
+import carousel.api.internal.OpenPromises;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
 import java.nio.ByteBuffer;

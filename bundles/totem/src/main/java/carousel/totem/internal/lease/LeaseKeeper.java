@@ -1,12 +1,13 @@
 package carousel.totem.internal.lease;
 
+import carousel.api.internal.OpenPromises;
+import carousel.api.internal.PromiseStore;
 import carousel.api.knet.Connectivity;
 import carousel.api.knet.HeartbeatUser;
 import carousel.api.loop.LoopTimer;
 import carousel.api.totem.FailoverTimes;
 import carousel.api.totem.FailoverTimes.Guarantee;
 import carousel.api.totem.Lease;
-import carousel.api.totem.OpenPromises;
 import carousel.api.totem.Votes.Rule;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
@@ -114,7 +115,8 @@ public final class LeaseKeeper implements HeartbeatUser {
 
     /** Reads the promises of the previous process. Call it before the first ring forms. */
     public void started() {
-        Optional<OpenPromises> stored = context.store.loadPromises();
+        Optional<OpenPromises> stored =
+                context.store instanceof PromiseStore store ? store.loadPromises() : Optional.empty();
         if (stored.isPresent()) {
             restartWait.restore(stored.get());
         }
@@ -122,7 +124,9 @@ public final class LeaseKeeper implements HeartbeatUser {
 
     /** Stores the promises for the next process. This member must answer no further ping with a promise. */
     public void stopped() {
-        restartWait.open().map(given::open).ifPresent(context.store::storePromises);
+        if (context.store instanceof PromiseStore store) {
+            restartWait.open().map(given::open).ifPresent(store::storePromises);
+        }
     }
 
     /** Applies a change of this node's settings or of the votes. */

@@ -1,8 +1,8 @@
 package carousel.totem.internal.lease;
 
+import carousel.api.internal.OpenPromises;
 import carousel.api.knet.Connectivity;
 import carousel.api.knet.PeerKind;
-import carousel.api.totem.OpenPromises;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
 import java.util.HashMap;

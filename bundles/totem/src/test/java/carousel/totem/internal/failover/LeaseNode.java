@@ -1,5 +1,7 @@
 package carousel.totem.internal.failover;
 
+import carousel.api.internal.OpenPromises;
+import carousel.api.internal.PromiseStore;
 import carousel.api.knet.Connectivity;
 import carousel.api.knet.HeartbeatUser;
 import carousel.api.knet.PeerKind;
@@ -7,9 +9,7 @@ import carousel.api.totem.ConfigurationChange;
 import carousel.api.totem.FailoverSettings;
 import carousel.api.totem.Lease;
 import carousel.api.totem.MessageGroup;
-import carousel.api.totem.OpenPromises;
 import carousel.api.totem.RingId;
-import carousel.api.totem.RingStore;
 import carousel.api.totem.TotemListener;
 import carousel.api.totem.TotemNetwork;
 import carousel.api.totem.Votes;
@@ -35,7 +35,7 @@ import java.util.stream.IntStream;
  * The lease of node 1 without a ring or a network. A test commits and installs the rings, and writes the pongs. The token
  * timeout is 3 s, so the longest promise lasts 4583 ms and the longest lease 3750 ms.
  */
-public final class LeaseNode implements LeaseKeeper.Owner, TotemListener, TotemNetwork, Connectivity, RingStore {
+public final class LeaseNode implements LeaseKeeper.Owner, TotemListener, TotemNetwork, Connectivity, PromiseStore {
     /** The data of a pong, as totem-wire 19 describes it. The duration is negative for a promise from outside. */
     public record Pong(int flags, int millis, long firstRing, long lastRing) {
         public static final int SETTLED = 1;

@@ -1,4 +1,4 @@
-package carousel.api.totem;
+package carousel.api.internal;
 
 import java.util.Map;
 
