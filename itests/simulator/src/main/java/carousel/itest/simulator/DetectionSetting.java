@@ -2,7 +2,7 @@ package carousel.itest.simulator;
 
 import java.util.Locale;
 
-/** What a node's file says about {@code totem.failure_detection}. */
+/** The value of {@code totem.failure_detection} in a node's file. */
 public enum DetectionSetting {
     ADAPTIVE,
     TOLERANT,
