@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -22,14 +23,14 @@ import org.slf4j.LoggerFactory;
  * that stop, so it is void once any release, or Corosync, has formed a ring. Losing it only costs a wait.
  *
  * <pre>
- * version (1) | ring sequence (8) | remaining ms (8) | boot id (16) | uptime in ms (8) |
+ * version (1) | ring sequence (8) | remaining ms (8) | machine id (16) | boot id (16) | uptime in ms (8) |
  * for each holder: node id (4), last ring (8) | CRC-32 (4)
  * </pre>
  */
 record PromisesFile(Path file) {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
     private static final byte VERSION = 1;
-    private static final int EMPTY_BYTES = 45;
+    private static final int EMPTY_BYTES = 61;
     private static final int HOLDER_BYTES = 12;
     private static final int MAX_BYTES = EMPTY_BYTES + 65_535 * HOLDER_BYTES;
 
@@ -37,9 +38,10 @@ record PromisesFile(Path file) {
         ByteBuffer bytes = ByteBuffer.allocate(
                 EMPTY_BYTES + HOLDER_BYTES * promises.lastRingByHolder().size());
         bytes.put(VERSION).putLong(ringSequence).putLong(promises.remainingMillis());
-        bytes.putLong(now.bootId().getMostSignificantBits())
-                .putLong(now.bootId().getLeastSignificantBits())
-                .putLong(now.millis());
+        for (UUID id : List.of(now.machineId(), now.bootId())) {
+            bytes.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
+        }
+        bytes.putLong(now.millis());
         promises.lastRingByHolder()
                 .forEach((nodeId, ring) -> bytes.putInt(nodeId).putLong(ring));
         bytes.putInt(checksum(bytes.array()));
@@ -76,7 +78,8 @@ record PromisesFile(Path file) {
             return Optional.empty();
         }
         long remainingMillis = bytes.getLong();
-        Uptime stop = new Uptime(new UUID(bytes.getLong(), bytes.getLong()), bytes.getLong());
+        UUID machineId = new UUID(bytes.getLong(), bytes.getLong());
+        Uptime stop = new Uptime(machineId, new UUID(bytes.getLong(), bytes.getLong()), 0, bytes.getLong());
         Map<Integer, Long> holders = new HashMap<>();
         while (bytes.remaining() >= HOLDER_BYTES + Integer.BYTES) {
             holders.put(bytes.getInt(), bytes.getLong());

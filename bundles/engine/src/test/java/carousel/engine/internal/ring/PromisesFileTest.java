@@ -89,21 +89,34 @@ class PromisesFileTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 51000, 3594", "1, 99000, 0", "1, 1000, 4584", "2, 99000, 4584"})
-    void onlyTimeOfTheSameBootShortensThePromises(long boot, long uptimeMillis, long remainingMillis) {
+    @CsvSource({
+        "same boot, 5, 5, 1, 0, 51000, 3594",
+        "long stop, 5, 5, 1, 0, 99000, 0",
+        "clock behind, 5, 5, 1, 0, 1000, 4584",
+        "reboot, 5, 5, 2, 0, 9000, 0",
+        "reboot of a container, 5, 5, 2, 98000, 99000, 3594",
+        "another machine, 5, 6, 2, 0, 99000, 4584",
+        "unknown machines, 0, 0, 2, 0, 99000, 4584"
+    })
+    void onlyTimeThatHasCertainlyPassedShortensThePromises(
+            String name,
+            long machineAtStop,
+            long machine,
+            long boot,
+            long bootMillis,
+            long uptimeMillis,
+            long remainingMillis) {
         PromisesFile file = new PromisesFile(state.resolve("promises_1"));
-        file.write(14, PROMISES, new Uptime(new UUID(7, 1), 50_000));
-
-        assertEquals(
-                remainingMillis,
-                file.take(14, new Uptime(new UUID(7, boot), uptimeMillis))
-                        .orElseThrow()
-                        .remainingMillis());
+        file.write(14, PROMISES, new Uptime(new UUID(0, machineAtStop), new UUID(7, 1), 0, 50_000));
+        Uptime start = new Uptime(new UUID(0, machine), new UUID(7, boot), bootMillis, uptimeMillis);
+        assertEquals(remainingMillis, file.take(14, start).orElseThrow().remainingMillis(), name);
     }
 
     @Test
     @EnabledOnOs(OS.LINUX)
     void readsTheKernelsClock() {
-        assertTrue(Uptime.now().millis() > 0);
+        Uptime now = Uptime.now();
+        assertTrue(now.millis() > 0);
+        assertEquals(!now.machineId().equals(Uptime.NO_ID), now.bootMillis() < now.millis(), now::toString);
     }
 }
