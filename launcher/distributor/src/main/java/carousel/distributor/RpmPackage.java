@@ -72,7 +72,7 @@ final class RpmPackage {
             describe(builder.getInformation(), name, rpmVersion);
             addDependencies(builder);
             addFiles(builder.newContext(), files, time);
-            builder.setPreInstallationScript(script("pre"));
+            builder.setPreInstallationScript(script("pre").replace("@VERSION@", rpmVersion.toString()));
             builder.setPostTransactionScript(script("posttrans"));
             builder.setPreRemoveScript(script("preun"));
             builder.setPostRemoveScript(script("postun"));

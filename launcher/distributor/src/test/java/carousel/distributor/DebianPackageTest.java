@@ -175,8 +175,8 @@ class DebianPackageTest {
         "0.6.0, 0.7.0+git1.a+full, 0"
     })
     void stockPackageDoesNotUpgradeACustomOneWithoutEpoch(String installed, String next, int status) throws Exception {
-        String script = Files.readString(PACKAGING.resolve("control/preinst"));
-        String guard = script.substring(0, script.indexOf("#include"));
+        String script = PackageLayout.script(PACKAGING.resolve("control/preinst"), PACKAGING.resolveSibling(""));
+        String guard = script.substring(0, script.indexOf('\n', script.lastIndexOf("keep_custom_package")));
         assertEquals(
                 status,
                 new ProcessBuilder("sh", "-c", guard, "preinst", "upgrade", installed, next)
