@@ -81,6 +81,20 @@ class DistributionIT {
     }
 
     @Test
+    void refreshTakesALazyBundleForRunning() throws Exception {
+        Path lazy = Files.createDirectories(directory.resolve("lazy/META-INF")).getParent();
+        Files.writeString(
+                lazy.resolve("META-INF/MANIFEST.MF"),
+                "Bundle-ManifestVersion: 2\nBundle-SymbolicName: lazy\nBundle-ActivationPolicy: lazy\n");
+        Files.move(lazy, node.deploy().resolve("lazy"));
+        Await.until("it waits for its first use", () -> node.shell("lb -s lazy").contains("Starting"));
+        node.shell("bundle:start -t lazy");
+        assertTrue(node.shell("lb -s lazy").contains("Active"));
+        node.shell("bundle:refresh lazy");
+        assertTrue(node.shell("lb -s lazy").contains("Starting"));
+    }
+
+    @Test
     void brokenJarIsReportedOnceAndHarmsNothing() throws Exception {
         Await.until("all bundles are up", () -> node.log().contains("framework up"));
         String before = node.shell("lb");

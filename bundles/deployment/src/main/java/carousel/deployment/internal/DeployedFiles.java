@@ -7,6 +7,7 @@ import carousel.text.Printable;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -59,7 +60,7 @@ final class DeployedFiles {
     }
 
     static String location(File file) {
-        return file.toURI().toString();
+        return file.toURI().toString().replaceFirst("/$", ""); // A directory has the slash only while it exists.
     }
 
     /** Installs all files before it starts any, so that their order does not matter. */
@@ -378,7 +379,11 @@ final class DeployedFiles {
 
     private BundleJar read(Path file) throws IOException {
         BundleJar jar = replacer.read(file);
-        String problem = signatures.apply(file.toString());
+        // The copy is what runs. The check of the file itself lets the launcher watch its certificate's expiry.
+        String problem = signatures.apply(jar.file().toString());
+        if (problem.isEmpty() && Files.isRegularFile(file)) {
+            problem = signatures.apply(file.toString());
+        }
         if (!problem.isEmpty()) {
             jar.close();
             throw new IOException(problem);

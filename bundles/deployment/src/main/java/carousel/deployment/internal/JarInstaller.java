@@ -15,12 +15,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.function.UnaryOperator;
+import java.util.jar.JarFile;
+import java.util.jar.Manifest;
 import org.apache.felix.fileinstall.ArtifactInstaller;
 import org.apache.felix.fileinstall.ArtifactListener;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.BundleException;
+import org.osgi.framework.Constants;
 import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -72,19 +75,33 @@ public final class JarInstaller implements ArtifactInstaller, ProblemSource, Syn
 
     @Override
     public boolean canHandle(File file) {
-        String temporary = context.getProperty("felix.fileinstall.tmpdir");
-        if ((temporary != null && file.toPath().startsWith(temporary))
-                || file.getName().matches(".*\\.(cfg|properties|txt|xml)")) {
+        if (file.getName().matches(".*\\.(cfg|properties|txt|xml)")) {
             return false;
         }
-        // FileInstall would deploy a bundle with any other name too.
+        // FileInstall would deploy a bundle with any other name too. For a directory, it passes a temporary jar.
         return file.getName().endsWith(".jar")
                 || context.getBundle(DeployedFiles.location(file)) != null
-                || BrokenJarReport.problem(file) == null;
+                || isBundle(file);
+    }
+
+    private static boolean isBundle(File file) {
+        try (JarFile jar = new JarFile(file, false)) {
+            Manifest manifest = jar.getManifest();
+            return manifest != null && manifest.getMainAttributes().getValue(Constants.BUNDLE_SYMBOLICNAME) != null;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     @Override
     public void install(File file) throws InterruptedException {
+        if (file.isDirectory() && !new File(file, "META-INF").exists()) {
+            // A Kubernetes volume keeps its files in directories such as "..data".
+            if (!file.getName().startsWith("..")) {
+                LOGGER.info("The directory {} is not deployed: it has no manifest", file);
+            }
+            return;
+        }
         synchronized (this) {
             if (firstScan != null) {
                 firstScan.add(file);

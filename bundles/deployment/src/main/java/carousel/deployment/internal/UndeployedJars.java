@@ -37,7 +37,7 @@ final class UndeployedJars {
         jars.forEach((jar, seen) -> {
             Bundle bundle = seen.bundle();
             if ((bundle == null || bundle.getState() == Bundle.UNINSTALLED)
-                    && jar.isFile()
+                    && jar.exists()
                     && jar.lastModified() == seen.modifiedMillis()) {
                 problems.add(new Problem(
                         Problem.Severity.WARNING,

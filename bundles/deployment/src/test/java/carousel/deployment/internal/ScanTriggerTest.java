@@ -1,6 +1,8 @@
 package carousel.deployment.internal;
 
 import static carousel.deployment.internal.Conditions.await;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.File;
@@ -17,7 +19,6 @@ import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import org.apache.felix.fileinstall.ArtifactInstaller;
-import org.apache.felix.fileinstall.ArtifactUrlTransformer;
 import org.apache.felix.fileinstall.internal.FileInstall;
 import org.apache.felix.framework.FrameworkFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.launch.Framework;
 
 /** Deploys into a real framework with the real FileInstall, which does not poll. */
@@ -43,6 +45,7 @@ class ScanTriggerTest {
     private Framework framework;
     private BundleContext context;
     private ScanTrigger trigger;
+    private JarInstaller installer;
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
@@ -63,7 +66,9 @@ class ScanTriggerTest {
         context = framework.getBundleContext();
         fileInstall.start(context);
         trigger = new ScanTrigger(context, INTERVAL_MILLIS);
-        context.registerService(ArtifactUrlTransformer.class, new BrokenJarReport(null), null);
+        installer = new JarInstaller(context, null);
+        context.registerService(
+                ArtifactInstaller.class, installer, FrameworkUtil.asDictionary(Map.of("service.ranking", 1001)));
         awaitIdle();
     }
 
@@ -71,6 +76,7 @@ class ScanTriggerTest {
     void stop() throws Exception {
         trigger.close();
         fileInstall.stop(context);
+        installer.close();
         framework.stop();
         framework.waitForStop(0);
     }
@@ -125,6 +131,42 @@ class ScanTriggerTest {
         awaitState("b", 1, Bundle.ACTIVE);
         Files.write(jar, Arrays.copyOfRange(bytes, 100, bytes.length), StandardOpenOption.APPEND);
         awaitState("a", 1, Bundle.ACTIVE);
+    }
+
+    @Test
+    void failedUpdateOfADirectoryKeepsTheOldVersion() throws Exception {
+        Path manifest = Files.createDirectories(deploy.resolve("a/META-INF")).resolve("MANIFEST.MF");
+        String headers = "Bundle-ManifestVersion: 2\nBundle-SymbolicName: a\nBundle-Version: ";
+        Files.writeString(manifest, headers + "1\n");
+        awaitState("a", 1, Bundle.ACTIVE);
+        Files.writeString(manifest, headers + "2\nBundle-Activator: no.Such\n");
+        awaitProblem("the previous version was restored");
+        awaitState("a", 1, Bundle.ACTIVE);
+        Files.writeString(manifest, "Manifest-Version: 1.0\n");
+        awaitProblem("its manifest has no Bundle-SymbolicName");
+        Files.writeString(manifest, headers + "3\n");
+        awaitState("a", 3, Bundle.ACTIVE);
+        Files.move(deploy.resolve("a"), root.resolve("removed"));
+        await("the bundle is removed", () -> context.getBundles().length == 1);
+    }
+
+    @Test
+    void takesBundlesOfAnyNameButNoOtherFiles() throws Exception {
+        assertTrue(installer.canHandle(
+                Files.write(root.resolve("a.old"), bundle("a", "1")).toFile()));
+        assertFalse(installer.canHandle(
+                Files.writeString(root.resolve("README"), "text").toFile()));
+    }
+
+    private void awaitProblem(String text) throws InterruptedException {
+        await(
+                text,
+                () -> installer
+                        .problems()
+                        .toCompletableFuture()
+                        .join()
+                        .toString()
+                        .contains(text));
     }
 
     @Test

@@ -5,6 +5,8 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -16,6 +18,7 @@ import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
+import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.Deflater;
@@ -75,6 +78,21 @@ public final class BundleJar implements AutoCloseable {
 
     static BundleJar read(Path directory, InputStream content) throws IOException {
         return create(directory, content::transferTo);
+    }
+
+    /** Packs a bundle that is a directory. */
+    static BundleJar pack(Path directory, Path unpacked) throws IOException {
+        return create(directory, out -> {
+            try (ZipOutputStream zip = new ZipOutputStream(out);
+                    Stream<Path> paths = Files.walk(unpacked, FileVisitOption.FOLLOW_LINKS)) {
+                for (Path file : paths.filter(Files::isRegularFile).toList()) {
+                    zip.putNextEntry(new ZipEntry(unpacked.relativize(file).toString()));
+                    Files.copy(file, zip);
+                }
+            } catch (UncheckedIOException e) {
+                throw new IOException(e.getMessage(), e);
+            }
+        });
     }
 
     /** Copies the content that a bundle runs, because the file from which it came may have been overwritten. */

@@ -83,8 +83,11 @@ public final class BundleReplacer {
                 .toList();
     }
 
-    /** Reads a jar, and throws unless it is a whole bundle. */
+    /** Reads a jar or a directory, and throws unless it is a whole bundle. */
     public BundleJar read(Path file) throws IOException {
+        if (Files.isDirectory(file)) {
+            return BundleJar.pack(directory(), file);
+        }
         try (InputStream content = Files.newInputStream(file)) {
             return BundleJar.read(directory(), content);
         }
@@ -92,11 +95,16 @@ public final class BundleReplacer {
 
     /** Reads a jar from a URL or from a bundle's location, and throws unless it is a whole bundle. */
     public BundleJar read(String location) throws IOException {
-        try (InputStream content = URI.create(
-                        location.replaceFirst("^reference:", "").replace(" ", "%20"))
-                .toURL()
-                .openStream()) {
-            return BundleJar.read(directory(), content);
+        try {
+            URI source = URI.create(location.replaceFirst("^reference:", "").replace(" ", "%20"));
+            if ("file".equals(source.getScheme())
+                    && source.getPath() != null
+                    && Files.isDirectory(Path.of(source.getPath()))) {
+                return read(Path.of(source.getPath()));
+            }
+            try (InputStream content = source.toURL().openStream()) {
+                return BundleJar.read(directory(), content);
+            }
         } catch (IllegalArgumentException e) {
             throw new IOException(location + " is not a URL", e);
         }

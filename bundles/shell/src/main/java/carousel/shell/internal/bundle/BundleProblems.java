@@ -38,7 +38,7 @@ public final class BundleProblems implements ProblemSource {
     @Override
     public synchronized CompletionStage<List<Problem>> problems() {
         List<Bundle> deployed = bundles.all().stream()
-                .filter(bundle -> bundle.getLocation().matches("(file|jardir|cluster):.*"))
+                .filter(bundle -> bundle.getLocation().matches("(file|cluster):.*"))
                 .toList();
         long nowMillis = System.currentTimeMillis();
         List<Problem> problems = new ArrayList<>();
