@@ -2,6 +2,7 @@
 
 from cluster import CAROUSEL, Cluster
 from image import TOKEN_SECONDS
+from tasks import Failed
 
 TRANSPORT = "carousel.transport.udp"
 
@@ -61,4 +62,16 @@ def transport_update(cluster: Cluster) -> None:
     expect_no_fencing(cluster)
 
 
-CASES = {case.__name__: case for case in (failed_path, transport_update, power_loss, short_pause, long_pause)}
+def relay_warning(cluster: Cluster) -> None:
+    """The diagnosis warns about dlm_controld only while the node may relay."""
+    guest = cluster.guests[1]
+    for mode, is_expected in ("tolerant", True), ("corosync", False):
+        guest.run(f"corosync-cmapctl -s totem.failure_detection str {mode}")
+        diagnosis = guest.attempt(f"{CAROUSEL} doctor").output
+        if ("dlm_controld runs on a ring that may relay" in diagnosis) != is_expected:
+            raise Failed(f"the diagnosis in the mode {mode} is wrong: {diagnosis}")
+
+
+CASES = {
+    case.__name__: case for case in (failed_path, transport_update, power_loss, short_pause, long_pause, relay_warning)
+}

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.BackgroundRun;
 import carousel.itests.fixture.Deployment;
+import carousel.itests.fixture.Doctor;
 import carousel.itests.fixture.ProgramRun;
 import carousel.itests.fixture.Soak;
 import java.io.IOException;
@@ -253,6 +254,26 @@ class ClusterLifeCycleIT {
         assertContains(cluster.setUp(1, "init").output(), "corosync.conf.backup");
         assertContains(cluster.setUp(1, "init").errors(), "already belongs to a cluster");
         assertContains(cluster.setUp(1, "init --force").output(), "corosync.conf.backup.2");
+    }
+
+    @Test
+    void adoptionTurnsOnTheLeaseButLoadsNoEdit() throws Exception {
+        cluster.init();
+        cluster.node(1).stop();
+        Path file = cluster.configuration(1);
+        Files.delete(file.resolveSibling("carousel-cluster/state"));
+        Files.writeString(file, Files.readString(file).replace("failure_detection: adaptive", ""));
+        cluster.node(1).restart();
+        cluster.node(1).awaitMembers(1);
+        assertContains(Doctor.text(cluster.node(1)), "corosync (no quorum lease");
+
+        String loaded = Files.readString(file);
+        Files.writeString(file, loaded.replace("token: 5000", "token: 6000"));
+        cluster.assertFails(1, "adopt", "does not run with its current files");
+        Files.writeString(file, loaded);
+        cluster.run(1, "adopt");
+        assertContains(Doctor.text(cluster.node(1)), "tolerant, because");
+        assertEquals("5000", cluster.node(1).shell("cmapctl -q -g totem.token"));
     }
 
     @Test
