@@ -1,8 +1,13 @@
 package carousel.deployment.internal;
 
+import carousel.api.diagnosis.Problem;
+import carousel.api.diagnosis.ProblemSource;
 import carousel.api.process.ThreadPools;
 import carousel.common.log.Futures;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -22,25 +27,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Interrupts a deployed bundle that hangs while starting, because it blocks the thread that deploys all later bundles.
- * This is a synchronous listener so that it is called on the starting thread and can record it.
+ * Interrupts a deployed bundle that hangs while starting or stopping, because it blocks the thread that deploys all later
+ * bundles. This is a synchronous listener so that it is called on that thread and can record it.
  */
-@Component(
-        configurationPolicy = ConfigurationPolicy.IGNORE,
-        service = {},
-        immediate = true)
-public final class StartWatch implements SynchronousBundleListener {
+@Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = ProblemSource.class, immediate = true)
+public final class StartWatch implements SynchronousBundleListener, ProblemSource {
     /** The start timeout, excluding time spent waiting for a CPU. A normal start takes milliseconds. */
     static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** A stop may have to finish its work first. */
+    static final long STOP_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(25);
 
     private static final long POLL_MILLIS = 1000;
 
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
 
-    /** A bundle that is starting, and the thread that starts it. */
-    private record Start(Bundle bundle, Thread starter, long beginNanos) {}
+    /** A start or a stop in progress, and the thread that runs it. */
+    private record Call(Bundle bundle, String verb, Thread thread, long beginNanos, long timeoutNanos) {}
 
-    private final Map<Long, Start> watched = new ConcurrentHashMap<>();
+    private final Map<Long, Call> watched = new ConcurrentHashMap<>();
+
+    /** The calls that have been interrupted, and have not returned. */
+    private final Map<Long, Call> stuck = new ConcurrentHashMap<>();
+
     /** Checks for timeouts. It exists only while bundles start, so that an idle node does not poll. Guarded by this. */
     private @Nullable ScheduledExecutorService timer;
 
@@ -72,38 +81,69 @@ public final class StartWatch implements SynchronousBundleListener {
     public void bundleChanged(BundleEvent event) {
         Bundle bundle = event.getBundle();
         long id = bundle.getBundleId();
-        if (event.getType() == BundleEvent.STARTING && !bundle.getLocation().startsWith("reference:") && id != 0) {
-            watched.put(id, new Start(bundle, Thread.currentThread(), loadAwareNanos.getAsLong()));
+        boolean isStart = event.getType() == BundleEvent.STARTING;
+        if ((isStart || event.getType() == BundleEvent.STOPPING)
+                && !bundle.getLocation().startsWith("reference:")
+                && id != 0) {
+            watched.put(
+                    id,
+                    new Call(
+                            bundle,
+                            isStart ? "start" : "stop",
+                            Thread.currentThread(),
+                            loadAwareNanos.getAsLong(),
+                            isStart ? TIMEOUT_NANOS : STOP_TIMEOUT_NANOS));
             startPolling();
         } else if (event.getType() == BundleEvent.STARTED || event.getType() == BundleEvent.STOPPED) {
-            watched.remove(id);
+            returned(id);
         }
     }
 
-    /** Interrupts each thread whose bundle has not started within the timeout. */
+    private synchronized void returned(long bundleId) {
+        watched.remove(bundleId);
+        if (stuck.remove(bundleId) != null) {
+            Thread.interrupted(); // The interrupt was meant for the bundle, and not for the rest of its update.
+        }
+    }
+
+    @Override
+    public CompletionStage<List<Problem>> problems() {
+        return CompletableFuture.completedFuture(stuck.values().stream()
+                .map(call -> new Problem(
+                        Problem.Severity.WARNING,
+                        "bundle_stuck",
+                        String.valueOf(call.bundle.getSymbolicName()),
+                        "The bundle " + call.bundle.getSymbolicName() + " hangs in its " + call.verb
+                                + ", which blocks further deployments.",
+                        "Remove its jar, and restart the node. The log shows where it hangs."))
+                .toList());
+    }
+
+    /** Interrupts each thread whose bundle has not started or stopped within the timeout. */
     synchronized void interruptTimedOutStarts() {
         if (watched.isEmpty()) {
             stopPolling();
             return;
         }
         long nowNanos = loadAwareNanos.getAsLong();
-        watched.forEach((id, start) -> {
-            if (nowNanos - start.beginNanos >= TIMEOUT_NANOS && watched.remove(id, start)) {
-                interrupt(start);
+        watched.forEach((id, call) -> {
+            if (nowNanos - call.beginNanos >= call.timeoutNanos && watched.remove(id, call)) {
+                stuck.put(id, call);
+                interrupt(call);
             }
         });
     }
 
-    private static void interrupt(Start start) {
-        StackTraceElement[] stack = start.starter.getStackTrace();
+    private static void interrupt(Call call) {
+        StackTraceElement[] stack = call.thread.getStackTrace();
         LOGGER.error(
-                "bundle {} {} did not start within {} s{}: interrupting it; the node continues without"
-                        + " this bundle",
-                start.bundle.getSymbolicName(),
-                start.bundle.getVersion(),
-                TimeUnit.NANOSECONDS.toSeconds(TIMEOUT_NANOS),
+                "bundle {} {} did not {} within {} s{}: interrupting it; the node continues without this bundle",
+                call.bundle.getSymbolicName(),
+                call.bundle.getVersion(),
+                call.verb,
+                TimeUnit.NANOSECONDS.toSeconds(call.timeoutNanos),
                 stack.length == 0 ? "" : ", at " + stack[0]);
-        start.starter.interrupt();
+        call.thread.interrupt();
     }
 
     private synchronized void stopPolling() {

@@ -1,13 +1,17 @@
 package carousel.deployment.internal;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.reflect.Proxy;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
@@ -56,6 +60,21 @@ class StartWatchTest {
         assertTrue(Thread.interrupted());
         watch.interruptTimedOutStarts();
         assertFalse(Thread.interrupted());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {BundleEvent.STARTING, BundleEvent.STOPPING})
+    void bundleThatIgnoresTheInterruptIsAProblemUntilItReturns(int event) {
+        fireEvent(event, "file:deploy/slow.jar");
+        nowNanos.addAndGet(StartWatch.STOP_TIMEOUT_NANOS);
+        watch.interruptTimedOutStarts();
+        assertTrue(Thread.currentThread().isInterrupted());
+        assertEquals(
+                "bundle_stuck",
+                watch.problems().toCompletableFuture().join().get(0).kind());
+        fireEvent(BundleEvent.STOPPED, "file:deploy/slow.jar");
+        assertFalse(Thread.interrupted());
+        assertEquals(List.of(), watch.problems().toCompletableFuture().join());
     }
 
     @Test
