@@ -136,7 +136,7 @@ final class DeployedFiles {
     /** Deploys the files and starts the bundles that have lacked another bundle. */
     synchronized void retryUnresolved() throws InterruptedException {
         for (File file : List.copyOf(waiting)) {
-            if (install(file) && unstarted.contains(file)) {
+            if (file.exists() && install(file) && unstarted.contains(file)) {
                 start(file);
             }
         }

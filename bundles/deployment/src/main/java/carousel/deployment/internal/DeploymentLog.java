@@ -4,7 +4,7 @@ import carousel.replacement.BundleReplacer;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
-import org.osgi.framework.BundleListener;
+import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -12,12 +12,12 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs the deployment, replacement, start, stop and removal of bundles while the node runs. */
+/** Logs the deployment, replacement, start, stop and removal of bundles, before an update changes their version. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = {},
         immediate = true)
-public final class DeploymentLog implements BundleListener {
+public final class DeploymentLog implements SynchronousBundleListener {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
 
     private final BundleContext context;

@@ -54,7 +54,6 @@ class ScanTriggerTest {
         framework = new FrameworkFactory()
                 .newFramework(Map.of(
                         "org.osgi.framework.storage", root.resolve("cache").toString(),
-                        "felix.service.urlhandlers", "false",
                         "felix.log.level", "0",
                         "felix.fileinstall.dir", root.resolve("missing") + ", " + deploy,
                         "felix.fileinstall.poll", "0",

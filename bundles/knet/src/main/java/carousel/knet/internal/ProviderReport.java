@@ -134,7 +134,8 @@ final class ProviderReport {
                         Severity.WARNING,
                         "provider_failed",
                         bundle,
-                        "A provider of the bundle " + bundle + " has failed: " + failures.cause(entry.provider),
+                        "A provider of the bundle " + bundle + " has failed: "
+                                + failures.cause(entry.provider).replaceFirst("\\.?$", "."),
                         "Replace or remove that bundle. \"carousel bundle:restart\" tries it again."));
             }
         }
