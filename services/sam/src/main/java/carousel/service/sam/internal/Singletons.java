@@ -14,6 +14,7 @@ import carousel.service.sam.internal.application.Fitness;
 import carousel.service.sam.internal.application.SupervisedApplication;
 import carousel.service.sam.internal.application.UnitWatch;
 import carousel.service.sam.internal.config.SamConfiguration;
+import carousel.service.sam.internal.host.HostId;
 import carousel.service.sam.internal.host.Units;
 import carousel.service.sam.internal.io.SupervisorLoop;
 import carousel.service.sam.internal.singleton.Availability;
@@ -147,6 +148,14 @@ final class Singletons {
         List<Problem> problems = new ArrayList<>(units.problems());
         singletons().forEach(each -> records.problem(each.settings().name()).ifPresent(problems::add));
         return problems;
+    }
+
+    /** Returns for each singleton why the placement would not give it to this node, or an empty string. */
+    CompletableFuture<Map<String, String>> takeoverObstacles() {
+        Running present = running;
+        return present == null
+                ? CompletableFuture.completedFuture(Map.of())
+                : present.service().takeoverObstacles();
     }
 
     /** Returns the status of all applications, with the disks of the singletons. */
@@ -333,6 +342,7 @@ final class Singletons {
                     tokenFile,
                     new MaintenanceReplica(own, tokens, stored, maintenanceFile),
                     new Decisions());
+            service.setHostId(HostId.of(tokenFile.directory()));
             // The very first report must list the instances that are still running without "singleton".
             service.setResources(units.resources());
             service.localChanged(localStates(), Set.of());

@@ -103,6 +103,7 @@ final class Placement {
     private Map<String, Resources> resources = Map.of();
     private Function<RingId, Set<Integer>> statelessNodes = ring -> Set.of();
     private @Nullable PlacementReport sent;
+    private long hostId;
     private boolean isLeaving;
     private boolean isNodeStopping;
     private boolean isNeededForQuorum;
@@ -145,6 +146,11 @@ final class Placement {
         }
     }
 
+    /** Sets the {@link TakeoverDelay#reported host id}. Call it before this node joins the group. */
+    void setHostId(long id) {
+        hostId = id;
+    }
+
     /** Sets the source of the ring members that cannot know any maintenance mode. */
     void setStatelessNodes(Function<RingId, Set<Integer>> source) {
         statelessNodes = source;
@@ -168,6 +174,7 @@ final class Placement {
         });
         reports.keySet().retainAll(members);
         reports.keySet().removeAll(joined);
+        takeoverDelay.joined(joined);
         viewChanged();
         update();
     }
@@ -233,6 +240,7 @@ final class Placement {
         if (members.contains(nodeId)) {
             reports.put(nodeId, report);
             reportedResources.delivered(nodeId, report);
+            takeoverDelay.reported(nodeId, report.hostId());
             takeoverDelay.setResetTimes(reportedResources.resetTimesMillis());
             tokens.observe(report.highestToken());
             maintenance.merge(report.maintenance().modes());
@@ -340,7 +348,8 @@ final class Placement {
                 acknowledgements(),
                 maintenance.report(quorum.ring(), takeoverDelay.awaitedNode().isPresent()),
                 progress,
-                resources);
+                resources,
+                hostId);
         if (!members.isEmpty() && !report.equals(sent)) {
             sent = report;
             actions.send(report);
@@ -481,7 +490,9 @@ final class Placement {
             return view().describe(otherUser.get()) + " runs one of its units under another name.";
         }
         return awaitedNode(name)
-                .map(nodeId -> view().describe(nodeId) + " is absent, and may still run it.")
+                .map(nodeId -> members.contains(nodeId)
+                        ? "An earlier process of " + view().describe(nodeId) + " may still run it."
+                        : view().describe(nodeId) + " is absent, and may still run it.")
                 .orElseGet(() -> maintenance.reasonToWait(name, view()));
     }
 

@@ -21,6 +21,7 @@ import java.util.Set;
  * @param maintenance the sender's maintenance modes
  * @param progress the details of the sender's applications, by name
  * @param resources what the sender's singletons occupy, by name
+ * @param hostId the sender's {@link TakeoverDelay#reported host id}; 0 for release 0.6.0
  */
 record PlacementReport(
         long highestToken,
@@ -29,8 +30,21 @@ record PlacementReport(
         Set<Claim> acknowledged,
         Modes maintenance,
         Map<String, Progress> progress,
-        Map<String, Resources> resources) {
+        Map<String, Resources> resources,
+        long hostId) {
     private static final int VERSION = 1;
+
+    /** Creates a report as release 0.6.0 sends it. */
+    PlacementReport(
+            long highestToken,
+            boolean isLeaving,
+            Map<String, Entry> entries,
+            Set<Claim> acknowledged,
+            Modes maintenance,
+            Map<String, Progress> progress,
+            Map<String, Resources> resources) {
+        this(highestToken, isLeaving, entries, acknowledged, maintenance, progress, resources, 0);
+    }
 
     /**
      * The sender's copy of the maintenance modes.
@@ -110,6 +124,9 @@ record PlacementReport(
                 .putShort(maintenance.overridden().size());
         maintenance.overridden().forEach(out::putUtf);
         Resources.writeFencing(resources, out);
+        if (hostId != 0) {
+            out.putLong(hostId);
+        }
         return out.toBuffer();
     }
 
@@ -153,7 +170,9 @@ record PlacementReport(
         Map<String, Resources> resources = Resources.read(in);
         Modes maintenance = new Modes(modes, isStored, isCurrent, isDelaying, in.getLong(), readNames(in));
         Resources.readFencing(resources, in);
-        return new PlacementReport(highestToken, isLeaving, entries, acknowledged, maintenance, progress, resources);
+        long hostId = in.hasRemaining() ? in.getLong() : 0;
+        return new PlacementReport(
+                highestToken, isLeaving, entries, acknowledged, maintenance, progress, resources, hostId);
     }
 
     private static Set<String> readNames(Decoder in) {

@@ -106,6 +106,16 @@ public final class PlacementService {
         loop.tryExecute(() -> placement.configure(settings));
     }
 
+    /** Sets the id of this state directory and boot. Call it before {@link #refresh}. */
+    public void setHostId(long id) {
+        loop.tryExecute(() -> placement.setHostId(id));
+    }
+
+    /** Returns for each singleton why this node could not take it over, or an empty string. */
+    public CompletableFuture<Map<String, String>> takeoverObstacles() {
+        return CompletableFuture.supplyAsync(() -> placement.status().takeoverObstacles(), loop);
+    }
+
     /** Rereads the quorum, the lease and the cpg service. */
     public void refresh(Supplier<@Nullable Cpg> cpg) {
         loop.tryExecute(() -> {

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  *       any gap in that, all absent nodes count as having just left.
  *   <li>Without a lease, such a gap can go unnoticed, and an absent node can stay quorate for the published overlap.
  *       All absent nodes therefore get that time after each ring change.
+ *   <li>A node that returns may be a copy of the machine. Its delay continues unless it has the same host id.
  * </ul>
  *
  * <p>A mount cannot be killed. For a singleton that has one, the time in which the watchdog resets the node replaces the
@@ -46,6 +47,18 @@ final class TakeoverDelay {
 
     /** When the instances of an absent node have exited. A node without an entry has none, apart from an overlap. */
     private final Map<Integer, Long> stoppedNanos = new HashMap<>();
+
+    /** The host id in each node's last report, unless it has left cleanly. */
+    private final Map<Integer, Long> hostIds = new HashMap<>();
+
+    /** The nodes that the next {@link #update} treats as having joined, although they may not have been absent. */
+    private Set<Integer> joined = Set.of();
+
+    /** The entries of {@link #stoppedNanos} that nodes had when they returned. */
+    private final Map<Integer, Long> beforeReturnNanos = new HashMap<>();
+
+    /** When the instances of the host that last had a node's id before the present one have exited. */
+    private final Map<Integer, Long> otherHostNanos = new HashMap<>();
 
     /** When the instances of nodes that were in a ring without a lease have exited. */
     private long overlapEndNanos;
@@ -91,6 +104,29 @@ final class TakeoverDelay {
     void leftCleanly(int nodeId) {
         group = new TreeSet<>(group);
         group.remove(nodeId);
+        hostIds.remove(nodeId);
+    }
+
+    /** Records the nodes that have joined the group. Call it before {@link #update}. */
+    void joined(Set<Integer> nodeIds) {
+        joined = nodeIds;
+    }
+
+    /**
+     * Records a member's host id, which names a state directory during one boot. A supervisor kills or reports all that
+     * an earlier one with the same id has left, but knows nothing about another host.
+     */
+    void reported(int nodeId, long hostId) {
+        Long earlier = hostIds.put(nodeId, hostId);
+        Long nanos = beforeReturnNanos.remove(nodeId);
+        if (earlier != null && earlier != hostId && nanos != null) {
+            otherHostNanos.merge(nodeId, nanos, TakeoverDelay::later);
+            startTimer();
+        }
+    }
+
+    private static long later(long oneNanos, long otherNanos) {
+        return oneNanos - otherNanos > 0 ? oneNanos : otherNanos;
     }
 
     /** Applies the current view. {@code nextGroup} is empty while this node is not a member. */
@@ -111,7 +147,13 @@ final class TakeoverDelay {
         boolean hadGap = !isConnected(quorum, group) || InstanceLease.hasGap(lease, nextLease);
         long leftNanos = endOfDelay(Math.max(maxMemberMillis, maxOverlapMillis));
         (isConnected && hadGap ? possibleOwners : group).forEach(nodeId -> stoppedNanos.put(nodeId, leftNanos));
-        stoppedNanos.keySet().removeAll(nextGroup);
+        for (int nodeId : nextGroup) {
+            Long nanos = stoppedNanos.remove(nodeId);
+            if (nanos != null && (joined.contains(nodeId) || !group.contains(nodeId))) {
+                beforeReturnNanos.merge(nodeId, nanos, TakeoverDelay::later);
+            }
+        }
+        joined = Set.of();
 
         boolean isNewRing = !nextQuorum.ring().equals(quorum.ring()) || nextLease.isRequired() != lease.isRequired();
         if (isConnected && (hadGap || isNewRing)) {
@@ -171,9 +213,14 @@ final class TakeoverDelay {
     }
 
     private long remainingNanos(int nodeId, long resetMillis) {
-        if (group.contains(nodeId)) {
-            return 0;
-        }
+        Long other = otherHostNanos.get(nodeId);
+        long releaseNanos = beyondStopNanos(lease.isRequired() ? resetMillis : 2 * resetMillis);
+        return Math.max(
+                other == null ? 0 : other + releaseNanos - loop.nanoTime(),
+                group.contains(nodeId) ? 0 : whileAbsentNanos(nodeId, resetMillis));
+    }
+
+    private long whileAbsentNanos(int nodeId, long resetMillis) {
         long nowNanos = loop.nanoTime();
         Long stopped = stoppedNanos.get(nodeId);
         return Math.max(

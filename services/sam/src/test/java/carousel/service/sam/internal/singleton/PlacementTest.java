@@ -169,6 +169,45 @@ class PlacementTest {
         cluster.millisUntilOwner("sql", 2);
     }
 
+    @Test
+    void copyOfTheOwnerNeverCausesASecondInstance() {
+        for (int seed : Seeds.range(0, 36)) {
+            runCopies(seed, true);
+        }
+    }
+
+    @Test
+    void simulationFindsTwoInstancesIfACopyPassesForARestart() {
+        AssertionError failure = assertThrows(AssertionError.class, () -> runCopies(0, false));
+        assertTrue(failure.toString().contains("displaced machine"), failure.toString());
+    }
+
+    private void runCopies(int seed, boolean reportsHostIds) {
+        Random random = new Random(seed);
+        int size = 3 + seed % 3;
+        int[] whole = IntStream.generate(() -> 1).limit(size).toArray();
+        cluster = new SimulatedCluster(size, random);
+        cluster.reportsHostIds = reportsHostIds;
+        cluster.guarantee = seed % 2 == 0 ? Guarantee.LEASE : Guarantee.TIMEOUTS;
+        cluster.watchdogMillis = seed % 4 < 2 ? 0 : 6000;
+        settle(whole);
+        for (int round = 0; round < 5; round++) {
+            int owner = cluster.owners(NAMES.get(random.nextInt(NAMES.size()))).get(0);
+            cluster.bootCopy(owner);
+            cluster.advance(random.nextInt(random.nextBoolean() ? 60 : 3000));
+            switch (random.nextInt(5)) {
+                case 0 -> cluster.bootCopy(owner);
+                case 1 -> cluster.node(owner).updateBundle();
+                case 2 -> cluster.node(1 + random.nextInt(size)).endSession();
+                case 3 -> cluster.partition(random.ints(size, 1, 3).toArray());
+                default -> {}
+            }
+            cluster.advance(SETTLE_MILLIS);
+            settle(whole);
+            NAMES.forEach(name -> assertEquals(1, cluster.owners(name).size(), "Seed " + seed + ": " + name));
+        }
+    }
+
     private void assertFindsTwoInstances(Consumer<SimulatedCluster> mistake) {
         AssertionError failure = assertThrows(AssertionError.class, () -> simulate(100, mistake));
         assertTrue(failure.toString().contains("second instance"), failure.toString());

@@ -88,6 +88,12 @@ final class SimulatedCluster {
     /** Whether the nodes report their watchdog. A test clears it to show that the checks can fail. */
     boolean reportsWatchdog = true;
 
+    /** Whether each boot has its own host id. A test clears it to show that the checks can fail. */
+    boolean reportsHostIds = true;
+
+    /** By application, when the instance ends whose machine a copy has displaced. */
+    private final Map<String, Long> displacedEndNanos = new HashMap<>();
+
     /** The nodes that never have a supervisor. */
     Set<Integer> daemonIds = Set.of();
 
@@ -188,6 +194,28 @@ final class SimulatedCluster {
         });
     }
 
+    /**
+     * Boots a copy of a running machine, which takes its place in the ring without a wait. The original gets no more
+     * packets, and keeps its instances for as long as any isolated node.
+     */
+    void bootCopy(int id) {
+        Node node = node(id);
+        Lease lease = node.lease.current();
+        long ownerEndNanos =
+                lease.isRequired() ? lease.endNanos() : loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(SKEW_MILLIS);
+        for (String name : node.instances.keySet()) {
+            long stopMillis = watchdogMillis > 0 && name.equals("db") ? watchdogMillis : guardStopMillis;
+            displacedEndNanos.put(name, ownerEndNanos + TimeUnit.MILLISECONDS.toNanos(stopMillis));
+        }
+        int side = node.side;
+        group.crash(id);
+        node.moveTo(0);
+        group.change(List.of(Set.copyOf(nodes.keySet())));
+        nodes.values().forEach(each -> each.moveTo(side));
+        pendingRings++;
+        formRing(side);
+    }
+
     /** Slows the group down for a moment, so that messages are in flight when the network changes. */
     private void congest() {
         isCongested = true;
@@ -236,6 +264,7 @@ final class SimulatedCluster {
         private @Nullable Supervisor supervisor;
         private boolean isFrozen;
         private long storedToken;
+        private long boots;
         long storedSequence;
         MaintenanceModes storedModes = MaintenanceModes.NONE;
 
@@ -316,6 +345,7 @@ final class SimulatedCluster {
                 lease.update(Lease.NOT_REQUIRED);
                 quorum = QuorumState.UNDECIDED;
                 highestToken.set(0);
+                boots++;
                 replaceSupervisor();
             }
             boolean isBooting = side == 0 && next != 0;
@@ -481,6 +511,7 @@ final class SimulatedCluster {
                     tokens,
                     new MaintenanceReplica(loop, tokens, node.storedModes, this::storeModes),
                     this);
+            placement.setHostId(reportsHostIds ? node.boots : 0);
             membership = new PlacementGroup(loop, placement);
             changes = new MaintenanceChanges(loop, placement);
         }
@@ -511,6 +542,10 @@ final class SimulatedCluster {
         public void start(String name, long token, Lease lease) {
             if (isActive()) {
                 assertEquals(List.of(), owners(name), "Node " + node.id + " starts a second instance of " + name);
+                assertTrue(
+                        displacedEndNanos.getOrDefault(name, loop.nanoTime()) - loop.nanoTime() <= 0,
+                        "Node " + node.id + " starts a second instance of " + name
+                                + " next to that of a displaced machine");
                 assertTrue(token > lastTokens.getOrDefault(name, 0L), "The token of " + name + " has not risen");
                 Progress before = node.progress.remove(name);
                 oracle.starting(name, node.id, before != null && before.isStartRequested());

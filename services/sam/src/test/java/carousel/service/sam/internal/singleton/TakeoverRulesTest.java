@@ -225,4 +225,38 @@ class TakeoverRulesTest {
 
         assertWaits(millis - 2709);
     }
+
+    private void rejoin(FailoverTimes times, long hostId) {
+        delay.joined(Set.of(3));
+        update(times, 12, ALL, ALL);
+        update(times, 12, ALL, ALL);
+        delay.reported(3, hostId);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0, 7630", "false, 0, 12550", "true, 6000, 12550", "false, 6000, 24850"})
+    void idThatReturnsOnAnotherHostKeepsItsDelayEvenIfThatHostLeavesCleanly(
+            boolean isLeased, long resetMillis, long millis) {
+        start(isLeased ? LEASED : UNLEASED);
+        delay.setResetTimes(Set.of(resetMillis));
+        delay.reported(3, 7);
+        rejoin(isLeased ? LEASED : UNLEASED, 8);
+        delay.leftCleanly(3);
+        rejoin(isLeased ? LEASED : UNLEASED, 8);
+        assertWaits(millis);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"same host", "clean leave", "long absence"})
+    void idThatReturnsIsNotAwaitedIfItsEarlierProcessHasEnded(String proof) {
+        start(LEASED);
+        delay.reported(3, 7);
+        if (proof.equals("clean leave")) {
+            delay.leftCleanly(3);
+        }
+        update(LEASED, 8, REST, REST);
+        loop.advanceMillis(proof.equals("long absence") ? AFTER_STOP_MILLIS : 0);
+        rejoin(LEASED, proof.equals("same host") ? 7 : 8);
+        assertEquals(Optional.empty(), delay.awaitedNode());
+    }
 }
