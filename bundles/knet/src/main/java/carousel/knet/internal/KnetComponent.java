@@ -96,9 +96,8 @@ public final class KnetComponent implements KnetFactory, ProviderUse, ProviderTr
 
     @Override
     public CompletionStage<List<Problem>> problems() {
-        return CompletableFuture.completedFuture(handles.stream()
-                .flatMap(handle -> handle.providerReport().problems().stream())
-                .toList());
+        return CompletableFuture.completedFuture(
+                handles.stream().flatMap(KnetHandle::problems).toList());
     }
 
     @Override

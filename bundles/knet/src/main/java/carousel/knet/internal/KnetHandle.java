@@ -2,6 +2,7 @@ package carousel.knet.internal;
 
 import carousel.api.crypto.CryptoProvider;
 import carousel.api.crypto.CryptoSettings;
+import carousel.api.diagnosis.Problem;
 import carousel.api.knet.AccessRule;
 import carousel.api.knet.Channel;
 import carousel.api.knet.ChannelListener;
@@ -47,6 +48,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -227,6 +229,11 @@ public final class KnetHandle implements Knet {
 
     ProviderReport providerReport() {
         return providerReport;
+    }
+
+    /** Returns the problems of the providers and of the peers. Thread-safe. */
+    Stream<Problem> problems() {
+        return Stream.concat(providerReport().problems().stream(), monitor.problems().stream());
     }
 
     EventLoop loop() {

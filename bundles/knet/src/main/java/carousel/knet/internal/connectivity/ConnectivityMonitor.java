@@ -1,5 +1,6 @@
 package carousel.knet.internal.connectivity;
 
+import carousel.api.diagnosis.Problem;
 import carousel.api.knet.Connectivity;
 import carousel.api.knet.ConnectivitySettings;
 import carousel.api.knet.ConnectivityView;
@@ -53,6 +54,7 @@ public final class ConnectivityMonitor implements Connectivity {
     private final KnetListener listener;
     private final PauseDetector pauses;
     private final PeerReports reports;
+    private final DuplicateHosts duplicates = new DuplicateHosts();
     private final PathProber prober;
     private final Router router;
     private final Reporter reporter;
@@ -222,9 +224,11 @@ public final class ConnectivityMonitor implements Connectivity {
 
     /** Stores a valid report. */
     public void reportReceived(PeerHost host, ByteBuffer packet, int at, int length) {
+        Report.Sender sender = Report.sender(packet, at);
+        duplicates.reported(host.id, host.name, sender.startNanos(), loop.nanoTime(), Reporter.periodNanos(hosts));
         boolean hasRestarted = reports.store(
                 host,
-                Report.sender(packet, at),
+                sender,
                 Report.entries(packet, at, length),
                 loop.nanoTime(),
                 pauses.backlogNanos(loop.nanoTime()));
@@ -279,6 +283,7 @@ public final class ConnectivityMonitor implements Connectivity {
     /** Forgets a host that has been removed from the table. */
     public void hostRemoved(PeerHost removed) {
         reports.remove(removed.id);
+        duplicates.remove(removed.id);
         reporter.forget(removed);
         router.stopRelaying(removed);
         for (PeerHost host : hosts.all()) {
@@ -286,6 +291,11 @@ public final class ConnectivityMonitor implements Connectivity {
                 router.stopRelaying(host);
             }
         }
+    }
+
+    /** Returns a problem for each node id that two machines use. Thread-safe. */
+    public List<Problem> problems() {
+        return duplicates.problems(loop.nanoTime());
     }
 
     /** Stops the monitor permanently. */

@@ -34,7 +34,7 @@ public final class PeerHost {
     private static final long KEY_MISMATCH_NANOS = 60_000_000_000L;
 
     public final int id;
-    final String name;
+    public final String name;
     public final DuplicateWindow window = new DuplicateWindow();
     public final Reassembly reassembly;
     public final SilenceClock silence = new SilenceClock();
