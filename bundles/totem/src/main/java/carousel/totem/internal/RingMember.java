@@ -1,5 +1,6 @@
 package carousel.totem.internal;
 
+import carousel.api.internal.RingProgress;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.totem.FailoverSettings;
@@ -28,7 +29,7 @@ import java.util.Map;
  * Implements {@link Totem}: the operations that the owner of a ring member uses to start, send, query and leave. {@link
  * DatagramIntake} handles incoming datagrams, and {@link RingStates} implements the state transitions.
  */
-public final class RingMember implements Totem {
+public final class RingMember implements Totem, RingProgress {
     /** Keeps a stop within the 15 seconds that the launchers allow, even if the token is lost and its timeout is long. */
     private static final long MAX_LEAVE_MILLIS = 10_000;
 
@@ -260,6 +261,11 @@ public final class RingMember implements Totem {
     @Override
     public FailoverStatus failoverStatus() {
         return states.failover().status();
+    }
+
+    @Override
+    public long sinceProgressNanos() {
+        return states.failover().sinceProgressNanos();
     }
 
     @Override

@@ -84,6 +84,7 @@ public final class Failover {
     private final NodeSet abandonedMembers = new NodeSet();
     private long abandonedRingSequence;
     private long checkedNanos;
+    private long progressNanos;
 
     /** The start of the current period in which this node has run without a pause. */
     private long steadySinceNanos;
@@ -118,6 +119,7 @@ public final class Failover {
         departures = new Departures(context, peers, faults, detector, outages, gap, readmission);
         timer = context.newTimer(() -> peers.withCachedNotes(this::check));
         activity = new Activity(context.loop.nanoTime());
+        progressNanos = context.loop.nanoTime();
     }
 
     public void configure(FailoverSettings settings) {
@@ -245,7 +247,13 @@ public final class Failover {
             scheduleCheck();
         } else if (!isMessageMissing && states.is(RingState.OPERATIONAL) && !context.waitingForTransition) {
             quality.visited();
+            progressNanos = nowNanos;
         }
+    }
+
+    /** Implements {@link carousel.api.internal.RingProgress}. */
+    public long sinceProgressNanos() {
+        return context.loop.nanoTime() - progressNanos;
     }
 
     /** Returns whether "failed to receive" must wait, because the message's sender may be at fault (protocol rule Q-7). */
@@ -319,11 +327,11 @@ public final class Failover {
     private void readReleases() {
         for (int i = 0; i < context.configuredNodes.size(); i++) {
             int nodeId = context.configuredNodes.get(i);
-            if (peers.note(nodeId).hasDiscardedPromises()) {
-                // The node can hold promises from the members of its new ring.
-                leaseKeeper.released(nodeId, peers.note(nodeId).ringSequence() - 1);
+            RingNote note = peers.note(nodeId);
+            if (note.ringSequence() != 0) {
+                leaseKeeper.noteRead(nodeId, note.processId(), note.ringSequence(), note.hasDiscardedPromises());
             }
-            leaseKeeper.peerWasReleased(peers.note(nodeId).releasedThroughRing());
+            leaseKeeper.peerWasReleased(note.releasedThroughRing());
         }
     }
 

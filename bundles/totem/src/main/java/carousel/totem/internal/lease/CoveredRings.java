@@ -112,6 +112,11 @@ final class CoveredRings {
         return leftOutOf;
     }
 
+    /** Returns whether this node has not been a member of a ring, as far as it remembers. */
+    boolean isUnknown(RingId ring) {
+        return !ring.equals(context.installedRingId) && !recoveredRings.contains(ring);
+    }
+
     private static boolean isNewer(long ringSequence, long other) {
         return Long.compareUnsigned(ringSequence, other) > 0;
     }

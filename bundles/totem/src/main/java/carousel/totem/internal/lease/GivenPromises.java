@@ -6,11 +6,12 @@ import carousel.totem.internal.RingContext;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
 
-/** The promises that this node has made, and the wait that they impose on a ring (protocol rules O-1, O-4, O-6). */
+/** The promises that this node has made, and the wait that they impose on a ring (protocol rules O-1, O-4, O-6, O-20). */
 final class GivenPromises {
     /** The promise to one peer that was in a ring with this node. */
     private static final class Promise {
@@ -23,6 +24,22 @@ final class GivenPromises {
 
         /** The peer's newest release, or 0. It can be too old for this promise, but not for that of a stopped node. */
         long releasedThroughRing;
+
+        /** The peer's process that holds the promise, or empty until a note has shown it. */
+        OptionalLong holder = OptionalLong.empty();
+
+        /** Only a process that has installed this ring or a later one becomes the holder. */
+        long holderRing;
+
+        /** Whether a note of another process has arrived in this ring. */
+        boolean hasOtherProcess;
+
+        /** When the promise to an earlier holder ends, which no release shortens. */
+        long earlierEndNanos;
+
+        long remainingNanos(long nowNanos) {
+            return (isReleased ? earlierEndNanos : endNanos) - nowNanos;
+        }
     }
 
     /** A promise to a peer whose ring this node is not in. It is valid up to the peer's ring {@code lastRing}. */
@@ -51,11 +68,17 @@ final class GivenPromises {
             if (promise == null) {
                 promise = new Promise();
                 promise.endNanos = nowNanos;
+                promise.earlierEndNanos = nowNanos;
                 promise.firstRing = sequence;
                 byNode.put(nodeId, promise);
             } else if (promise.lastRing != lastCommittedRing) {
                 promise.firstRing = sequence;
             }
+            if (promise.isReleased || promise.endNanos - nowNanos <= 0) {
+                promise.holder = OptionalLong.empty();
+                promise.holderRing = sequence;
+            }
+            promise.hasOtherProcess = false;
             promise.lastRing = sequence;
             promise.isReleased = false;
         }
@@ -63,6 +86,43 @@ final class GivenPromises {
         if (context.votes.isMajority(context.newMembers)) {
             lastMajorityRing = sequence;
         }
+    }
+
+    /** Makes further promises useless to an earlier process of a member that comes from another ring (O-20). */
+    void restartRun(int nodeId) {
+        Promise promise = byNode.get(nodeId);
+        if (promise != null) {
+            promise.firstRing = promise.lastRing;
+        }
+    }
+
+    /**
+     * Learns from a note which of a peer's processes holds the promise (protocol rule O-20).
+     *
+     * @param ring the ring in which that process accepts promises, or 0
+     * @return whether that process may release the promise
+     */
+    boolean identify(int nodeId, long processId, long ring) {
+        Promise promise = byNode.get(nodeId);
+        if (promise == null || promise.holder.equals(OptionalLong.of(processId))) {
+            return true;
+        }
+        if (Long.compareUnsigned(ring, promise.holderRing) >= 0 && Long.compareUnsigned(ring, promise.lastRing) <= 0) {
+            if (promise.holder.isPresent()) {
+                promise.earlierEndNanos = promise.endNanos;
+            }
+            promise.holder = OptionalLong.of(processId);
+            promise.holderRing = ring;
+            promise.hasOtherProcess = false;
+            return true;
+        }
+        promise.hasOtherProcess = promise.holder.isPresent() && promise.remainingNanos(context.loop.nanoTime()) > 0;
+        return !promise.hasOtherProcess;
+    }
+
+    boolean hasSeenOtherProcess(int nodeId) {
+        Promise promise = byNode.get(nodeId);
+        return promise != null && promise.hasOtherProcess;
     }
 
     /**
@@ -156,8 +216,8 @@ final class GivenPromises {
         long nowNanos = context.loop.nanoTime();
         long waitNanos = 0;
         for (Map.Entry<Integer, Promise> entry : byNode.entrySet()) {
-            if (!ring.contains(entry.getKey()) && !entry.getValue().isReleased) {
-                waitNanos = Math.max(waitNanos, entry.getValue().endNanos - nowNanos);
+            if (!ring.contains(entry.getKey())) {
+                waitNanos = Math.max(waitNanos, entry.getValue().remainingNanos(nowNanos));
             }
         }
         for (Map.Entry<Integer, OutsidePromise> entry : fromOutside.entrySet()) {
@@ -187,7 +247,7 @@ final class GivenPromises {
         Map<Integer, Long> lastRings = new HashMap<>(inherited.lastRingByHolder());
         BinaryOperator<Long> later = BinaryOperator.maxBy(Long::compareUnsigned);
         byNode.forEach((nodeId, promise) -> {
-            if (nodeId != context.nodeId && !promise.isReleased && promise.endNanos - nowNanos > 0) {
+            if (nodeId != context.nodeId && promise.remainingNanos(nowNanos) > 0) {
                 lastRings.merge(nodeId, promise.lastRing, later);
             }
         });

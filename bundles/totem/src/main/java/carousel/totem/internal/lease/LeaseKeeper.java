@@ -14,6 +14,8 @@ import carousel.totem.internal.RingContext;
 import carousel.totem.internal.failover.DetectionMode;
 import carousel.totem.internal.failover.FailoverTiming;
 import carousel.totem.internal.failover.PeerTimes;
+import carousel.totem.internal.wire.CommitToken;
+import carousel.totem.internal.wire.RingIdField;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
@@ -182,6 +184,11 @@ public final class LeaseKeeper implements HeartbeatUser {
 
     /** Checks in the filled commit token whether the other members have continued without this node (O-13). */
     public void recovering(ByteBuffer commitToken, int at) {
+        for (int i = 0; i < CommitToken.addrEntries(commitToken, at); i++) {
+            if (covered.isUnknown(RingIdField.get(commitToken, CommitToken.entry(commitToken, at, i)))) {
+                given.restartRun(CommitToken.addr(commitToken, at, i));
+            }
+        }
         leftOutOf(covered.recovering(commitToken, at));
     }
 
@@ -263,8 +270,21 @@ public final class LeaseKeeper implements HeartbeatUser {
         return hasDiscarded;
     }
 
-    /** Handles a peer's statement that it has discarded the promises of all rings up to this sequence. */
+    /** Handles a peer's note, which names its process and its installed ring (protocol rules O-6, O-20). */
+    public void noteRead(int nodeId, long processId, long ringSequence, boolean hasDiscardedPromises) {
+        if (given.identify(nodeId, processId, hasDiscardedPromises ? 0 : ringSequence) && hasDiscardedPromises) {
+            release(nodeId, ringSequence - 1); // The node can hold promises from the members of its new ring.
+        }
+    }
+
+    /** Handles a leave message, which discards the promises of all rings up to this sequence, but names no process. */
     public void released(int nodeId, long throughRing) {
+        if (!given.hasSeenOtherProcess(nodeId)) {
+            release(nodeId, throughRing);
+        }
+    }
+
+    private void release(int nodeId, long throughRing) {
         boolean wasInherited = restartWait.release(nodeId, throughRing);
         if (given.release(nodeId, throughRing) || wasInherited) {
             owner.promiseReleased();

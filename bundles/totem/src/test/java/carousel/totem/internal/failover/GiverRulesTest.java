@@ -292,4 +292,41 @@ class GiverRulesTest {
         node.keeper.released(3, 16);
         assertEquals(List.of(0L, 2), List.of(node.waitMillis(1, 2), node.releases));
     }
+
+    @Test
+    void O20_anotherProcessNeitherReleasesNorEndsThePromises() {
+        node.keeper.noteRead(3, 7, 10, false);
+        node.answer(3);
+        node.keeper.noteRead(3, 8, 414, true);
+        node.keeper.released(3, 414);
+        assertEquals(4583, node.waitMillis(1, 2));
+        assertEquals(4583, node.answer(3).millis());
+        node.keeper.noteRead(3, 7, 14, true);
+        assertEquals(0, node.waitMillis(1, 2));
+    }
+
+    @Test
+    void O20_newHolderReleasesOnlyItsOwnPromises() {
+        node.keeper.noteRead(3, 7, 10, false);
+        node.answer(3);
+        node.install(418, 1, 2, 3);
+        node.keeper.noteRead(3, 8, 418, false);
+        node.loop.sleepMillis(1000);
+        node.answer(3);
+        node.keeper.released(3, 418);
+        assertEquals(3583, node.waitMillis(1, 2));
+    }
+
+    @Test
+    void O20_processThatFollowsACleanLeaveReleasesEverything() {
+        node.keeper.noteRead(3, 7, 10, false);
+        node.answer(3);
+        node.keeper.released(3, 10);
+        node.install(18, 1, 2, 3);
+        node.keeper.noteRead(3, 7, 10, false);
+        node.keeper.noteRead(3, 8, 18, false);
+        node.answer(3);
+        node.keeper.released(3, 18);
+        assertEquals(0, node.waitMillis(1, 2));
+    }
 }

@@ -558,4 +558,11 @@ class HolderRulesTest {
 
         assertEquals("", node.failure);
     }
+
+    @Test
+    void O20_promiseToAMemberFromAnotherRingDoesNotCoverEarlierRings() {
+        recover(418, 10, 414);
+        assertEquals(new Pong(Pong.SETTLED, 4583, 10, 418), node.answer(2));
+        assertEquals(new Pong(Pong.SETTLED, 4583, 418, 418), node.answer(3));
+    }
 }
