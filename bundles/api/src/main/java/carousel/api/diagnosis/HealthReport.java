@@ -24,6 +24,9 @@ public record HealthReport(
         BalancerStatus balancer,
         MaintenanceState maintenance,
         List<Problem> serviceProblems) {
+    /** The kinds of problems that cause many others, and are therefore listed first. */
+    private static final List<String> CAUSES = List.of("address_lost", "duplicate_node");
+
     /** Copies the lists. */
     public HealthReport {
         applications = List.copyOf(applications);
@@ -48,7 +51,8 @@ public record HealthReport(
     /** Returns the complete list of problems, the most urgent first. It includes the findings of the diagnosis. */
     public List<Problem> problems() {
         return Stream.concat(diagnosis.findings().stream().map(this::problemOf), serviceProblems.stream())
-                .sorted(Comparator.comparing(Problem::severity))
+                .sorted(Comparator.comparing(Problem::severity)
+                        .thenComparing(problem -> !CAUSES.contains(problem.kind())))
                 .toList();
     }
 

@@ -2,6 +2,8 @@ package carousel.engine.internal;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ConfigurationReader;
+import carousel.api.diagnosis.Problem;
+import carousel.api.diagnosis.ProblemSource;
 import carousel.api.knet.ConnectivityView;
 import carousel.api.knet.DirectLinksFactory;
 import carousel.api.knet.KnetFactory;
@@ -52,7 +54,7 @@ import org.slf4j.LoggerFactory;
         namespace = "osgi.service",
         attribute = "objectClass:List<String>=\"carousel.api.node.Node\"",
         effective = "active")
-public final class NodeComponent implements Node {
+public final class NodeComponent implements Node, ProblemSource {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
     private final BundleContext bundle;
@@ -130,6 +132,11 @@ public final class NodeComponent implements Node {
     @Override
     public CompletableFuture<NodeStatus> status() {
         return lifecycle.query(NodeEngine::status);
+    }
+
+    @Override
+    public CompletionStage<List<Problem>> problems() {
+        return lifecycle.query(NodeEngine::problems);
     }
 
     @Override

@@ -4,6 +4,8 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.LoggingConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.crypto.CryptoSettings;
+import carousel.api.diagnosis.Problem;
+import carousel.api.internal.RingProgress;
 import carousel.api.knet.Channel;
 import carousel.api.knet.ChannelListener;
 import carousel.api.knet.CompressionSettings;
@@ -24,6 +26,7 @@ import carousel.api.totem.RingStore;
 import carousel.api.totem.Totem;
 import carousel.api.totem.TotemFactory;
 import carousel.api.totem.TotemListener;
+import carousel.engine.internal.health.RingProblems;
 import carousel.engine.internal.process.SchedulingMonitor;
 import carousel.engine.internal.reload.ConfigurationChanges;
 import carousel.engine.internal.reload.FileOperations;
@@ -38,6 +41,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -105,6 +109,7 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
     private int pendingStartConditions = 2;
 
     private boolean started;
+    private boolean hasSynchronised;
     /** Set while a newly attached service waits for the next ring, which will synchronise it. */
     private boolean outdated;
 
@@ -272,6 +277,27 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
                 crypto == null ? "none" : crypto.toString());
     }
 
+    List<Problem> problems() {
+        List<Problem> problems = new ArrayList<>();
+        if (totem instanceof RingProgress progress && started) {
+            RingProblems.halt(
+                            status(),
+                            TimeUnit.NANOSECONDS.toMillis(progress.sinceProgressNanos()),
+                            configuration().totem().tokenMillis(),
+                            synchronisation.describeWait())
+                    .ifPresent(problems::add);
+        }
+        if (!hasSynchronised && problems.isEmpty()) {
+            problems.add(RingProblems.STARTING);
+        }
+        if (isUpToDate()) {
+            services.bySlot().values().stream()
+                    .filter(service -> !synchronisation.includes(service))
+                    .forEach(service -> problems.add(RingProblems.skipped(service.name())));
+        }
+        return problems;
+    }
+
     @Override
     public void delivered(MessageGroup group, int senderNodeId, ByteBuffer message) {
         switch (group) {
@@ -328,6 +354,7 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
 
     private void synchronised() {
         totem.synchronised();
+        hasSynchronised = true;
         if (stopped) {
             return;
         }

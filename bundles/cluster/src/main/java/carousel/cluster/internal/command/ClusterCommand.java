@@ -1,5 +1,8 @@
 package carousel.cluster.internal.command;
 
+import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.StopImpact;
+import carousel.api.node.NodeNames;
 import carousel.cluster.internal.ClusterComponent;
 import carousel.cluster.internal.ManagedNode;
 import carousel.cluster.internal.net.JoinToken;
@@ -27,6 +30,8 @@ import org.osgi.service.component.annotations.Reference;
         service = ClusterCommand.class,
         property = {"osgi.command.scope=carousel", "osgi.command.function=cluster"})
 public final class ClusterCommand {
+    private static final int NOT_OK_TO_STOP = 2;
+
     private final ClusterComponent component;
     private final MaintenanceCommand maintenance;
     private final StatusCommand status;
@@ -55,6 +60,7 @@ public final class ClusterCommand {
                     throw new ClusterException("Run \"carousel cluster " + line.subcommand()
                             + "\" outside the node's shell, with all options after it.");
                 case "status" -> status.run(line, output);
+                case "ok-to-stop" -> okToStop(line, output);
                 case "standby", "unstandby", "move", "disable", "enable", "freeze", "unfreeze" ->
                     output.accept(maintenance.run(line));
                 case "token" -> token(line, output);
@@ -66,6 +72,29 @@ public final class ClusterCommand {
             }
         } catch (ClusterException e) {
             throw new CommandFailure(ClusterSyntax.printable(e.reason()));
+        }
+    }
+
+    private void okToStop(CommandLine line, Consumer<String> output) throws ClusterException, CommandFailure {
+        ClusterAssessment assessment = status.assess();
+        NodeNames names = assessment.report().names();
+        int nodeId = line.operands().isEmpty()
+                ? assessment.report().diagnosis().localNodeId()
+                : MaintenanceCommand.nodeId(line.operands().get(0), names);
+        StopImpact impact = assessment.impactOf(nodeId);
+        String message = names.name(nodeId) + (impact.isSafe() ? " may stop. " : " must not stop. ") + impact.message();
+        output.accept(
+                line.isJson()
+                        ? new JsonObject()
+                                .withNode("id", nodeId)
+                                .with("ok_to_stop", impact.isSafe())
+                                .with("stopped", impact.stopped())
+                                .with("moved", impact.moved())
+                                .with("message", message)
+                                .text()
+                        : message);
+        if (!impact.isSafe()) {
+            throw new CommandFailure(NOT_OK_TO_STOP, "");
         }
     }
 

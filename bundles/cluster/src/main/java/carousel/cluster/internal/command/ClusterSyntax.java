@@ -24,6 +24,9 @@ final class ClusterSyntax {
                   Print a new join command.
               cluster [status] [--wait] [--check] [--json]
                   Show quorum, nodes, links and services, and the problems with their remedies.
+              cluster ok-to-stop [NODE] [--json]
+                  Say what stops if NODE (default: this node) stops. Exit with 0 if quorum and all
+                  services are safe, and with 2 if they are not or if that is unknown.
               cluster remove NODE... [--dry-run] [--overwrite] [--yes] [--json]
                   Stop other nodes and remove them.
               cluster add-link NODE=ADDRESS... [--transport NAME] [--dry-run] [--overwrite] [--yes] [--json]

@@ -84,7 +84,7 @@ public final class MaintenanceCommand {
     }
 
     /** Resolves a node's name or id. The service checks an id, because that of a removed node may still be in use. */
-    private static int nodeId(String operand, NodeNames names) throws CommandFailure {
+    static int nodeId(String operand, NodeNames names) throws CommandFailure {
         for (Map.Entry<Integer, String> named : names.byId().entrySet()) {
             if (named.getValue().equals(operand)) {
                 return named.getKey();

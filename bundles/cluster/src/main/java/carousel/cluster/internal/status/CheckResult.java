@@ -37,7 +37,7 @@ record CheckResult(Level level, String summary, String performance, List<String>
     }
 
     static CheckResult of(Overview overview) {
-        if (overview.health() == null) {
+        if (overview.assessment() == null) {
             return new CheckResult(Level.CRITICAL, Overview.UNKNOWN.message(), "", List.of(), new JsonObject());
         }
         List<Problem> faults =

@@ -1,7 +1,8 @@
 package carousel.cluster.internal.status;
 
-import carousel.api.diagnosis.HealthReport;
 import carousel.api.diagnosis.Problem;
+import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.StopImpact;
 import carousel.api.knet.LinkStatus;
 import carousel.api.maglev.BalancerStatus;
 import carousel.api.maintenance.MaintenanceState;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param quorum the votes that are in effect, or null if the quorum service is absent
  * @param links this node's links to its peers
- * @param health null if the node is starting or stopping, or does not respond
+ * @param assessment null if the node is starting or stopping, or does not respond
  * @param managed the members' versions of the configuration, or null if {@code carousel cluster} is not in use
  */
 record Overview(
@@ -28,7 +29,7 @@ record Overview(
         List<NodeRow> nodes,
         @Nullable Votes quorum,
         List<LinkStatus> links,
-        @Nullable HealthReport health,
+        @Nullable ClusterAssessment assessment,
         @Nullable ClusterStatus managed) {
     static final Problem UNKNOWN = new Problem(
             Problem.Severity.WARNING,
@@ -47,19 +48,23 @@ record Overview(
     }
 
     List<ApplicationStatus> applications() {
-        return health == null ? List.of() : health.applications();
+        return assessment == null ? List.of() : assessment.report().applications();
     }
 
     BalancerStatus balancer() {
-        return health == null ? BalancerStatus.NONE : health.balancer();
+        return assessment == null ? BalancerStatus.NONE : assessment.report().balancer();
     }
 
     MaintenanceState maintenance() {
-        return health == null ? MaintenanceState.NONE : health.maintenance();
+        return assessment == null ? MaintenanceState.NONE : assessment.report().maintenance();
+    }
+
+    StopImpact impactOf(int nodeId) {
+        return assessment == null ? StopImpact.unknown(UNKNOWN.message()) : assessment.impactOf(nodeId);
     }
 
     boolean hasStoppedCleanly(int nodeId) {
-        return health != null && health.diagnosis().hasStoppedCleanly(nodeId);
+        return assessment != null && assessment.report().diagnosis().hasStoppedCleanly(nodeId);
     }
 
     List<LinkStatus> linksTo(int nodeId) {
@@ -75,7 +80,8 @@ record Overview(
 
     /** Returns the cluster's list of problems, with those that only a query on the members' TCP port reveals. */
     List<Problem> problems() {
-        List<Problem> shared = health == null ? List.of(UNKNOWN) : health.problems();
+        List<Problem> shared =
+                assessment == null ? List.of(UNKNOWN) : assessment.report().problems();
         List<Problem> all = new ArrayList<>(shared);
         for (String message : managed == null ? List.<String>of() : managed.messages()) {
             // The two lists name the nodes differently before the colon.

@@ -3,8 +3,7 @@ package carousel.cluster.internal.status;
 import carousel.api.config.AddressText;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.NodeConfiguration;
-import carousel.api.diagnosis.ClusterHealth;
-import carousel.api.diagnosis.HealthReport;
+import carousel.api.internal.ClusterAssessment;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
 import carousel.api.quorum.Quorum;
@@ -50,6 +49,12 @@ public final class StatusCommand {
         }
     }
 
+    /** Returns the cluster's health, with the impact of each member's stop. */
+    public ClusterAssessment assess() throws ClusterException {
+        return query(ClusterAssessment.Source.class, ClusterAssessment.Source::assess)
+                .orElseThrow(() -> new ClusterException(Overview.UNKNOWN.message()));
+    }
+
     /** Prints the status. Problems do not make it fail, but the timeout of {@code waits} does. */
     public void show(boolean waits, boolean isJson, Consumer<String> output) throws ClusterException {
         Overview overview = collect(waits);
@@ -82,9 +87,10 @@ public final class StatusCommand {
                     : component.node().status();
         }
         Optional<NodeStatus> status = query(Node.class, Node::status);
-        HealthReport health = status.isEmpty()
+        ClusterAssessment health = status.isEmpty()
                 ? null
-                : query(ClusterHealth.class, ClusterHealth::report).orElse(null);
+                : query(ClusterAssessment.Source.class, ClusterAssessment.Source::assess)
+                        .orElse(null);
         Overview.Votes votes = status.isEmpty() ? null : votes();
         if (managed != null) {
             return new Overview(

@@ -84,6 +84,7 @@ final class StatusJson {
             managed.version(node.id()).ifPresent(version -> json.with("config_version", version));
         }
         return json.with("witness", node.isWitness())
+                .with("ok_to_stop", overview.impactOf(node.id()).isSafe())
                 .with("standby", overview.maintenance().isStandby(node.id()))
                 .with(
                         "links",

@@ -1,5 +1,6 @@
 package carousel.cluster.internal.status;
 
+import carousel.api.internal.ClusterAssessment;
 import carousel.api.knet.LinkStatus;
 import carousel.api.maglev.BalancerStatus;
 import carousel.api.maintenance.MaintenanceState;
@@ -65,7 +66,13 @@ final class StatusText {
             ConfiguredVotes votes = managed.votes();
             boolean isQuorate = votes.present() >= votes.needed();
             if (actual.equals(new Overview.Votes(isQuorate, votes.present(), votes.expected(), votes.needed()))) {
-                return votes.describe();
+                ClusterAssessment assessment = overview.assessment();
+                boolean mayAnyStop = overview.nodes().stream()
+                        .filter(Overview.NodeRow::isInRing)
+                        .allMatch(node -> overview.impactOf(node.id()).isSafe());
+                int spare =
+                        assessment != null && mayAnyStop ? Math.min(votes.spareNodes(), assessment.spareServers()) : 0;
+                return new ConfiguredVotes(votes.expected(), votes.needed(), votes.present(), spare).describe();
             }
         }
         return (actual.needed() == 0
@@ -186,6 +193,13 @@ final class StatusText {
         List<String> modes = modes(overview.maintenance());
         if (!modes.isEmpty()) {
             lines.add("Maintenance: " + String.join("; ", modes) + ".");
+        }
+        for (Overview.NodeRow node : overview.nodes()) {
+            List<String> stopped = overview.impactOf(node.id()).stopped();
+            if (!stopped.isEmpty()) {
+                lines.add("Without " + names.name(node.id()) + ", the cluster would lose " + String.join(", ", stopped)
+                        + ".");
+            }
         }
         if (overview.nodes().stream().anyMatch(node -> node.isWitness() && node.id() == overview.localId())) {
             lines.add(

@@ -31,7 +31,8 @@ public record NodeStore(MemberDisk disk, Path configuration) {
 
     /** Returns the remedy for a machine that has the state of another member. */
     public String adviceForClone(String owner) {
-        return "If this machine is a clone, its directory " + directory() + " belongs to " + owner
+        return "If its address has changed, see docs/operating/nodes.md. If this machine is a clone, its directory "
+                + directory() + " belongs to " + owner
                 + ". Then delete it here, restart the node, and run the command that \"carousel cluster token\" prints"
                 + " on a member, with \"adopt\" instead of \"join\" if this node is in the nodelist.";
     }

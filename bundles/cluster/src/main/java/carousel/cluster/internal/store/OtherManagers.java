@@ -17,13 +17,16 @@ public final class OtherManagers {
             Pattern.compile("(?i)ansible[ _]managed|do not (edit|modify)|(managed|generated) (by|with) "
                     + "(ansible|puppet|chef|salt|juju)");
 
+    private static final String APPLIED = "through \"carousel cluster apply\"";
+
     private OtherManagers() {}
 
     /** Checks the files of a node that is not managed yet. */
     public static void check(NodeStore store, Path keyFile) throws ClusterException {
         checkFiles(store, keyFile);
         Optional<ConfigText> text = store.currentText();
-        if (text.isPresent()) {
+        // A tool that passes its file to "carousel cluster apply" overwrites nothing.
+        if (text.isPresent() && text.get().header().stream().noneMatch(comment -> comment.endsWith(APPLIED))) {
             checkHeader(text.get(), store.configuration().toString());
         }
     }

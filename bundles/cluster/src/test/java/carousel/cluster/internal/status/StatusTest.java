@@ -7,6 +7,8 @@ import carousel.api.diagnosis.Diagnosis;
 import carousel.api.diagnosis.HealthReport;
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.Problem.Severity;
+import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.StopImpact;
 import carousel.api.knet.ConnectivityView;
 import carousel.api.maglev.BalancerStatus;
 import carousel.api.maintenance.MaintenanceState;
@@ -55,7 +57,10 @@ class StatusTest {
                         new Overview.NodeRow(2, "node3", List.of("192.0.2.3"), 1, true, false)),
                 new Overview.Votes(true, 2, 2, 2),
                 List.of(),
-                health,
+                new ClusterAssessment(
+                        health,
+                        Map.of(2, new StopImpact(false, List.of("singleton web"), List.of(), List.of(), "")),
+                        0),
                 null);
     }
 
@@ -80,6 +85,7 @@ class StatusTest {
                 shop  192.0.2.80  1 of 2 up, b2 draining
 
                 Maintenance: node1 is in standby; gone is disabled; web is frozen; web prefers node3.
+                Without node3, the cluster would lose singleton web.
                 NOT_MANAGED
 
                 Faults:

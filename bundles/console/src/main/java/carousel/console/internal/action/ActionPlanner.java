@@ -12,10 +12,11 @@ import carousel.api.config.ConfigurationReader;
 import carousel.api.config.InterfaceConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.crypto.CryptoSettings;
+import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.StopImpact;
 import carousel.api.knet.LinkStatus;
 import carousel.api.maglev.LoadBalancer;
 import carousel.api.maintenance.Maintenance;
-import carousel.api.maintenance.MaintenanceState;
 import carousel.api.node.NodeNames;
 import carousel.api.node.NodeStatus;
 import carousel.api.sam.ApplicationStatus;
@@ -95,7 +96,7 @@ public final class ActionPlanner {
             case DRAIN_BACKEND -> new BackendPlanner(services, action.target()).drain();
             case DISABLE_BACKEND -> new BackendPlanner(services, action.target()).disable();
             case SET_WEIGHT -> new BackendPlanner(services, action.target()).setWeight(action.subject());
-            case STANDBY -> planner.maintenance(action).standby();
+            case STANDBY -> planner.maintenance(action).standby(planner.impactOf(action.node()));
             case UNSTANDBY -> planner.maintenance(action).unstandby();
             case MOVE_SINGLETON -> planner.maintenance(action).move();
             case CLEAR_PREFERENCE -> planner.maintenance(action).clearPreference();
@@ -123,10 +124,9 @@ public final class ActionPlanner {
         Set<Integer> witnesses = configuration.witnessIds();
         Set<Integer> servers = new HashSet<>(status.ring().members());
         servers.removeAll(witnesses);
-        MaintenanceState modes = services.use(Maintenance.class, Maintenance::state);
         return new MaintenancePlanner(
                 action,
-                new MaintenancePlanner.Cluster(NodeNames.of(status), servers, witnesses, modes, singletons, floating),
+                new MaintenancePlanner.Cluster(NodeNames.of(status), servers, witnesses, singletons, floating),
                 request -> services.use(Maintenance.class, maintenance -> maintenance.change(request)));
     }
 
@@ -262,12 +262,17 @@ public final class ActionPlanner {
                 : new QuorumStatus.Outcome(true, "Quorum cannot be predicted while a new ring is forming.");
     }
 
+    private StopImpact impactOf(int nodeId) {
+        return services.query(ClusterAssessment.Source.class, ClusterAssessment.Source::assess)
+                .impactOf(nodeId);
+    }
+
     private Plan stopNode() {
         return new Plan(
                 "Stop " + status.nodeName(),
                 "Clients such as Pacemaker can veto the shutdown. Otherwise the node leaves the ring and exits."
                         + " The console cannot restart it.",
-                withoutThisNode(),
+                QuorumStatus.Outcome.of(impactOf(status.nodeId())),
                 () -> services.query(Cfg.class, cfg -> cfg.tryShutdown(ShutdownMode.REQUEST)));
     }
 

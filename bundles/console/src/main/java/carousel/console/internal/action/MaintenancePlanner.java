@@ -1,7 +1,7 @@
 package carousel.console.internal.action;
 
+import carousel.api.internal.StopImpact;
 import carousel.api.maintenance.MaintenanceRequest;
-import carousel.api.maintenance.MaintenanceState;
 import carousel.api.node.NodeNames;
 import carousel.common.log.Futures;
 import carousel.console.internal.action.ActionPlanner.Plan;
@@ -29,7 +29,7 @@ final class MaintenancePlanner {
             NodeNames names,
             Set<Integer> servers,
             Set<Integer> witnesses,
-            MaintenanceState modes,
+
             Map<String, Integer> singletonOwners,
             Map<String, Integer> floatingOwners) {}
 
@@ -52,18 +52,18 @@ final class MaintenancePlanner {
         }
     }
 
-    Plan standby() {
+    /** @param ifStopped the impact of the node's stop, which leaves the same successors */
+    Plan standby(StopImpact ifStopped) {
         requireServer();
         List<String> owned = Stream.concat(
                         ownedIn(cluster.singletonOwners(), "singleton "),
                         ownedIn(cluster.floatingOwners(), "floating address "))
                 .toList();
-        boolean isLast = cluster.servers().stream()
-                .allMatch(id -> id == action.node() || cluster.modes().isStandby(id));
+        List<String> lost =
+                owned.stream().filter(ifStopped.withoutSuccessor()::contains).toList();
         Outcome impact;
-        if (isLast) {
-            impact =
-                    new Outcome(true, "No other node can take over, so singletons and floating addresses run nowhere.");
+        if (!lost.isEmpty()) {
+            impact = new Outcome(true, "No other node can take over " + String.join(", ", lost) + ".");
         } else if (owned.isEmpty()) {
             impact = HARMLESS;
         } else {

@@ -1,9 +1,9 @@
 package carousel.console.internal.view;
 
 import carousel.api.config.ClusterConfiguration;
-import carousel.api.diagnosis.ClusterHealth;
 import carousel.api.diagnosis.Diagnosis;
-import carousel.api.diagnosis.HealthReport;
+import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.StopImpact;
 import carousel.api.node.NodeStatus;
 import carousel.api.process.ThreadPools;
 import carousel.api.quorum.MembershipChange;
@@ -101,9 +101,9 @@ public final class ClusterPoller implements QuorumListener, AutoCloseable {
         health = new HealthFeed(this::queryHealth, this::publishSoon, System::nanoTime);
     }
 
-    private CompletableFuture<HealthReport> queryHealth() {
+    private CompletableFuture<ClusterAssessment> queryHealth() {
         try {
-            return services.use(ClusterHealth.class, ClusterHealth::report);
+            return services.use(ClusterAssessment.Source.class, ClusterAssessment.Source::assess);
         } catch (ConsoleException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -208,7 +208,12 @@ public final class ClusterPoller implements QuorumListener, AutoCloseable {
                 configuration.witnessIds(),
                 peers.nodes(),
                 reports,
-                health.summarise(diagnosis, masking.get())));
+                health.summarise(diagnosis, masking.get()),
+                id -> masked(health.impactOf(id, diagnosis.members()))));
+    }
+
+    private QuorumStatus.Outcome masked(StopImpact impact) {
+        return new QuorumStatus.Outcome(!impact.isSafe(), masking.get().apply(impact.message()));
     }
 
     /** Handles a request for a report from a node whose console is open in a browser. */

@@ -2,7 +2,6 @@ package carousel.console.internal.view;
 
 import carousel.api.config.AddressText;
 import carousel.api.config.NodeConfiguration;
-import carousel.api.node.NodeNames;
 import carousel.api.node.NodeStatus;
 import carousel.api.totem.RingState;
 import java.util.ArrayList;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +31,7 @@ public record ClusterView(
     /**
      * A node of the nodelist.
      *
-     * @param ifGone the effect on quorum if the node left; null if it is not a member
+     * @param ifGone the effect on quorum and the services if the node left; null if it is not a member
      * @param console whether it runs the console bundle
      * @param report null if it has not reported recently
      */
@@ -53,7 +53,8 @@ public record ClusterView(
             Set<Integer> witnesses,
             Set<Integer> consoles,
             Map<Integer, ConsoleReport> reports,
-            HealthSummary health) {
+            HealthSummary health,
+            IntFunction<QuorumStatus.Outcome> ifGone) {
         List<ListedNode> nodes = new ArrayList<>();
         Map<Integer, List<String>> addresses = new HashMap<>();
         nodelist.forEach(node -> addresses.put(
@@ -68,7 +69,7 @@ public record ClusterView(
                                     name,
                                     own,
                                     true,
-                                    votes.without(id, NodeNames.of(status)),
+                                    ifGone.apply(id),
                                     consoles.contains(id),
                                     reports.get(id),
                                     witnesses.contains(id))

@@ -3,6 +3,8 @@ package carousel.console.internal.view;
 import carousel.api.diagnosis.Diagnosis;
 import carousel.api.diagnosis.HealthReport;
 import carousel.api.diagnosis.Problem;
+import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.StopImpact;
 import carousel.common.log.Futures;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,17 +31,17 @@ final class HealthFeed {
             "The state of the services is unknown, because this node does not report it.",
             "If this lasts, read the node's log.");
 
-    private final Supplier<CompletableFuture<HealthReport>> reports;
+    private final Supplier<CompletableFuture<ClusterAssessment>> reports;
     private final Runnable arrived;
     private final LongSupplier nanoTime;
-    private @Nullable CompletableFuture<HealthReport> pending;
+    private @Nullable CompletableFuture<ClusterAssessment> pending;
     private long askedNanos;
-    private @Nullable HealthReport latest;
+    private @Nullable ClusterAssessment latest;
     private long latestAskedNanos;
     private boolean hasFailed;
 
     /** @param arrived is called on any thread when a query has completed */
-    HealthFeed(Supplier<CompletableFuture<HealthReport>> reports, Runnable arrived, LongSupplier nanoTime) {
+    HealthFeed(Supplier<CompletableFuture<ClusterAssessment>> reports, Runnable arrived, LongSupplier nanoTime) {
         this.reports = reports;
         this.arrived = arrived;
         this.nanoTime = nanoTime;
@@ -61,8 +63,17 @@ final class HealthFeed {
             Futures.ignore(pending.whenComplete((report, failure) -> arrived.run()));
         }
         if (latest != null && nowNanos - latestAskedNanos < MAX_AGE_NANOS) {
-            return HealthSummary.of(latest.withDiagnosis(diagnosis), true, masking);
+            return HealthSummary.of(latest.report().withDiagnosis(diagnosis), true, masking);
         }
         return HealthSummary.of(HealthReport.of(diagnosis, hasFailed ? List.of(UNKNOWN) : List.of()), false, masking);
+    }
+
+    /** Returns the impact of a member's stop, if the latest report is recent and has the same members. */
+    StopImpact impactOf(int nodeId, List<Integer> members) {
+        return latest != null
+                        && nanoTime.getAsLong() - latestAskedNanos < MAX_AGE_NANOS
+                        && latest.report().diagnosis().members().equals(members)
+                ? latest.impactOf(nodeId)
+                : StopImpact.unknown("The services have not reported yet.");
     }
 }

@@ -1,20 +1,22 @@
 package carousel.console.internal.view;
 
+import static carousel.common.quorum.RemainingQuorum.tally;
+
 import carousel.api.config.QuorumConfiguration;
+import carousel.api.internal.StopImpact;
 import carousel.api.node.NodeNames;
 import carousel.api.quorum.NodeVotes;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.Votequorum;
 import carousel.api.quorum.VotequorumInfo;
 import carousel.common.quorum.QuorumPrediction;
+import carousel.common.quorum.RemainingQuorum;
 import carousel.console.internal.support.Blocking;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.NodeServices;
 import com.google.gson.annotations.SerializedName;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
 
@@ -48,7 +50,11 @@ public record QuorumStatus(
 
     /** A quorum prediction. {@code danger} is true if the cluster would or might not be quorate afterwards. */
     public record Outcome(
-            boolean danger, @SerializedName("sentence") String message) {}
+            boolean danger, @SerializedName("sentence") String message) {
+        public static Outcome of(StopImpact impact) {
+            return new Outcome(!impact.isSafe(), impact.message());
+        }
+    }
 
     public static QuorumStatus of(NodeServices services, QuorumConfiguration rules) {
         if (rules.provider() == QuorumConfiguration.Provider.NONE) {
@@ -72,32 +78,17 @@ public record QuorumStatus(
     private static QuorumStatus counted(Votequorum votequorum, QuorumConfiguration rules) {
         Future<List<NodeVotes>> nodes = votequorum.nodes();
         VotequorumInfo info = Blocking.result(votequorum.info(0));
-        NavigableMap<Integer, Long> members = new TreeMap<>();
-        for (NodeVotes node : Blocking.result(nodes)) {
-            if (node.state() == NodeVotes.State.MEMBER) {
-                members.put(node.nodeId(), node.votes());
-            }
-        }
-        boolean breaksTies = info.flags().contains(VotequorumInfo.Flag.AUTO_TIE_BREAKER) && !members.isEmpty();
+        QuorumPrediction votes = QuorumPrediction.of(info, Blocking.result(nodes), rules);
         return new QuorumStatus(
                 Basis.VOTES,
                 info.flags().contains(VotequorumInfo.Flag.QUORATE),
-                members,
-                info.node().device().castsVote() ? info.deviceVotes() : 0,
-                info.quorum(),
-                info.highestExpected(),
-                info.flags().contains(VotequorumInfo.Flag.TWO_NODE),
-                breaksTies ? tieBreakerAmong(members, rules.tieBreakerNode()) : 0,
+                new TreeMap<>(votes.members()),
+                votes.deviceVotes(),
+                votes.majority(),
+                votes.expected(),
+                votes.twoNode(),
+                votes.tieBreaker(),
                 rules.allowDownscale());
-    }
-
-    private static int tieBreakerAmong(NavigableMap<Integer, Long> members, QuorumConfiguration.TieBreakerNode rule) {
-        return switch (rule.choice()) {
-            case LOWEST -> members.firstKey();
-            case HIGHEST -> members.lastKey();
-            case LIST ->
-                rule.nodeIds().stream().filter(members::containsKey).findFirst().orElse(0);
-        };
     }
 
     long present() {
@@ -118,31 +109,7 @@ public record QuorumStatus(
         if (basis != Basis.VOTES) {
             return withoutCount();
         }
-        QuorumPrediction left = prediction().without(nodeId);
-        String tally = tally(left.present(), left.needed());
-        if (members.keySet().equals(Set.of(nodeId))) {
-            return new Outcome(true, "No node would be left.");
-        }
-        if (!quorate) {
-            return new Outcome(true, "Still no quorum: " + tally + ".");
-        }
-        if (left.hasEnoughVotes()) {
-            return new Outcome(
-                    false,
-                    "Quorum would hold"
-                            + (left.present() - device < left.needed() ? " while the quorum device votes" : "") + ": "
-                            + tally + ".");
-        }
-        if (left.isQuorate()) {
-            return new Outcome(
-                    false,
-                    "Quorum would hold, because the remaining half includes the tie breaker " + names.name(tieBreaker)
-                            + ": " + tally + ".");
-        }
-        return new Outcome(
-                true,
-                "Quorum would be lost" + (downscale ? ", unless allow_downscale lowers the expected votes" : "") + ": "
-                        + tally + ".");
+        return outcome(RemainingQuorum.without(nodeId, prediction(), quorate, downscale, names));
     }
 
     /**
@@ -178,12 +145,10 @@ public record QuorumStatus(
     }
 
     private Outcome withoutCount() {
-        return basis == Basis.NO_PROVIDER
-                ? new Outcome(false, "No quorum provider is configured, so every node is always quorate.")
-                : new Outcome(true, "Quorum cannot be predicted because this node does not count votes.");
+        return outcome(basis == Basis.NO_PROVIDER ? RemainingQuorum.NO_PROVIDER : RemainingQuorum.UNCOUNTED);
     }
 
-    private static String tally(long votes, long needed) {
-        return votes + (votes == 1 ? " vote, " : " votes, ") + needed + " needed";
+    private static Outcome outcome(RemainingQuorum quorum) {
+        return new Outcome(!quorum.holds(), quorum.message());
     }
 }

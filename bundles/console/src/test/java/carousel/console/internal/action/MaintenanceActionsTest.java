@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.internal.StopImpact;
 import carousel.api.maintenance.MaintenanceRequest;
-import carousel.api.maintenance.MaintenanceState;
 import carousel.api.node.NodeNames;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.view.Timeline;
@@ -28,20 +28,20 @@ class MaintenanceActionsTest {
     private final List<MaintenanceRequest> requests = new ArrayList<>();
     private final CompletableFuture<Void> change = new CompletableFuture<>();
     private final ActionRunner runner = new ActionRunner(this::plan, () -> NAMES, timeline);
-    private Set<Integer> inStandby = Set.of();
+    private List<String> withoutSuccessor = List.of();
     private int owner = 1;
 
     private ActionPlanner.Plan plan(Action action) {
-        MaintenanceState modes = new MaintenanceState(inStandby, Set.of(), Set.of(), Map.of());
+        StopImpact impact = new StopImpact(false, List.of(), List.of(), withoutSuccessor, "");
         MaintenancePlanner planner = new MaintenancePlanner(
                 action,
                 new MaintenancePlanner.Cluster(
-                        NAMES, Set.of(1, 2), Set.of(3), modes, Map.of("db", owner), Map.of("web", owner)),
+                        NAMES, Set.of(1, 2), Set.of(3), Map.of("db", owner), Map.of("web", owner)),
                 request -> {
                     requests.add(request);
                     return change;
                 });
-        return action.kind() == Action.Kind.STANDBY ? planner.standby() : planner.move();
+        return action.kind() == Action.Kind.STANDBY ? planner.standby(impact) : planner.move();
     }
 
     private String start(Action action, Action.Preview preview) {
@@ -62,7 +62,7 @@ class MaintenanceActionsTest {
                 "Unavailable until another node takes over: singleton db, floating address web.",
                 runner.preview(standby(1)).quorum().message());
         assertFalse(runner.preview(standby(2)).quorum().danger());
-        inStandby = Set.of(2);
+        withoutSuccessor = List.of("singleton db");
         assertTrue(runner.preview(standby(1)).quorum().message().startsWith("No other node can take over"));
         assertThrows(ConsoleException.class, () -> runner.preview(standby(3)));
         assertThrows(ConsoleException.class, () -> runner.preview(standby(0)));

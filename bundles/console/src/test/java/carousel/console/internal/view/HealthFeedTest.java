@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.api.diagnosis.Diagnosis;
 import carousel.api.diagnosis.HealthReport;
 import carousel.api.diagnosis.Problem;
+import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.StopImpact;
 import carousel.api.knet.ConnectivityView;
 import carousel.api.totem.FailoverStatus;
 import java.util.ArrayList;
@@ -20,9 +22,14 @@ class HealthFeedTest {
     private static final Diagnosis ALONE =
             new Diagnosis(1, Map.of(1, "a"), List.of(1), ConnectivityView.NONE, FailoverStatus.OFF);
 
+    private static final StopImpact SAFE = new StopImpact(true, List.of(), List.of(), List.of(), "");
+
     private final List<CompletableFuture<HealthReport>> queries = new ArrayList<>();
     private long nowNanos;
-    private final HealthFeed feed = new HealthFeed(this::query, () -> {}, () -> nowNanos);
+    private final HealthFeed feed = new HealthFeed(
+            () -> query().thenApply(report -> new ClusterAssessment(report, Map.of(1, SAFE), 1)),
+            () -> {},
+            () -> nowNanos);
 
     private CompletableFuture<HealthReport> query() {
         queries.add(new CompletableFuture<>());
@@ -39,8 +46,11 @@ class HealthFeedTest {
         assertFalse(after(0).checked());
         queries.get(0).complete(HealthReport.of(ALONE, List.of()));
         assertTrue(after(1).checked());
+        assertTrue(feed.impactOf(1, List.of(1)).isSafe());
+        assertFalse(feed.impactOf(1, List.of(1, 2)).isSafe());
         assertFalse(after(60).checked());
         assertFalse(after(60).checked());
+        assertFalse(feed.impactOf(1, List.of(1)).isSafe());
         assertEquals(2, queries.size());
         queries.get(1).completeExceptionally(new IllegalStateException());
         assertEquals(1, after(1).faultCount());

@@ -4,11 +4,17 @@ import static carousel.api.diagnosis.Problem.Severity.WARNING;
 
 import carousel.api.config.QuorumConfiguration;
 import carousel.api.diagnosis.Problem;
+import carousel.api.node.NodeNames;
 import carousel.api.quorum.NodeVotes;
+import carousel.api.quorum.Votequorum;
 import carousel.api.quorum.VotequorumInfo;
+import carousel.common.quorum.QuorumPrediction;
+import carousel.common.quorum.RemainingQuorum;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 
 /**
  * Explains why fewer votes are present than expected. It omits the votes of configured nodes outside the ring, because
@@ -19,6 +25,26 @@ import java.util.Optional;
 record ExpectedVotes(QuorumConfiguration configuration, List<Integer> members) {
     boolean areCounted() {
         return configuration.provider() == QuorumConfiguration.Provider.VOTEQUORUM;
+    }
+
+    /** Returns a function that predicts the quorum without a member. It does not block. */
+    CompletableFuture<IntFunction<RemainingQuorum>> remainingQuorum(Optional<Votequorum> service, NodeNames names) {
+        boolean hasProvider = configuration.provider() != QuorumConfiguration.Provider.NONE;
+        IntFunction<RemainingQuorum> uncounted =
+                nodeId -> hasProvider ? RemainingQuorum.UNCOUNTED : RemainingQuorum.NO_PROVIDER;
+        if (!areCounted() || service.isEmpty()) {
+            return CompletableFuture.completedFuture(uncounted);
+        }
+        return service.get()
+                .info(0)
+                .thenCombine(service.get().nodes(), (info, nodes) -> counted(info, nodes, names))
+                .exceptionally(failure -> uncounted);
+    }
+
+    private IntFunction<RemainingQuorum> counted(VotequorumInfo info, List<NodeVotes> nodes, NodeNames names) {
+        QuorumPrediction votes = QuorumPrediction.of(info, nodes, configuration);
+        boolean isQuorate = info.flags().contains(VotequorumInfo.Flag.QUORATE);
+        return nodeId -> RemainingQuorum.without(nodeId, votes, isQuorate, configuration.allowDownscale(), names);
     }
 
     /** Returns the problem of this node's quorum device, if its votes are missing. */

@@ -11,15 +11,22 @@ import carousel.api.diagnosis.ClusterHealth;
 import carousel.api.diagnosis.Diagnosis;
 import carousel.api.diagnosis.HealthReport;
 import carousel.api.diagnosis.Problem;
+import carousel.api.diagnosis.ProblemSource;
+import carousel.api.internal.ClusterAssessment;
+import carousel.api.knet.LinkStatus;
 import carousel.api.node.Node;
 import carousel.api.node.NodeNames;
+import carousel.api.node.NodeStatus;
 import carousel.api.process.ThreadPools;
+import carousel.api.quorum.Votequorum;
+import carousel.api.totem.RingState;
 import carousel.common.concurrent.SerialExecutor;
 import carousel.common.log.Futures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -49,13 +56,15 @@ import org.slf4j.LoggerFactory;
  */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
-        service = {ClusterHealth.class, HealthComponent.class},
+        service = {ClusterHealth.class, ClusterAssessment.Source.class, HealthComponent.class},
         immediate = true)
-public final class HealthComponent implements ClusterHealth {
+public final class HealthComponent implements ClusterHealth, ClusterAssessment.Source {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
+    private static final String MANAGED_KEY = "runtime.config.cluster_managed";
+
     /** The prefixes of the cmap keys that make the node join the group. */
-    private static final List<String> FEATURES = List.of("sam.", "maglev.", "runtime.config.cluster_managed");
+    private static final List<String> FEATURES = List.of("sam.", "maglev.", "satellites.", MANAGED_KEY);
 
     private static final Duration SERVICE_TIMEOUT = Duration.ofSeconds(3);
 
@@ -68,6 +77,7 @@ public final class HealthComponent implements ClusterHealth {
     private final Executor events = new SerialExecutor(threads, failure -> LOG.warn("Cannot join a group", failure));
     private final Map<Icmap, List<CmapTrack>> tracks = new ConcurrentHashMap<>();
     private final Node node;
+    private final NodeServices services;
     private final LocalHealth local;
     private final HealthGroup group;
 
@@ -80,7 +90,12 @@ public final class HealthComponent implements ClusterHealth {
     @Activate
     public HealthComponent(BundleContext context, @Reference Node node) {
         this.node = node;
-        local = new LocalHealth(new OsgiServices(context), threads, SERVICE_TIMEOUT);
+        services = new OsgiServices(context);
+        local = new LocalHealth(
+                services,
+                threads,
+                SERVICE_TIMEOUT,
+                context.getBundle().getVersion().toString());
         group = new HealthGroup(
                 this::collectForPeers,
                 (task, delayNanos) -> CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, events)
@@ -156,20 +171,21 @@ public final class HealthComponent implements ClusterHealth {
     /** Lets concurrent queries share one collection, so that a peer cannot make this node start many threads. */
     private synchronized CompletableFuture<NodeHealth> collectForPeers() {
         if (forPeers == null || forPeers.isDone()) {
-            forPeers = submit(() -> collect().health());
+            forPeers = submit(() -> collect(true).health());
         }
         return forPeers;
     }
 
-    private LocalHealth.Snapshot collect() throws InterruptedException {
+    private LocalHealth.Snapshot collect(boolean examinesHost) throws InterruptedException {
         ClusterConfiguration configuration = await(node.configuration());
+        NodeStatus status = await(node.status());
         LocalHealth.Snapshot snapshot = local.collect(
                 configuration.local().nodeId(),
                 NodeNames.of(configuration),
                 configuration.keys(),
                 configuration.witnessIds(),
-                new ExpectedVotes(
-                        configuration.quorum(), await(node.status()).ring().members()));
+                new ExpectedVotes(configuration.quorum(), status.ring().members()),
+                examinesHost);
         List<Problem> problems = new ArrayList<>();
         if (snapshot.reliesOnLease()) {
             DetectionProblems.missingLease(await(Diagnosis.of(node))).ifPresent(problems::add);
@@ -177,7 +193,20 @@ public final class HealthComponent implements ClusterHealth {
         if (DetectionProblems.mayRelay(configuration) && await(hasDlm())) {
             problems.add(DetectionProblems.relayUnderDlm());
         }
-        return snapshot.withShared(problems);
+        boolean mayLackAddress = examinesHost || !status.links().stream().allMatch(LinkStatus::connected);
+        Optional<Problem> lost = mayLackAddress && !local.isSatellite()
+                ? NetworkProblems.lostAddress(configuration.local(), isManaged())
+                : Optional.empty();
+        List<Problem> own = new ArrayList<>(lost.stream().toList());
+        if (node instanceof ProblemSource ring) {
+            own.addAll(await(ring.problems().toCompletableFuture()));
+        }
+        return snapshot.with(snapshot.health().plus(own, problems));
+    }
+
+    private boolean isManaged() {
+        return tracks.keySet().stream()
+                .anyMatch(map -> !map.entries(MANAGED_KEY).isEmpty());
     }
 
     /** The query fails while the cpg service is not running, and dlm_controld then exits too. */
@@ -190,27 +219,41 @@ public final class HealthComponent implements ClusterHealth {
 
     @Override
     public CompletableFuture<HealthReport> report() {
+        return submit(() -> assemble().report());
+    }
+
+    @Override
+    public CompletableFuture<ClusterAssessment> assess() {
         return submit(this::assemble);
     }
 
-    private HealthReport assemble() throws InterruptedException {
+    private ClusterAssessment assemble() throws InterruptedException {
         long deadlineNanos = System.nanoTime() + PEER_TIMEOUT.toNanos();
         try (HealthGroup.Query query = group.ask()) {
-            LocalHealth.Snapshot own = collect();
+            LocalHealth.Snapshot own = collect(true);
             Futures.tryAwait(query.completion(), Duration.ofNanos(deadlineNanos - System.nanoTime()));
             Diagnosis diagnosis = await(Diagnosis.of(node));
-            return new HealthReport(
-                    diagnosis,
-                    own.applications(),
-                    own.balancer(),
-                    own.maintenance(),
-                    ProblemList.of(
-                            new NodeNames(diagnosis.nodeNames()),
-                            diagnosis.localNodeId(),
-                            own.health(),
-                            query.responses(),
-                            exchangesReports() ? diagnosis.members() : List.of()));
+            ClusterConfiguration configuration = await(node.configuration());
+            boolean isManaged = isManaged();
+            List<Integer> obliged = NetworkProblems.carouselPeers(diagnosis).stream()
+                    .filter(id -> isManaged
+                            || group.hasLeftOnlyTheGroup(
+                                    id, diagnosis.failover().recentDepartures()))
+                    .toList();
+            Optional<Votequorum> votes = local.isSatellite() ? Optional.empty() : services.first(Votequorum.class);
+            return new Evidence(diagnosis, own, query.responses().expecting(obliged), exchangesReports())
+                    .assess(
+                            await(new ExpectedVotes(configuration.quorum(), diagnosis.members())
+                                    .remainingQuorum(votes, NodeNames.of(configuration))),
+                            LocalHealth.hasSatellites(configuration.keys()) && !local.isSatellite(),
+                            isSettled(await(node.status()), diagnosis));
         }
+    }
+
+    private static boolean isSettled(NodeStatus status, Diagnosis diagnosis) {
+        return status.synchronised()
+                && status.ring().state() == RingState.OPERATIONAL
+                && status.ring().members().equals(diagnosis.members());
     }
 
     /**
@@ -218,7 +261,7 @@ public final class HealthComponent implements ClusterHealth {
      * the other nodes only if it cannot serve a virtual address, to learn whether one of them does.
      */
     List<Problem> localProblems() throws InterruptedException {
-        NodeHealth own = collect().health();
+        NodeHealth own = collect(false).health();
         Diagnosis diagnosis = await(Diagnosis.of(node));
         List<Problem> problems =
                 new ArrayList<>(HealthReport.of(diagnosis, List.of()).problems());
@@ -230,7 +273,7 @@ public final class HealthComponent implements ClusterHealth {
                 HealthGroup.Responses.NONE,
                 List.of()));
         if (!own.unserved().isEmpty()) {
-            assemble().serviceProblems().stream()
+            assemble().report().serviceProblems().stream()
                     .filter(problem -> problem.kind().equals(ProblemList.ADDRESS_DOWN))
                     .forEach(problems::add);
         }

@@ -7,16 +7,21 @@ import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.InternalGroup;
 import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.PendingRequests;
+import carousel.api.totem.Departure;
 import carousel.common.group.RejoiningSession;
 import carousel.common.log.Futures;
 import carousel.common.wire.Decoder;
 import carousel.common.wire.Encoder;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -33,6 +38,7 @@ final class HealthGroup implements InternalGroupListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
     private static final int QUERY = 1;
     private static final int RESPONSE = 2;
+    private static final long SYNCHRONISATION_MILLIS = 3000;
 
     /**
      * The outcome of a query.
@@ -41,12 +47,23 @@ final class HealthGroup implements InternalGroupListener, AutoCloseable {
      */
     record Responses(Map<Integer, NodeHealth> byNode, Set<Integer> silent) {
         static final Responses NONE = new Responses(Map.of(), Set.of());
+
+        /** Also counts these nodes as silent unless they have responded. */
+        Responses expecting(Collection<Integer> nodeIds) {
+            Set<Integer> all = new HashSet<>(silent);
+            all.addAll(nodeIds);
+            all.removeAll(byNode.keySet());
+            return new Responses(byNode, all);
+        }
     }
 
     private final Supplier<CompletableFuture<NodeHealth>> local;
     private final PendingRequests<Integer, NodeHealth> queries = new PendingRequests<>(Runnable::run);
     private final RejoiningSession session;
     private final AtomicLong numbers;
+
+    /** When each node last left the group. */
+    private final Map<Integer, Long> leftNanos = new ConcurrentHashMap<>();
 
     /**
      * Creates a member that has not joined yet.
@@ -76,6 +93,18 @@ final class HealthGroup implements InternalGroupListener, AutoCloseable {
             send(header(QUERY, self, number));
         }
         return query;
+    }
+
+    /** Returns whether a node has left the group without leaving the ring, as when its cpg service stops. */
+    boolean hasLeftOnlyTheGroup(int nodeId, List<Departure> departures) {
+        Long nanos = leftNanos.get(nodeId);
+        if (nanos == null) {
+            return false;
+        }
+        // The group learns of a failed node after the ring, when the services are synchronised.
+        long ageMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos) + SYNCHRONISATION_MILLIS;
+        return departures.stream()
+                .noneMatch(departure -> departure.nodeId() == nodeId && departure.ageMillis() < ageMillis);
     }
 
     private int self() {
@@ -121,6 +150,7 @@ final class HealthGroup implements InternalGroupListener, AutoCloseable {
 
     @Override
     public void membershipChanged(GroupChange change) {
+        change.left().forEach(left -> leftNanos.put(left.member().nodeId(), System.nanoTime()));
         queries.setPeers(change.members().stream().map(GroupMember::nodeId).toList());
     }
 

@@ -5,6 +5,7 @@ import static carousel.api.diagnosis.Problem.Severity.WARNING;
 
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.ProblemSource;
+import carousel.api.internal.TakeoverCheck;
 import carousel.api.maglev.BalancerStatus;
 import carousel.api.maglev.LoadBalancer;
 import carousel.api.maintenance.Maintenance;
@@ -15,6 +16,8 @@ import carousel.api.quorum.Votequorum;
 import carousel.api.quorum.VotequorumInfo;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.Sam;
+import carousel.api.satellite.SatelliteOverview;
+import carousel.api.satellite.Satellites;
 import carousel.common.log.Futures;
 import carousel.engine.internal.health.NodeServices.BundleState;
 import java.time.Duration;
@@ -45,6 +48,17 @@ final class LocalHealth {
     /** A satellite runs none of the services that the cluster's configuration describes. */
     private static final String SATELLITE = "carousel.satellite";
 
+    /** The bundles that serve the clients of every node that has them. */
+    private static final List<String> FOR_CLIENTS =
+            List.of("carousel.ipc", "carousel.service.cfg", "carousel.service.cmap", "carousel.service.cpg");
+
+    /** The bundles without which a node would miss deployments or send no notifications. */
+    private static final List<String> FOR_OPERATION = List.of(
+            "carousel.administration",
+            "carousel.deployment",
+            "org.apache.felix.fileinstall",
+            "carousel.service.notify");
+
     /** The state of this node's services, and the problems that follow from it. */
     record Snapshot(
             List<ApplicationStatus> applications,
@@ -56,15 +70,8 @@ final class LocalHealth {
                     || applications.stream().anyMatch(application -> application.singleton() != null);
         }
 
-        Snapshot withShared(List<Problem> problems) {
-            List<Problem> shared = new ArrayList<>(health.shared());
-            shared.addAll(problems);
-            return new Snapshot(
-                    applications,
-                    balancer,
-                    maintenance,
-                    new NodeHealth(health.own(), shared, health.served(), health.unserved())
-                            .withDigests(health.digests()));
+        Snapshot with(NodeHealth other) {
+            return new Snapshot(applications, balancer, maintenance, other);
         }
     }
 
@@ -104,29 +111,46 @@ final class LocalHealth {
     private final NodeServices services;
     private final Executor threads;
     private final Duration timeout;
+    private final String release;
     private final Calls<Sam, List<ApplicationStatus>> supervisors = new Calls<>(Sam.class, Sam::applications);
     private final Calls<LoadBalancer, BalancerStatus> balancers = new Calls<>(LoadBalancer.class, LoadBalancer::status);
     private final Calls<Votequorum, VotequorumInfo> counters = new Calls<>(Votequorum.class, votes -> votes.info(0));
+    private final Calls<Satellites, SatelliteOverview> parents = new Calls<>(Satellites.class, Satellites::overview);
+    private final Calls<TakeoverCheck, Map<String, String>> takeovers =
+            new Calls<>(TakeoverCheck.class, TakeoverCheck::obstacles);
     private final Calls<ProblemSource, List<Problem>> sources =
             new Calls<>(ProblemSource.class, source -> source.problems().thenApply(List::copyOf));
 
     /** @param timeout the time that all services together have to respond */
-    LocalHealth(NodeServices services, Executor threads, Duration timeout) {
+    LocalHealth(NodeServices services, Executor threads, Duration timeout, String release) {
+        this.release = release;
         this.services = services;
         this.threads = threads;
         this.timeout = timeout;
     }
 
-    /** Blocks until all services have responded, or until the timeout. {@code keys} are those of corosync.conf. */
+    /**
+     * Blocks until all services have responded, or until the timeout.
+     *
+     * @param keys those of corosync.conf
+     * @param examinesHost whether to test that the singletons could start, which is too costly for a periodic sample
+     */
     Snapshot collect(
-            int localId, NodeNames names, SortedMap<String, String> keys, Set<Integer> witnessIds, ExpectedVotes votes)
+            int localId,
+            NodeNames names,
+            SortedMap<String, String> keys,
+            Set<Integer> witnessIds,
+            ExpectedVotes votes,
+            boolean examinesHost)
             throws InterruptedException {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         List<Call<List<ApplicationStatus>>> samCalls = supervisors.start();
         List<Call<BalancerStatus>> balancerCalls = balancers.start();
         List<Call<List<Problem>>> sourceCalls = sources.start();
-        boolean isSatellite = services.stateOf(SATELLITE) != BundleState.ABSENT;
+        boolean isSatellite = isSatellite();
         List<Call<VotequorumInfo>> voteCalls = votes.areCounted() && !isSatellite ? counters.start() : List.of();
+        List<Call<SatelliteOverview>> parentCalls = hasSatellites(keys) && !isSatellite ? parents.start() : List.of();
+        List<Call<Map<String, String>>> takeoverCalls = examinesHost ? takeovers.start() : List.of();
         MaintenanceState maintenance = services.first(Maintenance.class)
                 .map(service -> withoutStandby(service.state(), witnessIds))
                 .orElse(MaintenanceState.NONE);
@@ -156,6 +180,8 @@ final class LocalHealth {
             sections.requireIfInstalled("resources.", "carousel.service.mon");
             sections.requireIfInstalled("satellites.", "carousel.service.satellite");
         }
+        addStopped(FOR_CLIENTS, CRITICAL, problems);
+        addStopped(FOR_OPERATION, WARNING, problems);
         Optional<List<ApplicationStatus>> applications =
                 await(samCalls, deadlineNanos, problems).stream().findFirst();
         applications.ifPresent(problems::addApplications);
@@ -163,10 +189,46 @@ final class LocalHealth {
                 await(balancerCalls, deadlineNanos, problems).stream().findFirst();
         balancer.ifPresent(problems::addBalancer);
         await(sourceCalls, deadlineNanos, problems).forEach(list -> list.forEach(problems::addOwn));
+        LocalOffers offers = new LocalOffers(
+                localId, keys, maintenance, applications.orElse(List.of()), balancer.orElse(BalancerStatus.NONE));
+        for (SatelliteOverview overview : await(parentCalls, deadlineNanos, problems)) {
+            problems.addSatellites(overview);
+            offers.addSatellites(overview);
+        }
+        if (examinesHost) {
+            Map<String, String> obstacles = new HashMap<>();
+            await(takeoverCalls, deadlineNanos, problems).forEach(obstacles::putAll);
+            offers.addSingletons(obstacles).forEach(problems::addUnexplained);
+        }
         NodeHealth health = isSatellite
                 ? problems.health()
                 : problems.health().withDigests(SectionDigests.of(keys, witnessIds.contains(localId)));
-        return new Snapshot(applications.orElse(List.of()), balancer.orElse(BalancerStatus.NONE), maintenance, health);
+        return new Snapshot(
+                applications.orElse(List.of()),
+                balancer.orElse(BalancerStatus.NONE),
+                maintenance,
+                health.withOffers(release, offers.list()));
+    }
+
+    boolean isSatellite() {
+        return services.stateOf(SATELLITE) != BundleState.ABSENT;
+    }
+
+    static boolean hasSatellites(SortedMap<String, String> keys) {
+        return keys.subMap("satellites.", "satellites/").keySet().stream().anyMatch(key -> key.endsWith(".nodeid"));
+    }
+
+    private void addStopped(List<String> bundles, Problem.Severity severity, ServiceProblems problems) {
+        for (String bundle : bundles) {
+            if (services.stateOf(bundle) == BundleState.STOPPED) {
+                problems.addOwn(new Problem(
+                        severity,
+                        "bundle_down",
+                        bundle,
+                        "The bundle " + bundle + " is not running.",
+                        "Run \"carousel bundle:start " + bundle + "\" there."));
+            }
+        }
     }
 
     /** Hides the standby mode that a node had before it became a witness, because it no longer has an effect. */

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The part of the list of problems that one node contributes.
@@ -18,13 +19,16 @@ import java.util.Map;
  * @param served the virtual addresses that this node can serve
  * @param unserved the virtual addresses that this node should serve but cannot
  * @param digests the {@link SectionDigests} of the node's configuration
+ * @param release the node's release; empty for 0.6.0, which also sends no offers
  */
 record NodeHealth(
         List<Problem> own,
         List<Problem> shared,
         List<String> served,
         List<String> unserved,
-        Map<String, String> digests) {
+        Map<String, String> digests,
+        String release,
+        List<ServiceOffer> offers) {
     static final int MAX_PROBLEMS = 100;
     static final int MAX_TEXT_LENGTH = 1000;
 
@@ -32,11 +36,26 @@ record NodeHealth(
     private static final List<Severity> SEVERITIES = List.of(Severity.CRITICAL, Severity.WARNING, Severity.NOTE);
 
     NodeHealth(List<Problem> own, List<Problem> shared, List<String> served, List<String> unserved) {
-        this(own, shared, served, unserved, Map.of());
+        this(own, shared, served, unserved, Map.of(), "", List.of());
     }
 
     NodeHealth withDigests(Map<String, String> others) {
-        return new NodeHealth(own, shared, served, unserved, others);
+        return new NodeHealth(own, shared, served, unserved, others, release, offers);
+    }
+
+    NodeHealth withOffers(String ownRelease, List<ServiceOffer> others) {
+        return new NodeHealth(own, shared, served, unserved, digests, ownRelease, others);
+    }
+
+    NodeHealth plus(List<Problem> moreOwn, List<Problem> moreShared) {
+        return new NodeHealth(
+                Stream.concat(own.stream(), moreOwn.stream()).toList(),
+                Stream.concat(shared.stream(), moreShared.stream()).toList(),
+                served,
+                unserved,
+                digests,
+                release,
+                offers);
     }
 
     /** Writes the most urgent problems, so that the message has a bounded size. */
@@ -48,6 +67,9 @@ record NodeHealth(
                 .putList(
                         digests.entrySet(),
                         (digest, part) -> part.putString(digest.getKey()).putString(digest.getValue()));
+        if (!release.isEmpty()) {
+            out.putString(release).putList(offers, ServiceOffer::writeTo);
+        }
     }
 
     private static List<Problem> mostUrgent(List<Problem> problems) {
@@ -72,18 +94,19 @@ record NodeHealth(
                 .forEach(text -> write(text, out));
     }
 
-    private static void write(String text, Encoder out) {
+    static void write(String text, Encoder out) {
         out.putString(text.length() > MAX_TEXT_LENGTH ? text.substring(0, MAX_TEXT_LENGTH) + "..." : text);
     }
 
     /** Reads a report and ignores what a later release appends. Throws BufferUnderflowException if it is truncated. */
     static NodeHealth read(Decoder in) {
-        return new NodeHealth(
-                in.getList(NodeHealth::readProblem),
-                in.getList(NodeHealth::readProblem),
-                in.getList(Decoder::getString),
-                in.getList(Decoder::getString),
-                readDigests(in));
+        NodeHealth health = new NodeHealth(
+                        in.getList(NodeHealth::readProblem),
+                        in.getList(NodeHealth::readProblem),
+                        in.getList(Decoder::getString),
+                        in.getList(Decoder::getString))
+                .withDigests(readDigests(in));
+        return in.hasRemaining() ? health.withOffers(in.getString(), in.getList(ServiceOffer::read)) : health;
     }
 
     private static Map<String, String> readDigests(Decoder in) {

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Merges the reports of all nodes. A problem that several nodes have appears once, with all their names. */
@@ -41,6 +42,7 @@ final class ProblemList {
         list.addUnservedAddresses(missing.isEmpty());
         list.addOwn();
         list.addDifferentFiles();
+        list.addMixedReleases();
         list.addMissing(missing, others.silent());
         return list.problems;
     }
@@ -86,6 +88,23 @@ final class ProblemList {
         problems.addAll(SectionDigests.differences(digests, names));
     }
 
+    private void addMixedReleases() {
+        Map<String, List<Integer>> byRelease = new TreeMap<>();
+        reports.forEach((id, report) -> byRelease
+                .computeIfAbsent(report.release().isEmpty() ? "0.6.0" : report.release(), first -> new ArrayList<>())
+                .add(id));
+        if (byRelease.size() > 1) {
+            List<String> parts = new ArrayList<>();
+            byRelease.forEach((release, ids) -> parts.add(release + " on " + names.list(ids)));
+            problems.add(new Problem(
+                    Severity.NOTE,
+                    "mixed_releases",
+                    "",
+                    "The nodes run different releases: " + String.join("; ", parts) + ".",
+                    "Complete the upgrade."));
+        }
+    }
+
     private void addMissing(List<Integer> missing, Set<Integer> silent) {
         List<Integer> late = missing.stream().filter(silent::contains).toList();
         List<Integer> absent =
@@ -97,7 +116,7 @@ final class ProblemList {
                     "",
                     late,
                     "No report arrived from " + describe(late) + ", so problems there are not listed.",
-                    "If this lasts, check the load and the log there."));
+                    "If this lasts, run \"carousel doctor\" there, and check the load."));
         }
         if (!absent.isEmpty()) {
             problems.add(new Problem(

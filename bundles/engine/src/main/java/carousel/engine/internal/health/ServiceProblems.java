@@ -12,6 +12,8 @@ import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.ApplicationStatus.State;
 import carousel.api.sam.SingletonStatus;
 import carousel.api.sam.SingletonStatus.Phase;
+import carousel.api.satellite.SatelliteOverview;
+import carousel.api.satellite.SatelliteStatus;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,6 +34,8 @@ final class ServiceProblems {
 
     private static final Pattern APPLICATION_NAME = Pattern.compile("sam\\.application\\.[0-9]+\\.name");
     private static final Pattern FLOATING_KEY = Pattern.compile("maglev\\.floating\\.([^.]+)\\..+");
+
+    private static final int MAX_NAMED_SATELLITES = 5;
 
     private final int localId;
     private final NodeNames names;
@@ -169,6 +173,34 @@ final class ServiceProblems {
                     case WAITING_FOR_QUORUM -> "It starts when the node has quorum.";
                     default -> "Fix the cause. The node's log has the details.";
                 });
+    }
+
+    /** Adds one problem for all satellites without a parent. */
+    void addSatellites(SatelliteOverview overview) {
+        List<SatelliteStatus> lost = overview.satellites().stream()
+                .filter(satellite -> satellite.state() != SatelliteStatus.State.CONNECTED)
+                .toList();
+        if (!lost.isEmpty()) {
+            String first = lost.stream()
+                    .limit(MAX_NAMED_SATELLITES)
+                    .map(SatelliteStatus::name)
+                    .collect(Collectors.joining(", "));
+            shared.add(new Problem(
+                    lost.size() == overview.satellites().size() ? CRITICAL : WARNING,
+                    "satellites_lost",
+                    "",
+                    lost.size() + " of " + overview.satellites().size() + " satellites "
+                            + (lost.size() == 1 ? "has" : "have") + " no parent: " + first
+                            + (lost.size() > MAX_NAMED_SATELLITES ? " and others." : "."),
+                    "\"carousel satellites\" shows the reasons."));
+        }
+    }
+
+    /** Adds a problem of this node, unless another fault of the same subject explains it. */
+    void addUnexplained(Problem problem) {
+        if (own.stream().noneMatch(other -> other.isFault() && other.subject().equals(problem.subject()))) {
+            own.add(problem);
+        }
     }
 
     void addBalancer(BalancerStatus balancer) {

@@ -287,6 +287,19 @@ public final class Synchronisation {
         warningTimer.start(TimeUnit.SECONDS.toNanos(WARNING_INTERVAL_SECONDS));
     }
 
+    /** Returns a sentence about the nodes and the service that are awaited, or an empty string if no round runs. */
+    public String describeWait() {
+        if (phase == Phase.IDLE) {
+            return "";
+        }
+        String subject = "the list of services";
+        if (phase != Phase.SERVICE_BUILD) {
+            ClusterService service = localServices.get(order.get(current));
+            subject = "service " + order.get(current) + (service == null ? "" : " (" + service.name() + ")");
+        }
+        return "It waits for " + names.get().list(missing()) + " to synchronise " + subject + ".";
+    }
+
     /** Returns the nodes that the synchronisation is waiting for. */
     Set<Integer> missing() {
         Set<Integer> missing = new TreeSet<>(members);

@@ -24,7 +24,7 @@ class LocalHealthTest implements NodeServices {
     private final List<Found<?>> services = new ArrayList<>();
     private final Map<String, BundleState> bundles = new HashMap<>();
     private final SortedMap<String, String> keys = new TreeMap<>();
-    private final LocalHealth health = new LocalHealth(this, Runnable::run, Duration.ZERO);
+    private final LocalHealth health = new LocalHealth(this, Runnable::run, Duration.ZERO, "0.7.0");
 
     @Override
     public <S> List<Found<S>> all(Class<S> type) {
@@ -45,7 +45,12 @@ class LocalHealthTest implements NodeServices {
 
     private List<String> collect() throws InterruptedException {
         return ServiceProblemsTest.summary(ServiceProblemsTest.all(health.collect(
-                        1, NodeNames.NONE, keys, Set.of(), new ExpectedVotes(QuorumConfiguration.none(), List.of()))
+                        1,
+                        NodeNames.NONE,
+                        keys,
+                        Set.of(),
+                        new ExpectedVotes(QuorumConfiguration.none(), List.of()),
+                        true)
                 .health()));
     }
 

@@ -218,6 +218,9 @@ class SynchronisationTest {
         build(1, RING, id);
         build(2, RING, id);
         loop.advanceMillis(29_000);
+        assertTrue(
+                synchronisation.describeWait().matches("It waits for .*2 to synchronise service " + id + " .*"),
+                synchronisation::describeWait);
         synchronisation.tokenSent();
         assertFalse(log.contains("send barrier 1.8"));
         loop.advanceMillis(1000);

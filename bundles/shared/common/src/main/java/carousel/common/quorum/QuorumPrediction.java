@@ -1,10 +1,15 @@
 package carousel.common.quorum;
 
+import carousel.api.config.QuorumConfiguration;
+import carousel.api.quorum.NodeVotes;
+import carousel.api.quorum.VotequorumInfo;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +58,33 @@ public record QuorumPrediction(
         boolean twoNode = rules.twoNode() && !rules.autoTieBreaker() && !hasDeviceVote;
         return new QuorumPrediction(
                 members, hasDeviceVote ? rules.deviceVotes() : 0, expected, expected / 2 + 1, twoNode, 0);
+    }
+
+    /** Returns the votes that are in effect. */
+    public static QuorumPrediction of(VotequorumInfo info, List<NodeVotes> nodes, QuorumConfiguration rules) {
+        NavigableMap<Integer, Long> members = new TreeMap<>();
+        for (NodeVotes node : nodes) {
+            if (node.state() == NodeVotes.State.MEMBER) {
+                members.put(node.nodeId(), node.votes());
+            }
+        }
+        boolean breaksTies = info.flags().contains(VotequorumInfo.Flag.AUTO_TIE_BREAKER) && !members.isEmpty();
+        return new QuorumPrediction(
+                members,
+                info.node().device().castsVote() ? info.deviceVotes() : 0,
+                info.highestExpected(),
+                info.quorum(),
+                info.flags().contains(VotequorumInfo.Flag.TWO_NODE),
+                breaksTies ? tieBreakerAmong(members, rules.tieBreakerNode()) : 0);
+    }
+
+    private static int tieBreakerAmong(NavigableMap<Integer, Long> members, QuorumConfiguration.TieBreakerNode rule) {
+        return switch (rule.choice()) {
+            case LOWEST -> members.firstKey();
+            case HIGHEST -> members.lastKey();
+            case LIST ->
+                rule.nodeIds().stream().filter(members::containsKey).findFirst().orElse(0);
+        };
     }
 
     private static long sum(Map<Integer, Long> votes) {

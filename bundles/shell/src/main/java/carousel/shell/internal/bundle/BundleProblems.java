@@ -11,11 +11,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 
-/** Reports the deployed bundles that have failed to start. A bundle that an administrator has stopped is in order. */
+/** Reports the deployed bundles that have failed to start or are stopped. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = ProblemSource.class, immediate = true)
 public final class BundleProblems implements ProblemSource {
     /** An update stops the bundle and those that use it for a moment. */
@@ -54,11 +55,26 @@ public final class BundleProblems implements ProblemSource {
                             "The deployed bundle " + Bundles.name(bundle) + " has failed to start. " + reasons.get(0),
                             "Replace or remove it. \"carousel bundle:diag " + Bundles.name(bundle)
                                     + "\" there shows the details."));
+                } else if (isStopped(bundle)) {
+                    problems.add(new Problem(
+                            Problem.Severity.WARNING,
+                            "bundle_down",
+                            Bundles.name(bundle),
+                            "The deployed bundle " + Bundles.name(bundle) + " is not running.",
+                            "Run \"carousel bundle:start " + Bundles.name(bundle) + "\" there, or remove it."));
                 }
             }
             errors = current;
         }
         return CompletableFuture.completedFuture(problems);
+    }
+
+    /** A library works without being started. */
+    private static boolean isStopped(Bundle bundle) {
+        return (bundle.getState() & (Bundle.INSTALLED | Bundle.RESOLVED | Bundle.STOPPING)) != 0
+                && !Bundles.isFragment(bundle)
+                && (bundle.getHeaders().get(Constants.BUNDLE_ACTIVATOR) != null
+                        || bundle.getHeaders().get("Service-Component") != null);
     }
 
     private String error(Bundle bundle, Map<Revision, String> current) {

@@ -10,6 +10,7 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.cpg.Cpg;
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.ProblemSource;
+import carousel.api.internal.TakeoverCheck;
 import carousel.api.maintenance.Maintenance;
 import carousel.api.node.Node;
 import carousel.api.os.HostWatchdog;
@@ -162,6 +163,7 @@ public final class SamComponent implements Sam, ProblemSource {
     void activate(BundleContext bundle) {
         registrations = List.of(
                 bundle.registerService(new String[] {Sam.class.getName(), ProblemSource.class.getName()}, this, null),
+                bundle.registerService(TakeoverCheck.class, this::takeoverObstacles, null),
                 bundle.registerService(
                         Runnable.class,
                         () -> ifStarted(started -> onLoop(started.singletons()::balancerChanged)),
@@ -483,6 +485,12 @@ public final class SamComponent implements Sam, ProblemSource {
     public CompletableFuture<List<Problem>> problems() {
         return loop.call(() -> CompletableFuture.completedFuture(
                 supervision == null ? List.<Problem>of() : supervision().problems()));
+    }
+
+    private CompletableFuture<Map<String, String>> takeoverObstacles() {
+        return loop.call(() -> supervision == null
+                ? CompletableFuture.completedFuture(Map.<String, String>of())
+                : supervision().takeoverObstacles());
     }
 
     // ---- methods of the Sam interface

@@ -3,6 +3,8 @@ package carousel.service.sam.internal;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.diagnosis.Problem;
 import carousel.api.node.NodeNames;
+import carousel.api.sam.Application;
+import carousel.service.sam.internal.application.SupervisedApplication;
 import carousel.service.sam.internal.application.SupervisorContext;
 import carousel.service.sam.internal.config.ConfigurationSection;
 import carousel.service.sam.internal.host.LocalHost;
@@ -16,6 +18,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /** A supervisor with its directory, socket and health probes. Use only on the supervisor's event loop. */
 final class Supervision {
@@ -27,12 +31,14 @@ final class Supervision {
     private final Singletons singletons;
     private final PlannedStop plannedStop;
     private final HazardWatch hazards;
+    private final HostChecks hostChecks;
 
     /** Prepares the directory and opens the socket for the applications. */
     Supervision(Path directory, Path runtimeDirectory, SupervisorLoop loop, SupervisorServices services)
             throws IOException {
         host = new LocalHost(directory, runtimeDirectory);
         probes = new LocalProbes(host);
+        hostChecks = new HostChecks(loop, probes::hostProblem);
         userSockets = new UserSockets(host, loop, this::supervisor);
         supervisor = new Supervisor(
                 new SupervisorContext(
@@ -93,6 +99,16 @@ final class Supervision {
         problems.addAll(singletons.problems());
         problems.addAll(hazards.problems());
         return problems;
+    }
+
+    /** Implements {@link carousel.api.internal.TakeoverCheck}. */
+    CompletableFuture<Map<String, String>> takeoverObstacles() {
+        return hostChecks.addTo(
+                singletons.takeoverObstacles(),
+                supervisor.applications().stream()
+                        .map(SupervisedApplication::settings)
+                        .filter(Application::isSingleton)
+                        .toList());
     }
 
     /** Writes the keys into a map that has been replaced. */

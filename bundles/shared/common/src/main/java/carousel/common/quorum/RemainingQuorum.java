@@ -1,0 +1,48 @@
+package carousel.common.quorum;
+
+import carousel.api.node.NodeNames;
+
+/**
+ * The quorum of the other members after one has left.
+ *
+ * @param holds whether they are known to be quorate
+ */
+public record RemainingQuorum(boolean holds, String message) {
+    public static final RemainingQuorum NO_PROVIDER =
+            new RemainingQuorum(true, "No quorum provider is configured, so every node is always quorate.");
+    public static final RemainingQuorum UNCOUNTED =
+            new RemainingQuorum(false, "Quorum cannot be predicted because this node does not count votes.");
+
+    /** Predicts it from the votes in effect. {@code downscale} is whether a clean leave may lower the expected votes. */
+    public static RemainingQuorum without(
+            int nodeId, QuorumPrediction votes, boolean isQuorate, boolean downscale, NodeNames names) {
+        QuorumPrediction left = votes.without(nodeId);
+        String tally = ": " + tally(left.present(), left.needed()) + ".";
+        if (left.members().isEmpty()) {
+            return new RemainingQuorum(false, "No node would be left.");
+        }
+        if (!isQuorate) {
+            return new RemainingQuorum(false, "Still no quorum" + tally);
+        }
+        if (left.hasEnoughVotes()) {
+            boolean needsDevice = left.present() - left.deviceVotes() < left.needed();
+            return new RemainingQuorum(
+                    true, "Quorum would hold" + (needsDevice ? " while the quorum device votes" : "") + tally);
+        }
+        if (left.isQuorate()) {
+            return new RemainingQuorum(
+                    true,
+                    "Quorum would hold, because the remaining half includes the tie breaker "
+                            + names.name(left.tieBreaker()) + tally);
+        }
+        return new RemainingQuorum(
+                false,
+                "Quorum would be lost" + (downscale ? ", unless allow_downscale lowers the expected votes" : "")
+                        + tally);
+    }
+
+    /** Returns "2 votes, 3 needed". */
+    public static String tally(long votes, long needed) {
+        return votes + (votes == 1 ? " vote, " : " votes, ") + needed + " needed";
+    }
+}
