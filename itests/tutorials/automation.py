@@ -22,6 +22,13 @@ cat key.pub
 # Makes apt regard the package in the repository as an upgrade.
 LOWER_VERSION = r"sed -i '/^Package: carousel$/,/^$/s/^Version: .*/Version: 0.5.99/' /var/lib/dpkg/status"
 ERASE = "systemctl stop corosync; dpkg --purge carousel; rm -rf /etc/corosync/* /var/lib/corosync/*"
+LOST = "no longer has the node's address 192.0.2.2"
+PASSWORD = "made-up-4711"
+SERIAL_FILES = rf"""
+sed -i -e '/^node2/s/$/ carousel_witness=false/' -e '/^node3/s/$/ carousel_witness=Yes/' hosts.ini
+sed -i -e 's/^  hosts: carousel/&\n  serial: 1\n  order: reverse_inventory/' \
+    -e 's/^\( *\)singleton: yes/&\n\1environment {{\n\1DB_PASSWORD: {PASSWORD}\n\1}}/' cluster.yml
+"""
 
 
 def changed_hosts(output: str) -> set[str]:
@@ -37,11 +44,21 @@ def expect_service(machines: Machines, address: str) -> None:
         shell.await_output(f"curl -sm 2 http://{address}:8080/", lambda page: "README.md" in page, "a directory")
 
 
+def expect_refusal(control: Shell, arguments: str, reason: str) -> None:
+    result = control.attempt(f"{PLAY} {arguments}")
+    expect(result.returncode != 0 and reason in result.stdout, f"no refusal: {result.stdout}")
+
+
 def check_changes(machines: Machines, control: Shell) -> None:
     expect(not changed_hosts(output := control.run(f"{PLAY} cluster.yml")), f"a second run changes something: {output}")
+    expect(not changed_hosts(output := control.run(f"{PLAY} cluster.yml --check --diff")), f"a false change: {output}")
     before = on_all(machines, "cat /etc/corosync/corosync.conf")
     control.run(f"sed -i s/{SERVICE_ADDRESS}/192.0.2.101/ cluster.yml")
-    expect(bool(changed_hosts(control.run(f"{PLAY} cluster.yml --check"))), "check mode predicts no change")
+    output = control.run(f"{PLAY} cluster.yml --check --diff")
+    expect(bool(changed_hosts(output)) and "192.0.2.101" in output, f"check mode hides the change: {output}")
+    expect_refusal(control, """cluster.yml --limit node1 -e '{"carousel_sections": null}'""", "is undefined")
+    expect_refusal(control, "cluster.yml --limit node2 -e carousel_nodeid=7", "differs from the inventory")
+    expect_refusal(control, "cluster.yml -e carousel_witness=flase", "must be true or false")
     expect(on_all(machines, "cat /etc/corosync/corosync.conf") == before, "check mode has changed the configuration")
 
 
@@ -51,8 +68,7 @@ def check_reinstallation(machines: Machines, control: Shell) -> None:
     first = machines.shells["node1"]
     first.run(ERASE)
     machines.perform_on(machines.running()[1:], Commands("", "systemctl stop ssh"))
-    refused = control.attempt(f"{PLAY} cluster.yml --limit node1")
-    expect(refused.returncode != 0 and "a cluster may exist" in refused.stdout, f"no refusal: {refused.stdout}")
+    expect_refusal(control, "cluster.yml --limit node1", "a cluster may exist")
     machines.perform_on(machines.running()[1:], Commands("", "systemctl start ssh"))
     control.run(f"{PLAY} cluster.yml")
     expect(on_all(machines, UUID) == uuids, "the first host has founded another cluster")
@@ -62,6 +78,12 @@ def check_reinstallation(machines: Machines, control: Shell) -> None:
 def check_upgrades(machines: Machines, control: Shell) -> None:
     on_all(machines, LOWER_VERSION)
     before = on_all(machines, "pidof corosync")
+    first = machines.shells["node1"]
+    first.run("carousel cluster move web node1; carousel cluster freeze web")
+    expect_refusal(control, "upgrade.yml -e carousel_health_timeout_seconds=2", "The singleton is frozen")
+    older_gate = control.run("cat roles/carousel/files/ok_to_stop_0_6.py")
+    expect("is frozen" in first.run("! python3 - 2>&1", older_gate), "the gate for release 0.6.0 ignores a freeze")
+    first.run("carousel cluster unfreeze web")
     # The next start of node2 succeeds, but leaves it without its load balancer.
     stop_bundle = "carousel bundle:stop carousel.service.maglev"
     unit = "/etc/systemd/system/corosync.service.d/fault.conf"
@@ -73,6 +95,32 @@ def check_upgrades(machines: Machines, control: Shell) -> None:
     second.run(f"rm {unit}; systemctl daemon-reload; systemctl restart corosync")
     expect(changed_hosts(output := control.run(f"{PLAY} upgrade.yml")) == {"node3"}, output)
     expect_service(machines, "192.0.2.101")
+
+
+def check_serial_creation(machines: Machines, control: Shell) -> None:
+    """Creates a cluster with a password, one host at a time. The witness is first, and the first server is last."""
+    on_all(machines, "systemctl stop corosync; rm -rf /etc/corosync/* /var/lib/corosync/*")
+    control.run(SERIAL_FILES)
+    output = control.run(f"{PLAY} cluster.yml -vvv --diff")
+    readable = on_all(machines, "journalctl --all; runuser -u nobody -- grep -rs . /etc/corosync || true")
+    expect(not any(PASSWORD in text for text in [output, *readable]), "the password is exposed")
+    first = machines.shells["node1"]
+    first.run(f"grep -q {PASSWORD} /etc/corosync/corosync.conf")
+    first.await_output("carousel cluster status --check", lambda text: "OK - 3 of 3" in text, "OK")
+    witnesses = re.findall(r"(node\d) .*yes, witness", first.run("carousel cluster status"))
+    expect(witnesses == ["node3"], f"the witnesses are {witnesses}")
+
+
+def check_changed_address(machines: Machines) -> None:
+    """Follows the advice of the status, after the member's state has also been deleted."""
+    first, second = machines.running()[:2]
+    second.run("ip address flush dev eth0; ip address add 192.0.2.12/24 dev eth0")
+    second.await_output("carousel cluster status --check | sed -n 1p || true", lambda text: LOST in text, LOST)
+    first.await_output("corosync-quorumtool -l", lambda text: "node2" not in text, "a ring without node2")
+    first.run("carousel cluster remove node2")
+    (join,) = re.findall(r"carousel cluster join .*", first.run("carousel cluster token"))
+    second.run(f"rm -r /etc/corosync/carousel-cluster; {join} --force")
+    first.await_output("carousel cluster status --check", lambda text: "OK - 3 of 3" in text, "OK")
 
 
 def run_role(machines: Machines, steps: list[Step]) -> None:
@@ -94,3 +142,5 @@ def run_role(machines: Machines, steps: list[Step]) -> None:
     check_changes(machines, control)
     check_reinstallation(machines, control)
     check_upgrades(machines, control)
+    check_serial_creation(machines, control)
+    check_changed_address(machines)

@@ -1,16 +1,18 @@
 ---
-# An upgrade cures a node that needs a restart, for example after an update of Java.
-- name: Wait until this node finds no fault in the cluster
-  ansible.builtin.command: carousel cluster status --json
+# A warning can be intended, as for a disabled singleton or a cluster that is still growing.
+- name: Wait until the cluster provides its services
+  ansible.builtin.command: carousel cluster status --check
   register: carousel_health
-  until: >-
-    carousel_health.rc == 0
-    and (carousel_health.stdout | from_json).quorate
-    and not (carousel_health.stdout | from_json).nodes | rejectattr('in_ring') | list
-    and not (carousel_health.stdout | from_json).problem_details | rejectattr('severity', 'eq', 'note')
-    | rejectattr('kind', 'eq', 'restart_needed') | list
-  retries: "{{ carousel_health_timeout_seconds | int // 2 }}"
+  until: carousel_health.stdout is match('CAROUSEL (OK|WARNING)')
+  retries: "{{ carousel_retries }}"
   delay: 2
   changed_when: false
+  failed_when: false
   check_mode: false
+
+- name: Show the state of the cluster
+  ansible.builtin.assert:
+    that: carousel_health.stdout is match('CAROUSEL (OK|WARNING)')
+    success_msg: "{{ carousel_health.stdout }}"
+    fail_msg: "{{ carousel_health.stdout or carousel_health.stderr }}"
   any_errors_fatal: true

@@ -1,12 +1,10 @@
 ---
-- name: Add the apt repository
-  ansible.builtin.get_url:
-    url: "{{ carousel_release_url }}/apt/carousel.sources"
-    dest: /etc/apt/sources.list.d/carousel.sources
-    mode: "0644"
-    force: true
+- name: Check the variables
+  ansible.builtin.import_tasks: variables.yml
+
+- name: Set up the repository
+  ansible.builtin.import_tasks: repository.yml
   when: carousel_release_url | length > 0
-  register: carousel_repository
 
 - name: Look for the package
   ansible.builtin.stat:
@@ -24,16 +22,9 @@
   ansible.builtin.import_tasks: members.yml
 
 - name: Apply the configuration
-  ansible.builtin.command:
-    argv: "{{ ['carousel', 'cluster', 'apply', '-', '--json'] + (['--dry-run'] if ansible_check_mode else []) }}"
-    stdin: "{{ lookup('ansible.builtin.template', carousel_template) }}"
-  delegate_to: "{{ carousel_member }}"
-  run_once: true # noqa: run-once[task]
-  check_mode: false
-  register: carousel_applied
-  changed_when: carousel_applied.rc == 0 and (carousel_applied.stdout | from_json).result != 'unchanged'
+  ansible.builtin.import_tasks: apply.yml
   when: carousel_member | length > 0
 
 - name: Check the cluster
   ansible.builtin.import_tasks: health.yml
-  when: not ansible_check_mode
+  when: not ansible_check_mode and carousel_member | length > 0

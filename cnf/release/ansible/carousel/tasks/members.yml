@@ -23,6 +23,12 @@
       No reachable server is a member, but a cluster may exist on {{ (carousel_members + carousel_unreachable) | join(', ') }}.
     quiet: true
 
+- name: Check that the play has a server for a new cluster
+  ansible.builtin.assert:
+    that: carousel_members | length > 0 or carousel_servers | intersect(ansible_play_hosts) | length > 0
+    fail_msg: A witness cannot create the cluster. Run the play on a server too.
+    quiet: true
+
 - name: Create the cluster on the first server
   ansible.builtin.command:
     argv: >-
@@ -36,12 +42,39 @@
     name: corosync
     enabled: true
     state: started
+  register: carousel_started
   when: inventory_hostname in carousel_members
+
+- name: Compare the members with the inventory
+  when: inventory_hostname in carousel_members and not (ansible_check_mode and carousel_started.changed)
+  block:
+    - name: Read this member's entry
+      ansible.builtin.command: carousel cluster status --json
+      register: carousel_own_status
+      changed_when: false
+      check_mode: false
+
+    - name: Check that it matches
+      ansible.builtin.assert:
+        that:
+          - carousel_entry.name | lower == carousel_name | lower
+          - carousel_entry.id == carousel_nodeid | int
+          - carousel_entry.witness == carousel_is_witness
+          - carousel_address.split(',') | map('trim') | select | difference(carousel_entry.addresses) | length == 0
+        fail_msg: >-
+          This member differs from the inventory. It has carousel_name={{ carousel_entry.name }}
+          carousel_nodeid={{ carousel_entry.id }} carousel_witness={{ carousel_entry.witness }}
+          carousel_address={{ carousel_entry.addresses | join(',') }}.
+          Correct the inventory, or remove the node with "carousel cluster remove" and run the play again.
+        quiet: true
+      vars:
+        carousel_own: "{{ carousel_own_status.stdout | from_json }}"
+        carousel_entry: "{{ carousel_own.nodes | selectattr('id', 'eq', carousel_own.local_id) | first }}"
 
 - name: Choose the member that makes the changes
   ansible.builtin.set_fact:
     carousel_member: >-
-      {{ (carousel_servers | intersect(carousel_members) + ([] if ansible_check_mode else [carousel_founder]) + ['']) | first }}
+      {{ (carousel_servers | select('in', carousel_members) | list + ([] if ansible_check_mode else [carousel_founder]) + ['']) | first }}
 
 - name: Predict the set-up of a new host
   ansible.builtin.debug:
@@ -49,41 +82,19 @@
   changed_when: true
   when: ansible_check_mode and inventory_hostname not in carousel_members
 
-- name: Add a host that is no member
-  when: not ansible_check_mode and inventory_hostname not in carousel_members + [carousel_member]
-  block:
-    - name: Read the nodelist
-      ansible.builtin.command: carousel cluster status --json
-      delegate_to: "{{ carousel_member }}"
-      register: carousel_status
-      changed_when: false
+# With "serial", a witness can have its turn before any server. The founder then makes it join.
+- name: Record how this host joins
+  ansible.builtin.set_fact:
+    carousel_join:
+      name: "{{ carousel_name }}"
+      options: "{{ carousel_setup_options + (['--witness'] if carousel_is_witness else []) }}"
+    carousel_deferred: >-
+      {{ [] if carousel_members else ansible_play_hosts | difference(ansible_play_batch) | map('extract', hostvars)
+         | selectattr('carousel_join', 'defined') | map(attribute='inventory_hostname') | list }}
 
-    - name: Create a join token
-      ansible.builtin.command: carousel cluster token --json
-      delegate_to: "{{ carousel_member }}"
-      register: carousel_token
-      changed_when: true
-      no_log: true
-
-    # A reinstalled host takes its own place, which the cluster rejects while the old machine is running.
-    - name: Join the cluster
-      ansible.builtin.command:
-        argv: >-
-          {{ ['carousel', 'cluster', 'join', carousel_invitation.address, '-'] + carousel_setup_options
-             + (['--witness'] if carousel_witness else [])
-             + (['--replace'] if carousel_name in carousel_listed else []) }}
-        stdin: "{{ carousel_invitation.token }}"
-      vars:
-        carousel_invitation: "{{ carousel_token.stdout | from_json }}"
-        carousel_listed: "{{ (carousel_status.stdout | from_json).nodes | map(attribute='name') }}"
-      register: carousel_joined
-      changed_when: true
-      failed_when: false
-      no_log: true
-
-    # The task above hides its output, because Ansible would log the token with it.
-    - name: Check the join
-      ansible.builtin.assert:
-        that: carousel_joined.rc == 0
-        fail_msg: "{{ carousel_joined.stderr }}"
-        quiet: true
+- name: Add the hosts that are no members
+  ansible.builtin.include_tasks: join.yml
+  loop: "{{ carousel_deferred if inventory_hostname == carousel_member else [inventory_hostname] }}"
+  loop_control:
+    loop_var: carousel_joiner
+  when: not ansible_check_mode and carousel_member | length > 0 and carousel_joiner not in carousel_members

@@ -5,8 +5,27 @@
     fail_msg: Set serial to 1 in the play.
     quiet: true
 
-- name: Check the cluster before the upgrade
-  ansible.builtin.import_tasks: health.yml
+- name: Check the variables
+  ansible.builtin.import_tasks: variables.yml
+
+- name: Update the package lists
+  ansible.builtin.apt:
+    update_cache: true
+  changed_when: false
+  any_errors_fatal: true
+
+- name: Look for an upgrade
+  ansible.builtin.apt:
+    name: carousel
+    state: latest # noqa: package-latest
+    only_upgrade: true
+  check_mode: true
+  diff: false
+  register: carousel_upgrade
+
+- name: Check the cluster before the upgrade # noqa: no-handler
+  ansible.builtin.import_tasks: ok-to-stop.yml
+  when: carousel_upgrade.changed and carousel_allow_outage | string | trim | lower in carousel_false_words
 
 # The package checks the new release, restarts the node, and keeps the previous release if that fails.
 - name: Upgrade the package
@@ -14,7 +33,6 @@
     name: carousel
     state: latest # noqa: package-latest
     only_upgrade: true
-    update_cache: true
   any_errors_fatal: true
 
 - name: Check the cluster after the upgrade
