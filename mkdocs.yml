@@ -111,7 +111,6 @@ nav:
       - internals/simulator.md
       - internals/consistency-test.md
       - internals/deployment-test.md
-      - internals/endurance-test.md
       - internals/keepalived-test.md
       - internals/kubernetes-test.md
       - internals/dependencies.md

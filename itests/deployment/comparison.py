@@ -104,8 +104,8 @@ class Comparison:
             kind("isolation", self._isolation, weight=1),
             kind("unplug", self._unplug),
             kind("pause", partial(self._simple, "paused")),
-            kind("power-loss", partial(self._simple, "off")),
-            kind("restart", partial(self._simple, "stopped"), weight=1),
+            kind("power-loss", partial(self._stop, "off")),
+            kind("restart", partial(self._stop, "stopped"), weight=1),
             kind("lone-restart", self._lone_restart, weight=1),
             kind("lone-pause", self._lone_pause, weight=1),
             kind("failing-check", partial(self._simple, "failing"), weight=3),
@@ -121,6 +121,14 @@ class Comparison:
 
     def _simple(self, name: str, fault: Fault) -> None:
         self._impose(fault, Condition(name, fault.host))
+
+    def _stop(self, name: str, fault: Fault) -> None:
+        if not fault.is_alone or fault.seconds < math.inf:
+            self._simple(name, fault)
+            return
+        carousel = self._pairs[1]
+        with contextlib.ExitStack() as absence, carousel.judge(fault.host).stopping(lambda: all(carousel.responders())):
+            absence.enter_context(self._during(fault, Condition(name, fault.host)))
 
     def _ring_cut(self, fault: Fault) -> None:
         self._impose(fault, *(Condition(f"ring cut {side}", fault.host) for side in fault.choose(DIRECTIONS)))
@@ -257,6 +265,17 @@ class Comparison:
             return [Observation(pair.owners(), each) for pair, each in zip(self._pairs, responders, strict=True)]
 
     def _compare(self) -> list[Observation]:
+        """Waits until both systems have settled, and then checks that no node hides an outage."""
+        observations = self._settle()
+        carousel = self._pairs[1]
+        # A node cannot see a route that the provider has failed to change.
+        if not all(observations[1].responders) and not self._set_up.is_routed:
+            for server in filter(self._is_active, SERVERS):
+                self.counts["checks during outages"] += 1
+                carousel.judge(server).expect_fault(QUIET_SECONDS, lambda: all(carousel.responders()))
+        return observations
+
+    def _settle(self) -> list[Observation]:
         """Waits until the rings have formed, neither system changes any more, and Carousel does not do worse."""
         steps, seen = -1, None
         step_time = ring_time = change_time = 0.0
@@ -322,3 +341,4 @@ class Comparison:
             lambda: self._observe() == [expected, expected],
             POLL_SECONDS,
         )
+        self._pairs[1].judge(master).await_ok()

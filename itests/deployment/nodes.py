@@ -17,6 +17,7 @@ from database import (
     Database,
 )
 from hosts import Result
+from judge import Judge
 from package import install
 
 MOUNT_UNIT = "srv-db.mount"
@@ -135,15 +136,12 @@ class Nodes:
 
     def await_no_fault(self) -> None:
         """Waits until all nodes have joined and the monitoring check is OK."""
-        last = ""
+        # This tool costs far less CPU time than the check.
+        votes = partial(self._hosts.attempt, SERVERS[0], "corosync-quorumtool -s")
+        self._tasks.until(
+            "all nodes vote", lambda: re.search(rf"Total votes: +{len(ADDRESSES)}", votes().output), 0.5, state=votes
+        )
+        self.judge(SERVERS[0]).await_ok()
 
-        def is_ok() -> bool:
-            nonlocal last
-            # This tool costs far less CPU time than the check.
-            last = self._hosts.attempt(SERVERS[0], "corosync-quorumtool -s").output
-            if not re.search(rf"Total votes: +{len(ADDRESSES)}", last):
-                return False
-            status, last = self.check(SERVERS[0])
-            return status == 0
-
-        self._tasks.until("the cluster has no fault", is_ok, poll_seconds=0.5, state=lambda: last)
+    def judge(self, host: str) -> Judge:
+        return Judge(self._tasks, lambda arguments: self._hosts.attempt(host, f"carousel cluster {arguments}"))

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
+from judge import Judge, local_cluster
 from namespaces import Network, run
 from setups import OUTER, SERVERS, SetUp, host_address
 from tasks import Failed, Tasks
@@ -192,6 +193,10 @@ class CarouselPair(Pair):
     def _prepare_daemon(self, server: str) -> list[str | Path]:
         files: list[str | Path] = ["-c", self._file(server, "corosync.conf"), "--state", self._file(server, "state")]
         return [self._programs / "carousel-node", *files, "--node", server]
+
+    def judge(self, server: str) -> Judge:
+        command: list[str | Path] = [self._programs / "carousel", "cluster", "--state", self._file(server, "state")]
+        return Judge(self._tasks, local_cluster(command))
 
     def ring_size(self, server: str) -> int:
         """Returns the size of the last ring that the node has logged since its start, or 0."""

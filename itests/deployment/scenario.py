@@ -2,12 +2,14 @@
 
 from collections import Counter
 from collections.abc import Callable, Mapping
+from contextlib import ExitStack
 from functools import partial
 
 from cablefaults import CableFaults
 from database import MOUNT_POINT, SERVERS, UNIT, WATCHDOG_SECONDS, WITNESS, Database, other_server
 from driver import Fault, Kind
 from hostfaults import HostFaults
+from judge import LASTING_OUTAGE_SECONDS, RECHECK_SECONDS
 from nodes import MOUNT_UNIT, Nodes
 from package import INSTALL
 from tasks import Failed
@@ -15,9 +17,6 @@ from tasks import Failed
 OWNER = ("owner",)
 SERVER = ("owner", "owner", "spare")
 ANY = ("owner", "owner", "owner", "spare", "witness")
-# After this time without a commit, every node must know that something is wrong.
-LASTING_OUTAGE_SECONDS = 14
-RECHECK_SECONDS = 5
 # The victim of these faults still commits rows until it notices them.
 FAILOVER_KINDS = ("partition", "pinned-partition", "pinned-pause")
 
@@ -52,7 +51,7 @@ class DatabaseScenario:
     def kinds(self) -> list[Kind]:
         host, planned = self._host_faults, self._planned
         return [
-            Kind("power-loss", host.power_loss, ANY, weight=4),
+            Kind("power-loss", self._power_loss, ANY, weight=4),
             Kind("blackout", host.blackout, ANY, weight=1, max_seconds=6),
             Kind("partition", host.partition, ANY, weight=4),
             Kind("partial-partition", host.partial_partition, ANY),
@@ -115,16 +114,9 @@ class DatabaseScenario:
         return sum(map(self._hosts.resets, self._hosts.names))
 
     def _watch_monitoring(self) -> None:
-        """Fails if the check of one node is OK twice in one lasting outage. Once could be just before the recovery."""
-        was_ok: set[tuple[str, int]] = set()
-
         def check(host: str, commits: int) -> None:
-            status, output = self._nodes.check(host)
             self.counts["checks during lasting outages"] += 1
-            if status == 0 and not self._tasks.within(RECHECK_SECONDS, lambda: len(self._client.commits) > commits):
-                if (host, commits) in was_ok:
-                    raise Failed(f"after {self._client.outage_seconds():.0f} s of outage, {host} reports: {output}")
-                was_ok.add((host, commits))
+            self._nodes.judge(host).expect_fault(LASTING_OUTAGE_SECONDS, lambda: len(self._client.commits) > commits)
 
         while True:
             commits = len(self._client.commits)
@@ -177,6 +169,16 @@ class DatabaseScenario:
         if fault.is_alone:
             self._client.await_commit(f"the service has left {fault.host}", other_than=fault.host)
 
+    def _power_loss(self, fault: Fault) -> None:
+        if not fault.is_alone:
+            self._host_faults.power_loss(fault)
+            return
+        with ExitStack() as outage:
+            with self._nodes.judge(fault.host).stopping(lambda: len(self._client.commits) > commits):
+                outage.enter_context(self._hosts.powered_off(fault.host))
+                commits = len(self._client.commits) + 1
+            self._hold(fault)
+
     def _upgrade(self, fault: Fault) -> None:
         """Installs the package over itself, for which dpkg runs the same scripts as for a newer version."""
         if fault.is_alone:
@@ -193,6 +195,8 @@ class DatabaseScenario:
     def _standby(self, fault: Fault) -> None:
         self._command(fault, f"standby {fault.host}")
         self._await_other_server(fault)
+        if fault.is_alone and self._nodes.judge(other_server(fault.host)).may_stop():
+            raise Failed("the last usable server is called safe to stop")
         self._tasks.sleep(fault.seconds)
         self._nodes.insist(f"unstandby {fault.host}")
 

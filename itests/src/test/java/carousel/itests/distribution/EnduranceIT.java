@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the test in docs/internals/endurance-test.md for a few minutes. */
+/** Runs the test in itests/endurance/README.md for a few minutes. */
 class EnduranceIT {
     private static final int TIMEOUT_SECONDS = 840;
     private static final int CANNOT_BOOT = 77;

@@ -13,6 +13,7 @@ import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ShellConnection;
 import carousel.itests.fixture.Soak;
+import carousel.itests.fixture.StatusJudge;
 import carousel.itests.fixture.traffic.CpgPeer;
 import carousel.itests.fixture.traffic.GroupPeer;
 import carousel.itests.fixture.traffic.Traffic;
@@ -103,6 +104,21 @@ class FaultySwapSoakIT {
         }
         System.out.println(count + " swaps, " + total + " messages, from " + firstRing + " to "
                 + ring.node(2).shell("ring | grep ^Ring"));
+        statusFollowsAMissingTransport();
+    }
+
+    private void statusFollowsAMissingTransport() throws Exception {
+        StatusJudge.awaitOk(ring.node(2));
+        ring.node(3).shell("bundle:stop " + SwapPart.TRANSPORT.bundle());
+        clients.get(0).awaitMembers(2);
+        StatusJudge.expectOutage(ring.node(2));
+        ring.node(3).shell("bundle:start " + SwapPart.TRANSPORT.bundle());
+        clients.get(0).awaitMembers(3);
+        StatusJudge.awaitOk(ring.node(2));
+        StatusJudge.awaitSafeToStop(ring.node(3));
+        assertEquals(0, ring.node(3).stop());
+        clients.get(1).send(1, sent.incrementAndGet(), Traffic.SIZES);
+        clients.get(0).awaitCount(sent.get());
     }
 
     private void start() throws Exception {

@@ -12,6 +12,7 @@ import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeMemory;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProgramRun;
+import carousel.itests.fixture.StatusJudge;
 import carousel.itests.fixture.TestLogs;
 import carousel.itests.fixture.traffic.CpgPeer;
 import carousel.itests.fixture.traffic.GroupPeer;
@@ -246,6 +247,31 @@ class SatelliteIT {
         assertTrue(output.contains("result 1 2000: 10\n"), output);
         ring.awaitRing(1, 2, 3);
         awaitParent("\\d");
+    }
+
+    @Test
+    @Order(6)
+    void statusFollowsTheSatellitesClient() throws Exception {
+        int first = parent();
+        NodeProcess other = ring.node(5 - first);
+        ring.cluster().run("partition", "1,2,3", "4");
+        inRing.awaitMembers(1);
+        StatusJudge.expectOutage(other);
+        other.awaitProblem("1 of 1 satellites has no parent: edge");
+        ring.cluster().run("heal");
+        inRing.awaitMembers(2);
+        StatusJudge.awaitOk(other);
+        other.shell("bundle:stop carousel.service.satellite");
+        ring.node(first).awaitProblem("needs the bundle carousel.service.satellite");
+        awaitParent("" + first);
+        other.shell("bundle:start carousel.service.satellite");
+        StatusJudge.awaitSafeToStop(ring.node(first));
+        assertEquals(0, ring.node(first).stop());
+        awaitParent("" + (5 - first));
+        inRing.awaitMembers(2);
+        ring.start(first);
+        StatusJudge.awaitOk(other);
+        outside.awaitMembers(2);
     }
 
     /** Behind all use. */
