@@ -9,6 +9,10 @@ from typing import Any
 HARMLESS_KINDS = ("restart_needed", "singleton_disabled")
 
 
+def needs_quorum() -> bool:
+    return b"The floating addresses need no quorum" not in subprocess.check_output(["carousel", "cluster", "status"])
+
+
 def reasons(status: dict[str, Any]) -> Iterator[str]:
     for problem in status["problem_details"]:
         if problem["severity"] != "note" and problem["kind"] not in HARMLESS_KINDS:
@@ -21,7 +25,7 @@ def reasons(status: dict[str, Any]) -> Iterator[str]:
                 yield f"Singleton {service['name']} is frozen."
             if not has_spare:
                 yield f"No other node can take over {service['name']}."
-    if status["votes"]["present"] - local["votes"] < status["votes"]["needed"]:
+    if status["votes"]["present"] - local["votes"] < status["votes"]["needed"] and needs_quorum():
         yield "Quorum would be lost."
 
 
