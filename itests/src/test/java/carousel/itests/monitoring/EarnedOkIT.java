@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
+import carousel.itests.fixture.Doctor;
 import carousel.itests.fixture.Essential;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
@@ -16,6 +17,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -142,8 +144,8 @@ class EarnedOkIT {
         bundles.addAll(List.of("carousel.ipc", "carousel.administration", ProbeBundle.NAME, "carousel.deployment"));
         for (String bundle : bundles) {
             ring.node(2).shell("bundle:stop " + bundle);
-            ShellConnection.Result own = cluster(2, "status --check");
-            assertTrue(own.status() != 0 && own.output().contains(bundle), bundle + ": " + own);
+            assertNotEquals(0, cluster(2, "status --check").status(), bundle);
+            assertTrue(Doctor.text(ring.node(2)).contains(bundle), bundle);
             assertNotEquals(0, cluster(3, "status --check").status(), bundle);
             ring.node(2).shell("bundle:start " + bundle);
             awaitCheck(3, 0, "OK");
@@ -183,14 +185,13 @@ class EarnedOkIT {
         ring.node(1).shell("cluster move db node1");
         Path state = Files.createDirectories(directory.resolve("copy/state"));
         Files.copy(ring.node(1).state().resolve("ringid_1"), state.resolve("ringid_1"));
-        ring.cluster()
-                .run(
-                        "exec",
-                        "4",
-                        "sh",
-                        "-ec",
-                        "cp -a " + ring.configuration(1).getParent()
-                                + "/. /etc/corosync; ip address flush dev l0; ip address add 10.77.0.1/24 dev l0");
+        for (String name : List.of("corosync.conf", "program")) {
+            Files.copy(
+                    ring.configuration(1).resolveSibling(name),
+                    ring.configuration(4).resolveSibling(name),
+                    StandardCopyOption.REPLACE_EXISTING);
+        }
+        ring.cluster().run("exec", "4", "sh", "-ec", "ip address flush dev l0; ip address add 10.77.0.1/24 dev l0");
         copy = new NodeProcess(
                 Path.of(System.getProperty("full.dir")),
                 directory.resolve("copy"),

@@ -12,9 +12,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /**
  * What one query has collected from this node and its peers.
@@ -22,8 +22,14 @@ import java.util.function.IntFunction;
  * @param exchangesReports whether the peers were asked
  */
 record Evidence(Diagnosis diagnosis, LocalHealth.Snapshot own, HealthGroup.Responses others, boolean exchangesReports) {
-    /** The kinds of problems with which the votes or the offers may be outdated or incomplete. */
-    private static final Set<String> UNCERTAIN = Set.of("ring_halted", "duplicate_node", "no_report");
+    /** The kinds of problems with which the votes or the offers may be outdated, each with the reason to give. */
+    private static final Map<String, String> UNCERTAIN = Map.of(
+            "ring_halted",
+            "The ring has halted.",
+            "duplicate_node",
+            "Two machines have one node id.",
+            "no_report",
+            "A member has not reported.");
 
     /**
      * Lists the problems, and predicts the impact of each member's stop.
@@ -53,8 +59,7 @@ record Evidence(Diagnosis diagnosis, LocalHealth.Snapshot own, HealthGroup.Respo
         }
         Optional<String> doubt = isSettled
                 ? problems.stream()
-                        .filter(problem -> UNCERTAIN.contains(problem.kind()))
-                        .map(Problem::message)
+                        .flatMap(problem -> Stream.ofNullable(UNCERTAIN.get(problem.kind())))
                         .findFirst()
                 : Optional.of("A new ring is forming.");
         Map<Integer, StopImpact> impacts = new TreeMap<>();
@@ -72,7 +77,7 @@ record Evidence(Diagnosis diagnosis, LocalHealth.Snapshot own, HealthGroup.Respo
         if (diagnosis.members().containsAll(names.byId().keySet())
                 && problems.stream()
                         .noneMatch(problem -> problem.severity() == Problem.Severity.CRITICAL
-                                || UNCERTAIN.contains(problem.kind()))) {
+                                || UNCERTAIN.containsKey(problem.kind()))) {
             problems.addAll(redundancy.problems());
         }
         return new ClusterAssessment(
