@@ -153,7 +153,8 @@ write_downloads() {
         fail 1 "the distributions have the versions $satellite_version and $own_version. Commit your changes first."
     cp "$output.tar.gz" "$output.cdx.json" "$output.jar" "$output.rpm" "$downloads"
     add_to_pool "$output.deb"
-    tar -C "$root/cnf/release/ansible" --sort=name --owner=0 --group=0 --numeric-owner --mtime=@0 -c carousel |
+    tar -C "$root/launcher/distributions/ansible" \
+        --sort=name --owner=0 --group=0 --numeric-owner --mtime=@0 -c carousel |
         gzip --no-name > "$downloads/carousel-ansible-role.tar.gz"
     install -D -m 644 "$downloads/carousel-ansible-role.tar.gz" "$staging/ansible/carousel.tar.gz"
     (cd "$downloads" && sha256sum carousel-* > SHA256SUMS)
