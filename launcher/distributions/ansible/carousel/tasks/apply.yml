@@ -3,18 +3,19 @@
   run_once: true # noqa: run-once[task]
   block:
     - name: Look for services that an undefined variable would remove
-      ansible.builtin.command: grep -Eq '^\s*(sam|maglev|satellites|resources|nozzle)\s*[{.]' /etc/corosync/corosync.conf
+      ansible.builtin.command:
+        argv: [grep, -Po, '^\s*\K(sam|maglev|satellites|resources|nozzle)(?=\s*[{.])', /etc/corosync/corosync.conf]
       delegate_to: "{{ carousel_member }}"
       register: carousel_services
       changed_when: false
-      failed_when: false
+      failed_when: carousel_services.rc > 1
       check_mode: false
 
     - name: Check that the services are defined
       ansible.builtin.assert:
         that: >-
-          carousel_services.rc == 1 or carousel_sections is not none
-          or lookup('ansible.builtin.template', carousel_template) is search('(sam|maglev|satellites|resources|nozzle) *[{.]')
+          carousel_sections is not none or carousel_services.stdout_lines | difference(
+          lookup('ansible.builtin.template', carousel_template) | regex_findall('(?m)^ *([a-z]+) *[{.]')) | length == 0
         fail_msg: The cluster has services, but carousel_sections is undefined. To remove them, set it to an empty string.
         quiet: true
 

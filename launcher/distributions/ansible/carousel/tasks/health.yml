@@ -1,6 +1,6 @@
 ---
 # A warning can be intended, as for a disabled singleton or a cluster that is still growing.
-- name: Wait until the cluster provides its services
+- name: Wait until the cluster has no critical problem
   ansible.builtin.command: carousel cluster status --check
   register: carousel_health
   until: carousel_health.stdout is match('CAROUSEL (OK|WARNING)')

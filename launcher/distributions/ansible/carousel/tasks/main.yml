@@ -27,4 +27,7 @@
 
 - name: Check the cluster
   ansible.builtin.import_tasks: health.yml
-  when: not ansible_check_mode and carousel_member | length > 0
+  when:
+    - not ansible_check_mode
+    # With "serial", a service may need a host that has not had its turn.
+    - ansible_play_hosts | map('extract', hostvars) | rejectattr('carousel_join', 'defined') | list | length == 0

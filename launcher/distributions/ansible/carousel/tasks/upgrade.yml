@@ -23,7 +23,10 @@
   diff: false
   register: carousel_upgrade
 
-- name: Check the cluster before the upgrade # noqa: no-handler
+- name: Check the cluster before the upgrade
+  ansible.builtin.import_tasks: health.yml
+
+- name: Check the impact of the restart # noqa: no-handler
   ansible.builtin.import_tasks: ok-to-stop.yml
   when: carousel_upgrade.changed and carousel_allow_outage | string | trim | lower in carousel_false_words
 
