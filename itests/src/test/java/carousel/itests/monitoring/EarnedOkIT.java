@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,7 @@ class EarnedOkIT {
                 application {
                     name: db
                     command: %s
+                    user: nobody
                     singleton: yes
                 }
             }
@@ -76,7 +78,8 @@ class EarnedOkIT {
     private void start(String sections, String... options) throws Exception {
         Optional<String> missing = NamespaceRing.missing(0);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        Files.createFile(directory.resolve("starts"));
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        assertTrue(Files.createFile(directory.resolve("starts")).toFile().setWritable(true, false));
         ring = NamespaceRing.started(
                 Path.of(System.getProperty("full.dir")),
                 directory,
@@ -85,7 +88,7 @@ class EarnedOkIT {
                 (nodes, id) -> {
                     Path file = nodes.configuration(id);
                     Files.writeString(file.resolveSibling("program"), PROGRAM.formatted(directory.resolve("starts")));
-                    assertTrue(file.resolveSibling("program").toFile().setExecutable(true));
+                    assertTrue(file.resolveSibling("program").toFile().setExecutable(true, false));
                     Files.writeString(
                             file,
                             Files.readString(file)
@@ -119,6 +122,13 @@ class EarnedOkIT {
         await(3, "ok-to-stop node1", 2, "node1 must not stop. The cluster would lose singleton db");
         await(2, "ok-to-stop", 0, "node2 may stop");
         assertTrue(program.setExecutable(true));
+        awaitCheck(3, 1, "The user nobody may not execute");
+        assertTrue(program.setExecutable(true, false));
+        String script = Files.readString(program.toPath());
+        Files.writeString(program.toPath(), script.replace("/bin/sh", "/bin/absent"));
+        awaitCheck(3, 1, "There is no interpreter /bin/absent");
+        Files.writeString(program.toPath(), script);
+        awaitCheck(3, 0, "OK");
         for (String mode : List.of("standby node2", "freeze db")) {
             ring.node(1).shell("cluster " + mode);
             awaitCheck(3, 1, "node1 .* must not stop.*(standby|frozen)");
@@ -129,6 +139,7 @@ class EarnedOkIT {
         assertEquals(0, ring.node(1).stop());
         Await.until("the spare runs the singleton", () -> starts().size() > before);
         await(3, "ok-to-stop", 2, "Quorum would be lost");
+        await(3, "ok-to-stop node1", 0, "already stopped");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package carousel.api.internal;
 
 import carousel.api.diagnosis.HealthReport;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -19,6 +20,9 @@ public record ClusterAssessment(HealthReport report, Map<Integer, StopImpact> im
 
     /** Returns the impact of any node's stop. */
     public StopImpact impactOf(int nodeId) {
+        if (report.diagnosis().hasStoppedCleanly(nodeId)) {
+            return new StopImpact(true, List.of(), List.of(), List.of(), "It has already stopped.");
+        }
         return impacts.getOrDefault(
                 nodeId, StopImpact.unknown("It is not in this node's ring, so its services are unknown."));
     }

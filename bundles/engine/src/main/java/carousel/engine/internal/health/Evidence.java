@@ -6,6 +6,7 @@ import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ClusterAssessment;
 import carousel.api.internal.StopImpact;
 import carousel.api.node.NodeNames;
+import carousel.api.totem.FailoverTimes;
 import carousel.common.quorum.RemainingQuorum;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,8 +48,7 @@ record Evidence(Diagnosis diagnosis, LocalHealth.Snapshot own, HealthGroup.Respo
         NetworkProblems.expiredReports(diagnosis).ifPresent(problems::add);
         Map<Integer, NodeHealth> reports = new HashMap<>(others.byNode());
         reports.put(diagnosis.localNodeId(), own.health());
-        boolean hasApplications = own.applications().stream().anyMatch(application -> application.singleton() == null);
-        Redundancy redundancy = new Redundancy(names, diagnosis.members(), reports, hasApplications, quorumWithout);
+        Redundancy redundancy = new Redundancy(names, diagnosis.members(), reports, quorumWithout);
         if (hasSatellites && redundancy.lacks(LocalOffers.SATELLITES)) {
             problems.add(new Problem(
                     Problem.Severity.CRITICAL,
@@ -83,6 +83,7 @@ record Evidence(Diagnosis diagnosis, LocalHealth.Snapshot own, HealthGroup.Respo
         return new ClusterAssessment(
                 new HealthReport(diagnosis, own.applications(), own.balancer(), own.maintenance(), problems),
                 impacts,
-                redundancy.spareServers());
+                redundancy.spareServers(diagnosis.failover().times().guarantee() == FailoverTimes.Guarantee.NONE
+                        && diagnosis.members().size() == 2));
     }
 }

@@ -207,7 +207,7 @@ final class LocalHealth {
                 applications.orElse(List.of()),
                 balancer.orElse(BalancerStatus.NONE),
                 maintenance,
-                health.withOffers(release, offers.list()));
+                health.withOffers(release, offers.list(health.own())));
     }
 
     boolean isSatellite() {

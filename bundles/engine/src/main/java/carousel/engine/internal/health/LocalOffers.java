@@ -17,7 +17,10 @@ import java.util.Set;
 /** Derives this node's offers from the state of its services. Not thread-safe. */
 final class LocalOffers {
     static final String SATELLITES = "the satellites";
+    static final String SINGLETON = "singleton ";
 
+    private static final String FLOATING = "floating address ";
+    private static final String VIRTUAL = "virtual address ";
     private static final String IN_STANDBY = "It is in standby.";
 
     private final int localId;
@@ -29,6 +32,9 @@ final class LocalOffers {
     /** The singletons whose address has the priority 0 here, so that they are not meant for this node. */
     private final Set<String> excluded = new HashSet<>();
 
+    /** The services that a floating address follows. */
+    private final Set<String> withAddress = new HashSet<>();
+
     LocalOffers(
             int localId,
             Map<String, String> keys,
@@ -39,30 +45,63 @@ final class LocalOffers {
         this.localId = localId;
         this.keys = keys;
         this.maintenance = maintenance;
+        applications.stream().filter(each -> each.singleton() == null).forEach(this::addApplication);
         balancer.floating().forEach(this::addFloating);
         balancer.services()
                 .forEach(service -> offers.add(new ServiceOffer(
-                        "virtual address " + service.name(),
-                        0,
-                        false,
-                        service.ready() ? "" : "It cannot forward to the pool.")));
+                        VIRTUAL + service.name(), 0, false, service.ready() ? "" : "It cannot forward to the pool.")));
     }
 
-    List<ServiceOffer> list() {
-        return List.copyOf(offers);
+    /** Returns the offers. Any fault of this node that concerns a service makes it an uncertain successor. */
+    List<ServiceOffer> list(List<Problem> ownProblems) {
+        return offers.stream()
+                .map(offer -> ownProblems.stream()
+                        .filter(problem -> offer.isUsable() && problem.isFault() && concerns(problem, offer))
+                        .findFirst()
+                        .map(problem -> new ServiceOffer(
+                                offer.service(), offer.ownerId(), offer.needsQuorum(), problem.message()))
+                        .orElse(offer))
+                .toList();
+    }
+
+    private boolean concerns(Problem problem, ServiceOffer offer) {
+        return problem.kind().equals("load_balancer")
+                ? isAddress(offer.service()) || withAddress.contains(offer.service())
+                : offer.service().equals(SINGLETON + problem.subject());
+    }
+
+    static boolean isAddress(String service) {
+        return service.startsWith(FLOATING) || service.startsWith(VIRTUAL);
+    }
+
+    /** Adds an application that runs on each node. One that a program has added may need quorum. */
+    private void addApplication(ApplicationStatus application) {
+        boolean needsQuorum = keys.entrySet().stream()
+                .filter(key -> key.getValue().equals(application.name())
+                        && ServiceProblems.APPLICATION_NAME
+                                .matcher(key.getKey())
+                                .matches())
+                .allMatch(
+                        key -> !Booleans.isOff(keys.getOrDefault(key.getKey().replaceFirst("name$", "quorum"), "no")));
+        offers.add(new ServiceOffer(
+                "application " + application.name(),
+                0,
+                needsQuorum,
+                application.state() == State.RUNNING ? "" : "The application does not run there."));
     }
 
     /** Omits an address that follows a singleton, because it is one of that singleton's requirements. */
     private void addFloating(BalancerStatus.Floating floating) {
         String prefix = "maglev.floating." + floating.name();
         String application = keys.getOrDefault(prefix + ".application", "");
+        withAddress.add(SINGLETON + application);
         if (floating.role().equals("excluded")) {
             excluded.add(application);
         } else if (application.isEmpty()
                 || applications.stream()
                         .anyMatch(each -> each.name().equals(application) && each.singleton() == null)) {
             offers.add(new ServiceOffer(
-                    "floating address " + floating.name(),
+                    FLOATING + floating.name(),
                     floating.ownerNodeId(),
                     !Booleans.isOff(keys.get(prefix + ".quorum")),
                     obstacleOf(floating)));
@@ -109,7 +148,7 @@ final class LocalOffers {
                                 + (application.state() == State.RUNNING ? "restart" : "start") + " there. " + obstacle,
                         "Correct this before the next failover."));
             }
-            offers.add(new ServiceOffer("singleton " + name, singleton.ownerNodeId(), true, obstacle));
+            offers.add(new ServiceOffer(SINGLETON + name, singleton.ownerNodeId(), true, obstacle));
         }
         return problems;
     }

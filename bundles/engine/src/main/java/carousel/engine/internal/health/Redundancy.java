@@ -27,12 +27,10 @@ final class Redundancy {
 
     private final boolean isQuorumNeeded;
 
-    /** @param hasApplications whether applications run that are no singletons, and that may need quorum */
     Redundancy(
             NodeNames names,
             List<Integer> members,
             Map<Integer, NodeHealth> reports,
-            boolean hasApplications,
             IntFunction<RemainingQuorum> quorumWithout) {
         this.names = names;
         this.members = members;
@@ -45,8 +43,7 @@ final class Redundancy {
                         .put(nodeId, offer)));
         isComplete = current.size() == members.size();
         // Only a cluster that merely balances load can do without quorum. Any other exists for its clients.
-        isQuorumNeeded = hasApplications
-                || services.isEmpty()
+        isQuorumNeeded = services.keySet().stream().noneMatch(LocalOffers::isAddress)
                 || services.containsKey(LocalOffers.SATELLITES)
                 || services.values().stream().anyMatch(Redundancy::needsQuorum);
     }
@@ -89,7 +86,8 @@ final class Redundancy {
         });
         List<String> sentences = new ArrayList<>();
         if (!stopped.isEmpty()) {
-            sentences.add("The cluster would lose " + String.join(", ", stopped) + ".");
+            sentences.add((isComplete ? "The cluster would lose " : "The cluster could lose ")
+                    + String.join(", ", stopped) + ".");
         }
         sentences.addAll(reasons);
         sentences.add(quorum.message());
@@ -116,7 +114,11 @@ final class Redundancy {
         return obstacles.isEmpty() ? List.of("No other node reports that it could take over.") : obstacles;
     }
 
-    int spareServers() {
+    /** @param isTwoNode whether a singleton needs an administrator after its owner's crash */
+    int spareServers(boolean isTwoNode) {
+        if (isTwoNode && services.keySet().stream().anyMatch(service -> service.startsWith(LocalOffers.SINGLETON))) {
+            return 0;
+        }
         return services.values().stream()
                 .flatMap(offers -> members.stream()
                         .filter(nodeId -> dependsOn(nodeId, offers))

@@ -32,7 +32,7 @@ final class ServiceProblems {
     /** Every other state is a problem, so a new state cannot go unnoticed. */
     private static final Set<State> HEALTHY = Set.of(State.RUNNING, State.STARTING, State.STANDBY);
 
-    private static final Pattern APPLICATION_NAME = Pattern.compile("sam\\.application\\.[0-9]+\\.name");
+    static final Pattern APPLICATION_NAME = Pattern.compile("sam\\.application\\.[0-9]+\\.name");
     private static final Pattern FLOATING_KEY = Pattern.compile("maglev\\.floating\\.([^.]+)\\..+");
 
     private static final int MAX_NAMED_SATELLITES = 5;
@@ -104,6 +104,14 @@ final class ServiceProblems {
             SingletonStatus singleton = application.singleton();
             if (singleton != null && singleton.phase() != Phase.RUNNING) {
                 shared.add(outage(application.name(), singleton));
+            }
+            if (singleton == null && application.state() == State.STARTING) {
+                own.add(new Problem(
+                        WARNING,
+                        "application_starting",
+                        application.name(),
+                        "Application " + application.name() + " has not shown that it is healthy yet.",
+                        "If this lasts, read its output."));
             }
             boolean isExplained = singleton != null
                     && (application.state() == State.WAITING_FOR_QUORUM

@@ -56,7 +56,7 @@ class RedundancyTest {
     private void report(int id, LocalOffers offers, List<Problem> problems) {
         Encoder out = new Encoder();
         OF_EARLIER_RELEASE
-                .withOffers("0.7.0", offers.list())
+                .withOffers("0.7.0", offers.list(problems))
                 .plus(problems, List.of())
                 .writeTo(out);
         reports.put(id, NodeHealth.read(new Decoder(out.toBuffer())));
@@ -73,12 +73,12 @@ class RedundancyTest {
     }
 
     private void floating(int id, String role) {
+        report(id, new LocalOffers(id, keys, modes, List.of(), balancer(role)), List.of());
+    }
+
+    private static BalancerStatus balancer(String role) {
         BalancerStatus.Floating web = new BalancerStatus.Floating("web", List.of("192.0.2.9"), 1, role);
-        report(
-                id,
-                new LocalOffers(
-                        id, keys, modes, List.of(), new BalancerStatus(List.of(), List.of(), List.of(), List.of(web))),
-                List.of());
+        return new BalancerStatus(List.of(), List.of(), List.of(), List.of(web));
     }
 
     /** Asks the witness, which knows the services only from the reports. */
@@ -122,6 +122,43 @@ class RedundancyTest {
                 "The cluster would lose singleton db. two cannot take over: There is no program. Votes.",
                 assess().impactOf(1).message());
         assertEquals(0, assess().spareServers());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"singleton_given_up, db, false", "load_balancer, eth0, false", "restart_needed, '', true"})
+    void faultOfTheSpareThatConcernsTheServiceForbidsTheStop(String kind, String subject, boolean isSafe) {
+        singletonOnBoth();
+        keys.put("maglev.floating.web.application", "db");
+        LocalOffers offers = new LocalOffers(2, keys, modes, List.of(DB), balancer("standby"));
+        offers.addSingletons(Map.of("db", ""));
+        report(2, offers, List.of(new Problem(Problem.Severity.WARNING, kind, subject, "It is wrong.", "")));
+        assertEquals(isSafe, assess().impactOf(1).isSafe());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"no, RUNNING, true", "yes, RUNNING, false", "no, STARTING, false"})
+    void applicationOfEachNodeMustContinueOnAnother(String quorum, ApplicationStatus.State onSpare, boolean isSafe) {
+        keepsQuorum = false;
+        keys.putAll(Map.of(
+                "maglev.floating.web.quorum",
+                "no",
+                "sam.application.0.name",
+                "proxy",
+                "sam.application.0.quorum",
+                quorum));
+        for (int id = 1; id <= 2; id++) {
+            List<ApplicationStatus> proxy = List.of(new ApplicationStatus(
+                    "proxy", id == 1 ? ApplicationStatus.State.RUNNING : onSpare, 1, 1, 1, 0, ""));
+            ServiceProblems problems = new ServiceProblems(id, NAMES, new TreeMap<>(keys), modes);
+            problems.addApplications(proxy);
+            report(
+                    id,
+                    new LocalOffers(id, keys, modes, proxy, balancer("standby")),
+                    problems.health().own());
+        }
+        assertEquals(isSafe, assess().impactOf(1).isSafe());
+        assertEquals(
+                onSpare == ApplicationStatus.State.RUNNING, reports.get(2).own().isEmpty());
     }
 
     @Test

@@ -38,7 +38,7 @@ final class Supervision {
             throws IOException {
         host = new LocalHost(directory, runtimeDirectory);
         probes = new LocalProbes(host);
-        hostChecks = new HostChecks(loop, probes::hostProblem);
+        hostChecks = new HostChecks(loop, probes::takeoverProblem);
         userSockets = new UserSockets(host, loop, this::supervisor);
         supervisor = new Supervisor(
                 new SupervisorContext(

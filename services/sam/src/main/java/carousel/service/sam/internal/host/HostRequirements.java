@@ -2,13 +2,20 @@ package carousel.service.sam.internal.host;
 
 import carousel.api.sam.Application;
 import carousel.api.sam.Health;
+import carousel.text.Printable;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 public final class HostRequirements {
     /** The encoding in which this JVM passes arguments and environment. The locale at its start decides it. */
     private static final Charset PROCESS_ENCODING = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
+
+    private static final Pattern INTERPRETER = Pattern.compile("#![ \\t]*(/[^ \\t\\n]+)");
+    private static final int MAX_FIRST_LINE_BYTES = 256;
 
     private HostRequirements() {}
 
@@ -44,6 +54,35 @@ public final class HostRequirements {
     static @Nullable String unitProblem(Application application) {
         String problem = application.unit().isEmpty() ? null : Systemd.problem(application.units());
         return problem == null && application.reservesDisks() ? ReservationScript.problem(application) : problem;
+    }
+
+    /** Returns why a program that exists is certain to fail. A real start needs no such check, because it shows that. */
+    static @Nullable String executionProblem(Application application) {
+        for (String program : programs(application, application.command())) {
+            Path file = Path.of(program);
+            if (!file.isAbsolute()) {
+                continue;
+            }
+            try (InputStream in = Files.newInputStream(file)) {
+                Matcher script = INTERPRETER.matcher(new String(in.readNBytes(MAX_FIRST_LINE_BYTES), PROCESS_ENCODING));
+                if (script.lookingAt() && !new File(script.group(1)).canExecute()) {
+                    return "there is no interpreter " + Printable.of(script.group(1)) + " for " + file;
+                }
+                // The bits of the group also limit each entry of an ACL.
+                boolean isPrivate = Collections.disjoint(
+                        Files.getPosixFilePermissions(file),
+                        Set.of(PosixFilePermission.GROUP_EXECUTE, PosixFilePermission.OTHERS_EXECUTE));
+                if (isPrivate
+                        && !application.user().isEmpty()
+                        && !List.of(0, Files.getAttribute(file, "unix:uid"))
+                                .contains(account(application).userId())) {
+                    return "the user " + application.user() + " may not execute " + file;
+                }
+            } catch (IOException e) {
+                // A program may be executable without being readable.
+            }
+        }
+        return null;
     }
 
     private static boolean hasRelativeProgram(Application application) {

@@ -49,6 +49,14 @@ public final class LocalProbes implements HealthProbes, AutoCloseable {
         return call(() -> Objects.toString(host.problem(application), ""));
     }
 
+    /** Works like {@link #hostProblem}, but also looks for the faults that only a start would show otherwise. */
+    public CompletableFuture<String> takeoverProblem(Application application) {
+        return call(() -> {
+            String problem = host.problem(application);
+            return problem != null ? problem : Objects.toString(HostRequirements.executionProblem(application), "");
+        });
+    }
+
     @Override
     public boolean isWaitingForThread() {
         return waiting.get() > 0;
