@@ -31,4 +31,4 @@ def reasons(status: dict[str, Any]) -> Iterator[str]:
 
 if __name__ == "__main__":
     result = subprocess.run(["carousel", "cluster", "status", "--json"], stdout=subprocess.PIPE, check=False)
-    sys.exit(result.returncode or next(reasons(json.loads(result.stdout)), 0))
+    sys.exit(result.returncode or " ".join(reasons(json.loads(result.stdout))) or 0)

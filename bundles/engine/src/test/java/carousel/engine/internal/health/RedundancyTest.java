@@ -26,6 +26,7 @@ import carousel.common.wire.Encoder;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -85,7 +86,8 @@ class RedundancyTest {
     private ClusterAssessment assess() {
         Diagnosis diagnosis =
                 new Diagnosis(3, NAMES.byId(), List.of(1, 2, 3), ConnectivityView.NONE, FailoverStatus.OFF);
-        LocalHealth.Snapshot own = new LocalHealth.Snapshot(List.of(), BalancerStatus.NONE, modes, reports.get(3));
+        LocalHealth.Snapshot own =
+                new LocalHealth.Snapshot(List.of(), BalancerStatus.NONE, modes, Objects.requireNonNull(reports.get(3)));
         return new Evidence(diagnosis, own, new HealthGroup.Responses(reports, Set.of()).expecting(List.of(1, 2)), true)
                 .assess(id -> new RemainingQuorum(keepsQuorum, "Votes."), hasSatellites, true);
     }
@@ -158,7 +160,8 @@ class RedundancyTest {
         }
         assertEquals(isSafe, assess().impactOf(1).isSafe());
         assertEquals(
-                onSpare == ApplicationStatus.State.RUNNING, reports.get(2).own().isEmpty());
+                onSpare == ApplicationStatus.State.RUNNING,
+                Objects.requireNonNull(reports.get(2)).own().isEmpty());
     }
 
     @Test

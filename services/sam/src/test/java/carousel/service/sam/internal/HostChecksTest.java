@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import carousel.api.sam.Application;
 import carousel.itest.doubles.ManualLoop;
-import carousel.service.sam.internal.host.HostId;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

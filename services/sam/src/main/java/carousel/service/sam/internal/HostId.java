@@ -1,4 +1,4 @@
-package carousel.service.sam.internal.host;
+package carousel.service.sam.internal;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -8,11 +8,11 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.UUID;
 
 /** Names a state directory during one boot. A copy of the directory or of the machine's disk gets another id. */
-public final class HostId {
+final class HostId {
     private HostId() {}
 
     /** Returns the id, which is never 0. Returns a random one if the host does not show its boot. */
-    public static long of(Path directory) {
+    static long of(Path directory) {
         UUID id;
         try {
             String text = Files.readAllLines(Path.of("/proc/sys/kernel/random/boot_id")) + " "
