@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.itests.fixture.Await;
+import carousel.itests.fixture.Doctor;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.SingleNodeCluster;
 import java.io.IOException;
@@ -66,18 +67,18 @@ class CompilerChoiceIT {
         assertTrue(processFile("cmdline").contains(QUICK));
         assertTrue(processFile("maps").contains("/libcrypto.so.3"));
         assertFalse(node.log().contains("is not usable"), node::log);
-        assertFalse(node.shell("doctor").contains(ADVICE));
+        assertFalse(Doctor.text(node).contains(ADVICE));
 
         String satellites = "satellites {\nedge {\nnodeid: 1001\naddress: 127.0.0.21\n}\n}\n";
         Files.writeString(configuration, Files.readString(configuration) + satellites);
         node.shell("carousel:reload");
-        Await.until("doctor advises a restart", () -> node.shell("doctor").contains("corosync.conf uses satellites"));
+        Await.until("doctor advises a restart", () -> Doctor.text(node).contains("corosync.conf uses satellites"));
         assertTrue(node.log().contains(ADVICE), node::log);
         node.close();
 
         start("second");
         assertFalse(processFile("cmdline").contains(QUICK));
-        assertFalse(node.shell("doctor").contains(ADVICE));
+        assertFalse(Doctor.text(node).contains(ADVICE));
     }
 
     @Test

@@ -303,7 +303,8 @@ class UnitChainIT {
 
     private void awaitOwner(String lastUnit) throws Exception {
         Await.until(lastUnit + " runs", () -> isActive("one", lastUnit) || isActive("two", lastUnit));
-        awaitStatus(0, "OK");
+        // Without a witness, the only faults are that neither node may stop.
+        awaitStatus(1, "2 needed. (and 1 more) | nodes=2;;;0;2 critical=0 warning=2");
         owner = isActive("one", lastUnit) ? "one" : "two";
         assertTrue(isMounted(owner));
         assertFalse(isMounted(spare()));
