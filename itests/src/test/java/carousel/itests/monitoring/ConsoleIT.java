@@ -493,7 +493,8 @@ class ConsoleIT {
         awaitLog(4, "Could not stop node on node4, by admin (shell)");
 
         page.press("Stop node4");
-        page.awaitText("restart it. \u2715 Quorum would be lost: 2 votes, 3 needed.");
+        page.awaitText("restart it. \u2715 The cluster would lose floating address web, singleton shop."
+                + " Quorum would be lost: 2 votes, 3 needed.");
         page.inspect("question");
         page.type(Keys.ENTER); // cancels
         assertEquals("Stop node4", page.run("return document.activeElement.ariaLabel"));

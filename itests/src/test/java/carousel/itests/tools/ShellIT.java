@@ -155,7 +155,10 @@ class ShellIT {
                 .filter(NOT_A_QUERY.asMatchPredicate().negate())
                 .filter(name -> !name.equals("coordinator")) // This node has none. SatelliteLocksIT checks its JSON.
                 .map(name -> () -> {
-                    String json = output(name + " --json " + QUERY_ARGUMENTS.getOrDefault(name, ""));
+                    ShellConnection.Result result = run(name + " --json " + QUERY_ARGUMENTS.getOrDefault(name, ""));
+                    // The node's satellite does not exist, which is a fault.
+                    assertEquals(name.equals("doctor") ? 2 : 0, result.status(), name + ": " + result);
+                    String json = result.output();
                     check.add(Files.writeString(directory.resolve(name + ".json"), json)
                             .toString());
                 }));
@@ -217,7 +220,7 @@ class ShellIT {
         bundle("library", "Export-Package: library", "");
         prints("update library library.jar; start user; diag user", "No problem found.");
         fails("uninstall library; refresh", "Not running after the refresh: user");
-        output("uninstall user broken"); // The other tests share the node, and "doctor" warns about failed bundles.
+        output("uninstall user broken"); // The other tests share the node.
     }
 
     @Test
