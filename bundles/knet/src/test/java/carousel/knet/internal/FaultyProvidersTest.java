@@ -125,7 +125,7 @@ class FaultyProvidersTest {
 
     private void assertDropped(String cause) {
         assertTrue(exchangesMessages());
-        assertEquals(List.of("A provider of the bundle new has failed: " + cause), problems());
+        assertEquals(List.of("A provider of the bundle new has failed: " + cause + "."), problems());
         assertEquals(
                 1,
                 node.log().stream().filter(line -> line.contains("has failed")).count());
@@ -211,7 +211,8 @@ class FaultyProvidersTest {
         fault = (method, arguments, call) -> method.equals("send") ? null : call.call();
         deploy("transport");
         assertEquals(
-                List.of("A provider of the bundle new has failed: it did not bring back link 0 to node 2"), problems());
+                List.of("A provider of the bundle new has failed: it did not bring back link 0 to node 2."),
+                problems());
         // One lost ping takes a link down, and three bring it up again.
         clock.runMillis(3 * 800);
         assertTrue(exchangesMessages());
