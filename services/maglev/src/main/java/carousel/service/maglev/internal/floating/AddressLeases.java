@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 final class AddressLeases {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
 
-    /** How long the status shows that an address was missing. Monitoring commonly polls every five minutes. */
-    private static final long REPORT_NANOS = TimeUnit.MINUTES.toNanos(10);
+    /** How long the status shows that an address was missing. It must be OK again soon after a repair. */
+    private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** The time in which a node that is still the owner has probed for a lost address and added it again. */
     private static final long RESTORATION_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -93,7 +93,7 @@ final class AddressLeases {
         restored.keySet()
                 .retainAll(renewals.keySet().stream().map(Lease::address).collect(Collectors.toSet()));
         return describe(restored).stream()
-                .map(message -> new Problem("floating", message + " This report ends ten minutes after the loss."))
+                .map(message -> new Problem("floating", message + " This report ends 30 s after the loss."))
                 .toList();
     }
 

@@ -94,7 +94,7 @@ class LifetimeTest {
     }
 
     @Test
-    void reportsMissingAddressWithItsCauseForTenMinutes() {
+    void reportsMissingAddressWithItsCauseForThirtySeconds() {
         leases.renewed(ADDRESS, SHORT, 0);
         leases.compare(Set.of(), millis(500));
         assertTrue(leases.isDue(ADDRESS, SHORT, millis(500)));
@@ -102,9 +102,9 @@ class LifetimeTest {
         assertTrue(leases.problems().toString().contains("192.0.2.1 was missing, because another program"));
         leases.compare(Set.of(), millis(7000));
         leases.renewed(ADDRESS, SHORT, millis(8000));
-        leases.compare(Set.of(ADDRESS), millis(600_000));
+        leases.compare(Set.of(ADDRESS), millis(30_000));
         assertTrue(leases.problems().toString().contains("192.0.2.1 was missing, because the node was paused"));
-        leases.compare(Set.of(ADDRESS), millis(607_000));
+        leases.compare(Set.of(ADDRESS), millis(37_000));
         assertEquals(List.of(), leases.problems());
     }
 
