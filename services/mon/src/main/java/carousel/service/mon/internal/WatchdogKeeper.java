@@ -5,7 +5,9 @@ import carousel.api.loop.LoopTimer;
 import carousel.api.os.FileErrors;
 import carousel.api.os.Watchdogs.Keeper;
 import carousel.api.os.Watchdogs.Watchdog;
+import carousel.common.bundle.BundleFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -25,21 +27,6 @@ final class WatchdogKeeper {
     private static final long START_TIMEOUT_SECONDS = 30;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final String READY = "ready\n";
-
-    /**
-     * At the end of a shutdown, systemd spares the processes whose name begins with "@". The script uses only builtins,
-     * so it needs neither a disk nor a new process. It sleeps by reading its own output pipe, in steps that a change of
-     * the clock cannot all shorten. It has no dollar sign, which some versions of systemd-run expand.
-     */
-    private static final String SCRIPT = """
-            exec -a @carousel-watchdog bash -c "
-            trap '' HUP INT QUIT TERM PIPE USR1 USR2
-            cd / && : >&3 && exec 4<> /proc/self/fd/1 || exit
-            echo ready
-            read
-            trap 'printf V >&3; exit' USR1
-            for _ in {1..%s}; do read -d '' -t 1 -u 4; done"
-            """;
 
     private final WatchdogProcess process;
     private final EventLoop loop;
@@ -138,13 +125,21 @@ final class WatchdogKeeper {
 
     private void spawn(Watchdog opened) {
         List<String> command = new ArrayList<>(process.keeperScope().commandPrefix());
-        command.addAll(List.of("bash", "-c", SCRIPT.formatted(resetSeconds)));
         try {
+            command.addAll(List.of("bash", "-c", launcher(resetSeconds)));
             child = opened.share(command);
             loop.tryExecute(this::advance);
         } catch (IOException e) {
             loop.tryExecute(() -> retryLater(command.get(0) + ": " + FileErrors.reason(e)));
         }
+    }
+
+    /** Returns the code that runs {@code keeper.sh}. At the end of a shutdown, systemd spares names that begin with "@". */
+    private static String launcher(long seconds) throws IOException {
+        String script = new String(BundleFiles.read(WatchdogKeeper.class, "/keeper.sh"), StandardCharsets.UTF_8)
+                .replaceAll("(?m)^#.*\n", "");
+        return "reset_seconds=" + seconds + " exec -a @carousel-watchdog bash -c '" + script.replace("'", "'\"'\"'")
+                + "'";
     }
 
     private void discard(Keeper present) {
