@@ -1,11 +1,7 @@
 #!/bin/sh
 # Functions that decide whether a part is released, by the table in docs/protocol/singletons.md. An observation that
 # fails leaves the part held. parts.sh calls them with "record", "kind" and "unit" set.
-# systemd forgets the results of commands at a reload, so these files next to the record keep what has been observed:
-#   UNIT.active     the unit has been active
-#   UNIT.requested  it was still active when its stop was requested
-#   UNIT.held       its stop has failed
-#   UNIT.released   it has been released
+# systemd forgets the results of commands at a reload, so marks keep what has been observed; see services/sam/README.md.
 # shellcheck disable=SC2154,SC2034 # the callers set and read variables
 
 mark() {

@@ -1,9 +1,5 @@
 #!/bin/sh
-# Functions that find and end the uses of a mount. parts.sh calls them with these variables:
-#   unit    the mount unit
-#   where   its mount point
-#   record  the prefix of the application's files. RECORD.devices has a line "UNIT MAJOR:MINOR SOURCE" for each block
-#           device that the application has mounted
+# Functions that find and end the uses of a mount. parts.sh calls them with "record", "unit" and the mount point "where".
 # The node has its own mount namespace, so the host's mounts are those of process 1.
 # shellcheck disable=SC2154 # the caller sets the variables above
 
@@ -19,15 +15,15 @@ read_mount() {
             fields=${fields#* - * }
             case $earlier:$fields in
                 *" $number "*:*) ;;
-                *:/dev/*) record_device "$number ${fields%% *}" ;;
+                *:/dev/*) add_line "$unit $number ${fields%% *}" "$record.devices" ;;
             esac
         fi
         earlier="$earlier$number "
     done < /proc/1/mountinfo
 }
 
-record_device() {
-    grep -qsxF -- "$unit $1" "$record.devices" || printf '%s %s\n' "$unit" "$1" >> "$record.devices"
+add_line() {
+    grep -qsxF -- "$1" "$2" || printf '%s\n' "$1" >> "$2"
 }
 
 # each_device COMMAND...: runs the command for each recorded device of the unit, with "number" and "source" set.
@@ -119,12 +115,21 @@ signal_users() {
         each_device users_of_device
     } | sort -u); do
         if [ "$user" != 1 ] && [ "$user" != "$node" ] && read -r name 2> /dev/null < "/proc/$user/comm"; then
+            user_unit=$(sed -n '$s|.*/||p' "/proc/$user/cgroup" 2> /dev/null)
             kill -s "$1" "$user" 2> /dev/null
+            add_line "$name${user_unit:+ in $user_unit}" "$record.users"
             # In the background, because the journal may be waiting for a disk.
             logger --tag carousel --priority daemon.warning \
                 "Sent SIG$1 to process $user ($name), which keeps $where busy." > /dev/null 2>&1 9>&- &
         fi
     done
+}
+
+# Unmounts lazily, if the device's number then still shows the remaining users. systemd runs the command on the host.
+detach_mount() {
+    [ -n "$device" ] && [ "${device%:*}" != 0 ] && grep -qsF -- "$unit $device " "$record.devices" || return 0
+    systemd-run --quiet --collect --property=DefaultDependencies=no --setenv="WHERE=$where" \
+        umount --lazy --no-canonicalize "\${WHERE}"
 }
 
 # Unmounts the host's other mounts of the device, such as bind mounts.

@@ -1,17 +1,12 @@
 #!/bin/sh
 # Functions that stop the systemd units of an application. unit.sh and the guard read this file, and mounts.sh.
-# The caller sets "record" to DIRECTORY/NAME, where NAME is the application's. The files in that directory are:
-#   NAME.parts      a line "KIND UNIT" for each part, in the order of their stop. KIND is service, container, oneshot,
-#                   mount or reservation. The file exists from before the first start until all parts are released
-#   NAME.lock       held exclusively while an instance runs, and shared while the parts are released without one
-#   UNIT.env        the fencing token. The unit's drop-in allows a start only while this file exists
-#   UNIT.stopping   forbids a start, while the unit's stop commands can still read the token
-#   UNIT.killed     the service's own processes have been killed, and another kill of its cgroup would hit ExecStopPost
+# The caller sets "record" to the prefix of the application's files, which services/sam/README.md lists.
 # shellcheck disable=SC2154 # the caller sets "record", and mounts.sh uses the properties of a unit
 
 # How long one call of release_parts waits for a part after the grace time, in hundredths of a second.
 WAIT_TICKS=300
 MAX_UNMOUNT_ATTEMPTS=4
+NOT_RELEASED_STATUS=3
 
 # shellcheck source=services/sam/src/main/resources/evidence.sh
 . "${0%/*}/.evidence.sh"
@@ -54,7 +49,7 @@ kill_unit() {
 forbid_starts() {
     while read -r _ unit; do
         # A mount that systemd starts for another part has no files of its own.
-        [ ! -e "${record%/*}/$unit.env" ] || true > "${record%/*}/$unit.stopping"
+        [ ! -e "${record%/*}/$unit.env" ] || { mark stopping; mark ready; }
     done < "$record.parts"
 }
 
@@ -92,9 +87,11 @@ stop_service() {
     fi
 }
 
-# Tries a plain unmount first, then sends SIGTERM to the mount's users, and then SIGKILL.
+# Tries a plain unmount first, then sends SIGTERM to the mount's users, and then SIGKILL. If new users have come since
+# then, it keeps further ones out.
 stop_mount() {
     if [ "$ticks" -ge "$grace_end" ] || [ "$attempts" -ge 2 ]; then
+        if is_marked killed; then detach_mount; else mark killed; fi
         signal_users KILL
     elif [ "$attempts" = 1 ]; then
         signal_users TERM
@@ -133,7 +130,7 @@ release_part() {
 }
 
 # release_parts TICKS: stops the parts in reverse order, and kills services after TICKS hundredths of a second. If a part
-# remains, it prints a line "Not released: UNIT" and fails, and the earlier parts, which that one may need, stay.
+# remains, it prints its unit and fails, and the earlier parts, which that one may need, stay.
 release_parts() {
     parts=$(cat "$record.parts" 2> /dev/null) || { [ ! -e "$record.parts" ]; return; }
     read_clock
@@ -141,8 +138,8 @@ release_parts() {
     forbid_starts
     while read -r kind unit; do
         if ! release_part < /dev/null; then
-            printf 'Not released: %s\n' "$unit"
-            return 1
+            printf '%s\n' "$unit"
+            return $NOT_RELEASED_STATUS
         fi
     done << END
 $parts

@@ -1,12 +1,13 @@
 #!/bin/sh
-# Controls the systemd units of an application for the supervisor. parts.sh describes RECORD and the files next to it.
+# Controls the systemd units of an application for the supervisor. services/sam/README.md lists the files of RECORD.
 #   unit.sh run RECORD PART...            starts the parts in order, and runs for as long as they do. SIGTERM stops them.
 #                                         Status 0: a part has stopped; 64 + N: the listed unit with the index N has
-#                                         failed; 63: a disk is not reserved. "release" must follow
+#                                         failed; 63: a disk is not reserved; 62: a volume is not reloaded
 #   unit.sh release RECORD TICKS PART...  stops the recorded parts, or else these, unless "run" holds them. It kills
-#                                         services after TICKS hundredths of a second. Status 0: all are released
+#                                         services after TICKS hundredths of a second. Status 0: all are released;
+#                                         3: a part remains, and the last line of the output is its unit
 # A PART is a unit, +UNIT for a mount that systemd starts for the next unit, or @UNIT for a service whose container runs
-# outside its cgroup. CAROUSEL_SAM_RESERVE lists the disks that reservation.sh must hold for the parts.
+# outside its cgroup. CAROUSEL_SAM_RESERVE lists the disks to reserve, and CAROUSEL_SAM_VOLUMES the volumes to reload.
 set -u
 # shellcheck source=services/sam/src/main/resources/parts.sh
 . "${0%/*}/.parts.sh"
@@ -15,8 +16,25 @@ set -u
 
 # The supervisor ends a longer stop with SIGKILL.
 UNLIMITED_TICKS=100000000
-FIRST_FAILURE_STATUS=64
-NOT_RESERVED_STATUS=63
+FIRST_FAILURE_STATUS=64 NOT_RESERVED_STATUS=63 NOT_RELOADED_STATUS=62
+
+# Runs a request to systemd, and repeats it if "daemon-reexec" has interrupted it. That recreates the socket.
+request() {
+    until socket=$(stat --format=%y /run/systemd/private 2>&1); "$@"; do
+        until systemctl show --property=Version > /dev/null 2>&1; do sleep 0.1; done
+        [ "$(stat --format=%y /run/systemd/private 2>&1)" != "$socket" ] || return 1
+    done
+}
+
+# Runs a request that can take long, and watches the guard meanwhile.
+await_request() {
+    request "$@" &
+    while [ -e "/proc/$!/exe" ]; do
+        require_guard
+        sleep 0.03
+    done
+    wait $!
+}
 
 write_parts() {
     lines=${reserved_disks:+"reservation $reserver
@@ -27,7 +45,7 @@ write_parts() {
             *.mount) kind=mount ;;
             @*) kind=container ;;
             *)
-                read_state || return
+                request read_state || return
                 if [ "$type" = oneshot ]; then kind=oneshot; else kind=service; fi
                 ;;
         esac
@@ -48,23 +66,30 @@ require_guard() {
 
 require_reserver() {
     [ -e "$record.unreserved" ] || [ ! -e "/proc/$reserver_process/exe" ] || return 0
-    cat "$record.unreserved" 2> /dev/null || echo "$reserver has exited."
-    kill_services
+    # The reservation outlasts its script, so the services may then stop cleanly.
+    if cat "$record.unreserved" 2> /dev/null; then kill_services; else echo "$reserver has exited."; fi
     exit $NOT_RESERVED_STATUS
 }
 
 reserve_disks() {
-    rm -f "$record.reserved" "$record.unreserved"
+    [ -n "$is_resumed" ] || rm -f "$record.reserved" "$record.unreserved"
     # shellcheck disable=SC2086 # one disk a word
-    systemd-run --quiet --collect --unit="$reserver" --description="Carousel: disks of the application ${record##*/}" \
-        --property=DefaultDependencies=no --property=KillMode=mixed --property=TimeoutStopSec=10 \
-        --property=ConditionPathExists="$record.parts" \
-        sh "${0%/*}/.reservation.sh" hold "$record" "$CAROUSEL_SAM_FENCING_TOKEN" $reserved_disks
-    reserver_process=$(systemctl show --value --property=MainPID -- "$reserver")
-    until [ -e "$record.reserved" ]; do
+    [ -n "$is_resumed" ] || request systemd-run --quiet --collect --unit="$reserver" \
+        --description="Carousel: disks of the application ${record##*/}" --property=DefaultDependencies=no \
+        --property=KillMode=mixed --property=TimeoutStopSec=10 --property=ConditionPathExists="$record.parts" \
+        sh "${0%/*}/.reservation.sh" hold "$record" "$token" $reserved_disks
+    reserver_process=$(request systemctl show --value --property=MainPID -- "$reserver")
+    until require_reserver && [ -e "$record.reserved" ]; do
         require_guard
-        require_reserver
         sleep 0.05
+    done
+}
+
+# Another host may have changed a logical volume since this one activated it.
+reload_volumes() {
+    for volume in ${CAROUSEL_SAM_VOLUMES:-}; do
+        await_request systemd-run --quiet --collect --service-type=oneshot --property=DefaultDependencies=no \
+            lvm lvchange --refresh "$volume" || exit $NOT_RELOADED_STATUS
     done
 }
 
@@ -102,20 +127,14 @@ check_part() {
 }
 
 start_part() {
-    echo "CAROUSEL_SAM_FENCING_TOKEN=${CAROUSEL_SAM_FENCING_TOKEN:-0}" > "${record%/*}/$unit.env" || exit 1
+    echo "CAROUSEL_SAM_FENCING_TOKEN=$token" > "${record%/*}/$unit.env" || exit 1
     clear_marks
+    verb=start
+    request read_state || end_with failure "has an unknown state"
     systemctl reset-failed -- "$unit" 2> /dev/null
     # A copy of a service that already runs has not got this token.
-    case $unit in
-        *.mount) systemctl start -- "$unit" & ;;
-        *) systemctl restart -- "$unit" & ;;
-    esac
-    starter=$!
-    while [ -e "/proc/$starter/exe" ]; do
-        require_guard
-        sleep 0.03
-    done
-    wait $starter || end_with failure "has failed to start"
+    [ -n "$is_resumed" ] || is_inactive || [ "$unit" != "${unit%.mount}" ] || verb=restart
+    await_request systemctl $verb -- "$unit" || end_with failure "has failed to start"
     mark active
     check_part
 }
@@ -124,9 +143,7 @@ start_part() {
 record_devices() {
     for part; do
         unit=${part#+}
-        case $unit in
-            *.mount) read_state && read_mount ;;
-        esac
+        case $unit in *.mount) request read_state && read_mount ;; esac
     done
 }
 
@@ -157,9 +174,14 @@ run_parts() {
         [ -e "/proc/$guard/exe" ] || exit 1
         sleep 0.05
     done
-    write_parts "$@" || exit 1
+    # After a move that could not unmount, the same token starts the parts again that have stopped.
+    token=${CAROUSEL_SAM_FENCING_TOKEN:-0} is_resumed=''
+    [ "$token" = 0 ] || ! grep -qsx "CAROUSEL_SAM_FENCING_TOKEN=$token" "${record%/*}"/*.env || is_resumed=yes
+    [ -n "$is_resumed" ] || write_parts "$@" || exit 1
+    rm -f "$record.users"
     trap 'release_parts $UNLIMITED_TICKS; exit 0' TERM
     [ -z "$reserved_disks" ] || reserve_disks
+    reload_volumes
     index=0
     for unit; do
         if [ "$unit" = "${unit#+}" ]; then

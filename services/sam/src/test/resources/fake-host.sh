@@ -6,7 +6,7 @@ systemctl() {
     echo "systemctl $*" >> calls
     for fake_unit; do :; done
     case $1 in
-        show) cat "systemd/$fake_unit" ;;
+        show) [ "$2" != --property=Version ] || return 0; cat "systemd/$fake_unit" ;;
         stop) [ ! -e "systemd/$fake_unit.stopped" ] || cp "systemd/$fake_unit.stopped" "systemd/$fake_unit" ;;
     esac
     [ ! -e "systemd/$1.fails" ]
@@ -19,6 +19,7 @@ sleep() {
     echo "$((fake_seconds + 1)).08 0.00" > proc/uptime
 }
 
+systemd_run() { echo "systemd-run $*" >> calls; }
 kill() { echo "kill $*" >> calls; }
 perl() { echo 0; }
 findmnt() { :; }

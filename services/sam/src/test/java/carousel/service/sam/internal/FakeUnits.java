@@ -8,6 +8,7 @@ import carousel.service.sam.internal.disk.Reservations;
 import carousel.service.sam.internal.host.UnitChain;
 import carousel.service.sam.internal.host.Units;
 import carousel.service.sam.internal.singleton.EarlierOwners;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -39,6 +40,8 @@ final class FakeUnits implements Units, Reservations {
 
     Reservations.State reservation = Reservations.State.NONE;
     String checkFailure = "";
+    List<Leftover> leftovers = List.of();
+    List<String> mountUsers = List.of();
 
     /** The argument of the latest release. */
     long graceMillis = -1;
@@ -66,6 +69,11 @@ final class FakeUnits implements Units, Reservations {
             unreleased.remove(name);
         }
         return CompletableFuture.completedFuture(stuck);
+    }
+
+    @Override
+    public List<String> mountUsers(String name, Duration maxAge) {
+        return mountUsers;
     }
 
     @Override
@@ -109,6 +117,11 @@ final class FakeUnits implements Units, Reservations {
     @Override
     public CompletableFuture<String> check(String name, long token, List<Disk> disks) {
         return CompletableFuture.completedFuture(checkFailure);
+    }
+
+    @Override
+    public CompletableFuture<List<Leftover>> leftovers(String name, List<Disk> disks) {
+        return CompletableFuture.completedFuture(leftovers);
     }
 
     static final class FakeDisk implements DiskProbe {

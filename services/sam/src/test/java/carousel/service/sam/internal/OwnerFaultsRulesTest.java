@@ -132,7 +132,7 @@ class OwnerFaultsRulesTest implements HostWatchdog {
 
     private void confirmReservation(long number, boolean aborts) {
         machine.units.reservation =
-                new Reservations.State(number, Map.of("/dev/sdb", new Reservations.Held(aborts, true)), List.of(), "");
+                new Reservations.State(number, Map.of("/dev/sdb", new Reservations.Held(aborts, true)), "", "", false);
         advance(2000);
     }
 

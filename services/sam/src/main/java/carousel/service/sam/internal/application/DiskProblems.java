@@ -3,8 +3,8 @@ package carousel.service.sam.internal.application;
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.Problem.Severity;
 import carousel.service.sam.internal.disk.Disk;
+import carousel.service.sam.internal.disk.Reservations.Leftover;
 import carousel.text.Printable;
-import java.util.List;
 import java.util.Optional;
 
 /** Describes the problems of a singleton's disks. */
@@ -58,7 +58,7 @@ final class DiskProblems {
                 Severity.CRITICAL,
                 "disk_failed",
                 name,
-                "The file system of singleton " + name + " on " + disk + " has become read-only.",
+                "The file system of singleton " + name + " on " + disk + " has shut down or become read-only.",
                 "The singleton restarts unless it is frozen. If this recurs, disable it and check the file system.");
     }
 
@@ -79,7 +79,7 @@ final class DiskProblems {
                 "Singleton " + name + " could not get or keep its disks on this node: " + Printable.masked(reason)
                         + ".",
                 "\"sg_persist --read-keys DEVICE\" shows the registered keys. Remove disk_reservation if the disk does not"
-                        + " support it.");
+                        + " support it. docs/features/shared-disks.md shows how to clear a reservation.");
     }
 
     static Problem reservationUnproven(String name, String reason) {
@@ -93,14 +93,61 @@ final class DiskProblems {
                         + " remove disk_reservation.");
     }
 
-    static Problem pathsUnused(String name, List<String> paths) {
+    static Problem foreignKey(String name, String keyAndDisk) {
         return new Problem(
                 Severity.WARNING,
-                "disk_path_unused",
+                "reservation_bypassed",
                 name,
-                "Singleton " + name + " does not use the path " + String.join(", ", paths)
-                        + ", which was not available when it reserved its disks.",
-                "When the path works, restart or move the singleton.");
+                "Singleton " + name + " has removed the foreign key " + Printable.masked(keyAndDisk)
+                        + ", with which another server could write to that disk.",
+                "If a former owner was paused with the disk mounted, disable the singleton and check the file system."
+                        + " A restart or a move of the singleton ends this warning.");
+    }
+
+    static Problem leftover(String name, Leftover leftover) {
+        return new Problem(
+                Severity.WARNING,
+                "reservation_left",
+                name,
+                leftover.disk() + " is reserved with the key " + Printable.masked(leftover.key())
+                        + ", so a server may be unable to mount it. Singleton " + name + " has no disk_reservation.",
+                "If no server needs that reservation, run on this node: sg_persist --out --register-ignore"
+                        + " --param-sark=1 " + leftover.path() + " && sg_persist --out --clear --param-rk=1 "
+                        + leftover.path());
+    }
+
+    static Problem damaged(String name, Disk disk) {
+        return new Problem(
+                Severity.WARNING,
+                "file_system_damaged",
+                name,
+                "The file system of singleton " + name + " on " + disk + " is marked as damaged.",
+                "Disable the singleton, and run \"e2fsck -f\" or \"xfs_repair\" on one server.");
+    }
+
+    static Problem tooSmall(String name, Disk disk, String detail) {
+        return new Problem(
+                Severity.WARNING,
+                "disk_too_small",
+                name,
+                "This node cannot mount " + disk + " for singleton " + name + ", because " + Printable.masked(detail)
+                        + ". The disk has probably been enlarged.",
+                "Rescan it on this node: write 1 to /sys/block/DISK/device/rescan for each path, and then run"
+                        + " \"multipathd resize map NAME\" for a multipath device, or \"partx --update\" for a partition.");
+    }
+
+    /** {@code preventsStarts} is whether the volume has state on this host that a reload does not replace. */
+    static Problem activeVolume(String name, Disk disk, boolean preventsStarts) {
+        return new Problem(
+                preventsStarts ? Severity.CRITICAL : Severity.WARNING,
+                "volume_active",
+                name,
+                "The LVM logical volume " + disk + " is active on this node, which does not run singleton " + name
+                        + (preventsStarts
+                                ? ". It has a snapshot, a pool or a mirror, so no node starts the singleton."
+                                : ". This node misses changes of the volume, and must reload it before each mount."),
+                "Run \"vgchange --activate n\" for its volume group, and let the singleton activate it, as"
+                        + " docs/features/shared-disks.md shows.");
     }
 
     static Problem unchecked(String name, Disk disk, String reason) {

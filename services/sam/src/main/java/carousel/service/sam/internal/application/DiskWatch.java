@@ -74,7 +74,7 @@ final class DiskWatch {
             if (isHeld) {
                 faultMillis = nowMillis;
             }
-            if (!isUnreadable()) {
+            if (!isUnreadable() || is(State.INCOMPLETE_VOLUME)) {
                 reading = NO_FAULT;
             }
         }
@@ -121,7 +121,7 @@ final class DiskWatch {
     }
 
     private boolean isUnreadable() {
-        return is(State.UNREADABLE) || (is(State.ABSENT) && !disk.isActivated());
+        return is(State.UNREADABLE) || is(State.INCOMPLETE_VOLUME) || (is(State.ABSENT) && !disk.isActivated());
     }
 
     private boolean is(State state) {
@@ -130,6 +130,11 @@ final class DiskWatch {
 
     private boolean isInUse() {
         return mountPoint.isPresent() || is(State.IN_USE);
+    }
+
+    /** Such a volume can write to its disks without a mount. The key says that the disks are not shared. */
+    private boolean hasActiveStack() {
+        return is(State.ACTIVE_STACK) && !settings.allowsMountWithoutWatchdog();
     }
 
     /** Returns whether a start anywhere must wait. It reads the mount table, which may have just changed. Thread-safe. */
@@ -142,7 +147,7 @@ final class DiskWatch {
         if (isHeld) {
             return Availability.READY;
         }
-        if (isInUse()) {
+        if (isInUse() || hasActiveStack()) {
             return Availability.UNCOORDINATED;
         }
         if (is(State.UNREADABLE)) {
@@ -153,7 +158,10 @@ final class DiskWatch {
 
     Fitness fitness() {
         if (is(State.ABORTED)) {
-            return new Fitness(Fitness.Level.NEEDS_RESTART, "has a read-only file system on " + disk);
+            return new Fitness(Fitness.Level.NEEDS_RESTART, "has a failed file system on " + disk);
+        }
+        if (is(State.TOO_SMALL)) {
+            return new Fitness(Fitness.Level.UNFIT, "has an outdated size of " + disk);
         }
         if (isUnreadable()) {
             boolean hasFailed = !isHeld || nowMillis - faultMillis >= settings.diskTimeoutMillis();
@@ -177,6 +185,9 @@ final class DiskWatch {
         return switch (reading.state()) {
             case FULL -> Optional.of(DiskProblems.full(name, disk, reading.detail()));
             case ABORTED -> Optional.of(DiskProblems.aborted(name, disk));
+            case DAMAGED -> Optional.of(DiskProblems.damaged(name, disk));
+            case TOO_SMALL -> Optional.of(DiskProblems.tooSmall(name, disk, reading.detail()));
+            case ACTIVE_VOLUME, ACTIVE_STACK -> Optional.of(DiskProblems.activeVolume(name, disk, hasActiveStack()));
             case UNKNOWN -> Optional.of(DiskProblems.unchecked(name, disk, reading.detail()));
             default -> Optional.empty();
         };

@@ -19,6 +19,7 @@ final class ExitReason {
     private static final int FIRST_UNIT_FAILED_STATUS = 64;
 
     private static final int NOT_RESERVED_STATUS = 63;
+    private static final int NOT_RELOADED_STATUS = 62;
 
     private ExitReason() {}
 
@@ -29,6 +30,9 @@ final class ExitReason {
         }
         if (settings.reservesDisks() && status == NOT_RESERVED_STATUS) {
             return "exited, because it could not get or keep the reservation of its disks";
+        }
+        if (!units.isEmpty() && status == NOT_RELOADED_STATUS) {
+            return "exited, because \"lvchange --refresh\" has failed for a logical volume that was already active";
         }
         int index = status - FIRST_UNIT_FAILED_STATUS;
         if (index >= 0 && index < units.size()) {

@@ -28,9 +28,6 @@ final class ReservationWatch {
 
     static final long RECHECK_MILLIS = 600_000;
 
-    /** The script's words for a failure that this node's own reservation does not refute. */
-    private static final String NOT_ENFORCED = "accepts writes";
-
     private final EventLoop loop;
     private final String name;
     private final List<Disk> disks;
@@ -68,7 +65,7 @@ final class ReservationWatch {
         if (next.confirmations() != state.confirmations()) {
             confirmedMillis = nowMillis;
         }
-        state = isHeld ? next : new State(0, Map.of(), List.of(), next.failure());
+        state = isHeld ? next : new State(0, Map.of(), "", next.failure(), next.isUnenforced());
         long token = isHeld ? 0 : runningToken;
         if (token != ownerToken) {
             ownerToken = token;
@@ -76,7 +73,7 @@ final class ReservationWatch {
             hasFailedOnce = false;
             hasRejectedWrites = false;
         }
-        if (isReserved() && !checkFailure.contains(NOT_ENFORCED)) {
+        if (isReserved() && !state.isUnenforced()) {
             checkFailure = ""; // the other servers now check this node's reservation
         }
         if (token != 0 && !isChecking && nowMillis >= nextCheckMillis) {
@@ -137,8 +134,8 @@ final class ReservationWatch {
         if (isUnconfirmed()) {
             problems.add(DiskProblems.reservationUnproven(name, "the disks do not respond to its queries"));
         }
-        if (!state.unusedPaths().isEmpty()) {
-            problems.add(DiskProblems.pathsUnused(name, state.unusedPaths()));
+        if (!state.foreignKey().isEmpty()) {
+            problems.add(DiskProblems.foreignKey(name, state.foreignKey()));
         }
         return problems;
     }

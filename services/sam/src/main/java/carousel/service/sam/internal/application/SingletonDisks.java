@@ -10,6 +10,7 @@ import carousel.service.sam.internal.host.Units;
 import carousel.service.sam.internal.singleton.Availability;
 import carousel.service.sam.internal.singleton.EarlierOwners;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,8 @@ public final class SingletonDisks {
             Application settings,
             @Nullable List<Disk> disks,
             List<DiskWatch> watches,
-            Optional<ReservationWatch> reservation) {}
+            Optional<ReservationWatch> reservation,
+            Optional<LeftoverWatch> leftovers) {}
 
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
@@ -59,10 +61,14 @@ public final class SingletonDisks {
             Optional<ReservationWatch> reservation = Optional.ofNullable(disks)
                     .filter(known -> settings.reservesDisks() && !known.isEmpty())
                     .map(known -> new ReservationWatch(loop, name, known, units.reservations()));
-            singletons.put(name, new Watched(settings, disks, watches, reservation));
+            Optional<LeftoverWatch> leftovers = Optional.ofNullable(disks)
+                    .filter(known -> !settings.reservesDisks() && !known.isEmpty())
+                    .map(known -> new LeftoverWatch(loop, name, known, units.reservations()));
+            singletons.put(name, new Watched(settings, disks, watches, reservation, leftovers));
         }
         watches(name).forEach(watch -> watch.poll(isHeld, isChanging));
         reservation(name).ifPresent(watch -> watch.poll(isHeld, otherOwners.getOrDefault(name, 0L)));
+        leftovers(name).ifPresent(watch -> watch.poll(isHeld));
     }
 
     /** Sets the token of each singleton that has a healthy instance on another node. */
@@ -87,6 +93,10 @@ public final class SingletonDisks {
 
     private Optional<ReservationWatch> reservation(String name) {
         return Optional.ofNullable(singletons.get(name)).flatMap(Watched::reservation);
+    }
+
+    private Optional<LeftoverWatch> leftovers(String name) {
+        return Optional.ofNullable(singletons.get(name)).flatMap(Watched::leftovers);
     }
 
     /** Returns whether this node holds all disks, and a successor could abort its commands. */
@@ -134,9 +144,10 @@ public final class SingletonDisks {
     }
 
     List<Problem> problems(String name) {
-        return Stream.concat(
-                        watches(name).flatMap(watch -> watch.problem().stream()),
-                        reservation(name).stream().flatMap(watch -> watch.problems().stream()))
-                .toList();
+        List<Problem> problems = new ArrayList<>();
+        watches(name).forEach(watch -> watch.problem().ifPresent(problems::add));
+        reservation(name).ifPresent(watch -> problems.addAll(watch.problems()));
+        leftovers(name).ifPresent(watch -> problems.addAll(watch.problems()));
+        return problems;
     }
 }

@@ -3,6 +3,7 @@ package carousel.service.sam.internal.application;
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.Problem.Severity;
 import carousel.service.sam.internal.disk.MountPoints;
+import carousel.text.Printable;
 import java.util.List;
 
 /** Describes the problems of applications that consist of systemd units. */
@@ -10,16 +11,20 @@ final class UnitProblems {
     /** Without a watchdog, a reboot would let a successor start while this host still waits for its disk. */
     static final String LAST_RESORT = "If that fails, cut this host's power.";
 
+    static final String MOUNT_NOT_RELEASED = "mount_not_released";
+
     private UnitProblems() {}
 
-    static Problem notReleased(String name, String unit) {
+    /** {@code users} names the processes that have kept a mount busy. */
+    static Problem notReleased(String name, String unit, List<String> users) {
         boolean isMount = MountPoints.isMount(unit);
         return new Problem(
                 Severity.CRITICAL,
-                isMount ? "mount_not_released" : "application_unkillable",
+                isMount ? MOUNT_NOT_RELEASED : "application_unkillable",
                 name,
                 "Application " + name + " has stopped, but " + unit
-                        + (isMount ? " cannot be unmounted, or its disk is still in use." : " has not been released."),
+                        + (isMount ? " cannot be unmounted, or its disk is still in use." : " has not been released.")
+                        + (isMount && !users.isEmpty() ? " It was used by " + list(users) + "." : ""),
                 "Until then, it does not restart, and moves only after a failure with disk_reservation."
                         + " Read \"journalctl -u " + unit + "\", and "
                         + (isMount
@@ -27,6 +32,20 @@ final class UnitProblems {
                                 : "check its disks. If its stop command has failed, undo what it set up, and run"
                                         + " \"systemctl reset-failed " + unit + "\".")
                         + " " + LAST_RESORT);
+    }
+
+    static Problem usersEnded(String name, List<String> users) {
+        return new Problem(
+                Severity.NOTE,
+                "mount_users_ended",
+                name,
+                "The stop of application " + name + " has ended processes that kept its disk busy: " + list(users)
+                        + ".",
+                "Repeat their work if necessary. \"journalctl -t carousel\" lists all of them.");
+    }
+
+    static String list(List<String> users) {
+        return Printable.masked(String.join(", ", users));
     }
 
     static Problem releaseUnknown(String name, String reason) {

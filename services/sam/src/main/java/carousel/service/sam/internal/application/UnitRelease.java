@@ -5,6 +5,7 @@ import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.common.log.Futures;
 import carousel.service.sam.internal.host.Units;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +81,7 @@ final class UnitRelease {
         long elapsedNanos = loop.nanoTime() - beginNanos;
         if (elapsedNanos >= OVERDUE_NANOS) {
             Problem problem = failure == null
-                    ? UnitProblems.notReleased(name, String.valueOf(remaining))
+                    ? UnitProblems.notReleased(name, String.valueOf(remaining), mountUsers())
                     : UnitProblems.releaseUnknown(
                             name, String.valueOf(Futures.cause(failure).getMessage()));
             if (!problems.contains(problem)) {
@@ -89,6 +90,16 @@ final class UnitRelease {
             problems = List.of(problem);
         }
         timer.start(Math.min(MAX_DELAY_NANOS, Math.max(MIN_DELAY_NANOS, elapsedNanos / 4)));
+    }
+
+    /** Names some of the processes that have kept a mount busy. */
+    List<String> mountUsers() {
+        return units.mountUsers(name, Duration.ofMillis(Long.MAX_VALUE));
+    }
+
+    /** Returns whether a mount has remained for seconds. */
+    boolean cannotUnmount() {
+        return problems.stream().anyMatch(problem -> problem.kind().equals(UnitProblems.MOUNT_NOT_RELEASED));
     }
 
     boolean isOfEarlierInstance() {

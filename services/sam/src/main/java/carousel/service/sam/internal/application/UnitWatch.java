@@ -13,6 +13,7 @@ import carousel.service.sam.internal.host.Units.Restriction;
 import carousel.service.sam.internal.singleton.Availability;
 import carousel.service.sam.internal.singleton.Resources;
 import carousel.service.sam.internal.singleton.Resources.Fencing;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -40,6 +41,7 @@ public final class UnitWatch {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final Duration USERS_SHOWN = Duration.ofMinutes(10);
 
     /** The state of one application. Its settings are null if they are invalid or removed. */
     private static final class Entry {
@@ -388,6 +390,10 @@ public final class UnitWatch {
             Application settings = entry.settings;
             Restriction restriction = entry.restriction;
             problems.addAll(disks.problems(name));
+            List<String> users = entry.running == null ? units.mountUsers(name, USERS_SHOWN) : List.of();
+            if (!users.isEmpty()) {
+                problems.add(UnitProblems.usersEnded(name, users));
+            }
             if (entry.release == null
                     && restriction != null
                     && !entry.isShared

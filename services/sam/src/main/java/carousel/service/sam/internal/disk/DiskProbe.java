@@ -10,12 +10,22 @@ public interface DiskProbe {
         READABLE,
         /** The device is readable, but its file system has almost no free blocks or inodes. */
         FULL,
-        /** The kernel has made the file system read-only, as it does after an error. */
+        /** The kernel has shut the file system down or made it read-only, as it does after an error. */
         ABORTED,
+        /** The device is readable, but its file system is marked as needing a repair. */
+        DAMAGED,
+        /** This idle host sees a smaller disk than the owner does. */
+        TOO_SMALL,
+        /** The device is a logical volume, and is active on this idle host. Reloading it brings it up to date. */
+        ACTIVE_VOLUME,
+        /** The same for a volume with a snapshot, a pool or a mirror, which has state that a reload keeps. */
+        ACTIVE_STACK,
         /** Something else has the device open exclusively, such as a file system. It was not read. */
         IN_USE,
         /** The device does not exist, and is not mounted. */
         ABSENT,
+        /** The device is an inactive logical volume, and this host lacks one of its disks. */
+        INCOMPLETE_VOLUME,
         UNREADABLE,
         /** The node could not run the probe. */
         UNKNOWN

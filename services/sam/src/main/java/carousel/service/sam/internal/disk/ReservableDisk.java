@@ -48,6 +48,19 @@ public final class ReservableDisk {
         return name;
     }
 
+    /** Returns one connected path of a disk, as a device in {@code /dev}. {@code entry} is its directory in sysfs. */
+    public static String path(Path entry) throws IOException {
+        if (Files.isDirectory(entry.resolve("dm"))) {
+            for (String path : list(entry.resolve("slaves"))) {
+                if (Files.readString(entry.resolve("slaves/" + path + "/device/state"))
+                        .startsWith("running")) {
+                    return "/dev/" + path;
+                }
+            }
+        }
+        return "/dev/" + entry.getFileName();
+    }
+
     private static List<String> list(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> String.valueOf(file.getFileName()))

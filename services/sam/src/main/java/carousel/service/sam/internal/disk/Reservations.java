@@ -21,11 +21,12 @@ public interface Reservations {
      *
      * @param confirmations a number that rises whenever all disks have confirmed their reservations
      * @param held the reservations, by {@link Disk#device}; empty unless the instance has all of them
-     * @param unusedPaths the paths of multipath devices that are disabled, because they are not registered
+     * @param foreignKey the latest key that the instance has removed while it held a disk, and that disk; or empty
      * @param failure why the latest instance did not get or keep its disks, without a final period; or an empty string
+     * @param isUnenforced whether a disk has accepted this host's writes in the latest check
      */
-    record State(long confirmations, Map<String, Held> held, List<String> unusedPaths, String failure) {
-        public static final State NONE = new State(0, Map.of(), List.of(), "");
+    record State(long confirmations, Map<String, Held> held, String foreignKey, String failure, boolean isUnenforced) {
+        public static final State NONE = new State(0, Map.of(), "", "", false);
     }
 
     State state(String name, List<Disk> disks);
@@ -38,4 +39,14 @@ public interface Reservations {
      * no data. The result is the reason why they do not, or an empty string.
      */
     CompletableFuture<String> check(String name, long token, List<Disk> disks);
+
+    /**
+     * A reservation on a disk of a singleton that does not reserve.
+     *
+     * @param path a device through which this host can clear it
+     */
+    record Leftover(Disk disk, String key, String path) {}
+
+    /** Looks for such reservations. It skips the disks that cannot have one or do not respond. */
+    CompletableFuture<List<Leftover>> leftovers(String name, List<Disk> disks);
 }

@@ -1,31 +1,34 @@
 package carousel.service.sam.internal.host;
 
 import carousel.api.process.ChildProcesses;
+import carousel.service.sam.internal.disk.DeviceStack;
 import carousel.service.sam.internal.disk.Disk;
 import carousel.service.sam.internal.disk.DiskProbe;
 import carousel.service.sam.internal.disk.MountPoints;
+import carousel.service.sam.internal.disk.Superblock;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Probes a disk through one process of {@code disk.sh}, which starts with the first read. */
 final class DiskScript implements DiskProbe {
     static final String FILE = ".disk.sh";
 
-    // A file system counts as full below both limits, because a database fails before the last block is used.
-    private static final long FULL_PERCENT = 5;
-    private static final long FULL_BYTES = 1L << 30;
+    /** The path /dev/GROUP/VOLUME. The excluded directories belong to other software. */
+    private static final Pattern VOLUME_PATH =
+            Pattern.compile("/dev/(?!(bcache|disk|drbd|mapper|md|rbd|zvol)/)[\\w.+-]+/[\\w.+-]+");
+
+    private static final Pattern MAPPER_PATH = Pattern.compile("/dev/mapper/[\\w.+-]+-[\\w.+-]+");
 
     private final String application;
     private final Disk disk;
@@ -33,12 +36,14 @@ final class DiskScript implements DiskProbe {
     private final Executor threads;
     private volatile @Nullable Process process;
     private volatile boolean isClosed;
+    private volatile boolean isVolume;
 
     DiskScript(String application, Disk disk, UnitScript units, Executor threads) {
         this.application = application;
         this.disk = disk;
         this.units = units;
         this.threads = threads;
+        isVolume = VOLUME_PATH.matcher(disk.device()).matches();
     }
 
     @Override
@@ -66,7 +71,10 @@ final class DiskScript implements DiskProbe {
                 .filter(mount -> isHeld && mount.point().equals(point))
                 .reduce((lower, upper) -> upper);
         Process running = runningProcess();
-        String role = isHeld || isOfHost(mountsOfDevice(table)) ? "held" : "idle";
+        boolean isIdle = !isHeld && !isOfHost(mountsOfDevice(table));
+        boolean mayBeInactiveVolume = disk.isActivated()
+                && (isVolume || MAPPER_PATH.matcher(disk.device()).matches());
+        String role = !isIdle ? "held" : mayBeInactiveVolume ? "volume" : "idle";
         String device = own.map(MountPoints.Mount::source)
                 .filter(source -> source.startsWith("/dev/") && !new File(disk.device()).exists())
                 .orElse(disk.device());
@@ -79,12 +87,35 @@ final class DiskScript implements DiskProbe {
         if (response == null) {
             throw new IOException("the process that reads it has exited");
         }
-        Reading reading = parse(response);
+        ProbeResponse parsed = ProbeResponse.parse(response);
+        isVolume |= parsed.isKnownVolume();
+        Reading reading = parsed.reading(isVolume);
         if (own.isPresent() && reading.state() == State.ABSENT) {
             return new Reading(State.UNREADABLE, reading.detail());
         }
-        boolean isAborted = own.filter(MountPoints.Mount::isAborted).isPresent();
-        return isAborted && response.startsWith("readable") ? new Reading(State.ABORTED, "") : reading;
+        if (!parsed.isReadable()) {
+            return reading;
+        }
+        if (own.filter(MountPoints.Mount::isAborted).isPresent()) {
+            return new Reading(State.ABORTED, "");
+        }
+        Superblock superblock = Superblock.parse(Files.readAllBytes(Path.of(lockFile() + ".block")));
+        return ofReadableDevice(reading, superblock, DeviceStack.of(device), isIdle);
+    }
+
+    /** Returns the most urgent finding. {@code space} is that for the free space. */
+    static Reading ofReadableDevice(Reading space, Superblock superblock, DeviceStack stack, boolean isIdle) {
+        if (isIdle && !stack.volumes().isEmpty()) {
+            return new Reading(stack.volumes().size() == 1 ? State.ACTIVE_VOLUME : State.ACTIVE_STACK, "");
+        }
+        if (isIdle && stack.sizeBytes() > 0 && stack.sizeBytes() < superblock.sizeBytes()) {
+            return new Reading(State.TOO_SMALL, "the device is smaller than its file system");
+        }
+        return superblock.isDamaged() && space.state() == State.READABLE ? new Reading(State.DAMAGED, "") : space;
+    }
+
+    private String lockFile() {
+        return units.record(disk.unit()) + ".probe";
     }
 
     private Process runningProcess() throws IOException {
@@ -92,40 +123,14 @@ final class DiskScript implements DiskProbe {
         if (running == null || !running.isAlive()) {
             units.createDirectory();
             // In the node's cgroup, a blocked read would delay each stop of the node.
-            List<String> command = new ArrayList<>(Systemd.inOwnScope("probe", application));
-            command.addAll(List.of(
-                    "sh", units.script().resolveSibling(FILE).toString(), units.record(disk.unit()) + ".probe"));
-            running = ChildProcesses.start(
-                    ChildProcesses.builder(command).redirectError(ProcessBuilder.Redirect.DISCARD));
+            running = Systemd.startInScope(() -> {
+                List<String> command = new ArrayList<>(Systemd.inOwnScope("probe", application));
+                command.addAll(List.of("sh", units.script().resolveSibling(FILE).toString(), lockFile()));
+                return ChildProcesses.builder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
+            });
             process = running;
         }
         return running;
-    }
-
-    static Reading parse(String response) {
-        String[] words = (response + " ").split(" ", 2);
-        String detail = words[1].strip();
-        return switch (words[0]) {
-            case "readable" -> space(detail);
-            case "in-use" -> new Reading(State.IN_USE, "");
-            case "absent" -> new Reading(State.ABSENT, "the device does not exist");
-            case "unreadable" -> new Reading(State.UNREADABLE, detail);
-            default -> new Reading(State.UNKNOWN, detail);
-        };
-    }
-
-    private static Reading space(String statistics) {
-        if (statistics.matches("\\d{1,16}( \\d{1,16}){4}")) {
-            long[] values =
-                    Stream.of(statistics.split(" ")).mapToLong(Long::parseLong).toArray();
-            if (values[0] * 100 < values[1] * FULL_PERCENT && values[0] * values[2] < FULL_BYTES) {
-                return new Reading(State.FULL, "less than " + FULL_PERCENT + " % of its space is free");
-            }
-            if (values[3] * 100 < values[4]) {
-                return new Reading(State.FULL, "less than 1 % of its inodes are free");
-            }
-        }
-        return new Reading(State.READABLE, "");
     }
 
     @Override
@@ -145,24 +150,14 @@ final class DiskScript implements DiskProbe {
 
     /** Compares numbers, because a device has many names. Btrfs has its own numbers, so its source is looked up. */
     private List<String> mountsOfDevice(List<MountPoints.Mount> table) {
-        String number = number(disk.device());
+        String number = DeviceStack.number(disk.device());
         return table.stream()
                 .filter(mount -> mount.number().equals(number)
                         || (!number.isEmpty()
                                 && mount.source().startsWith("/dev/")
-                                && number.equals(number(mount.source()))))
+                                && number.equals(DeviceStack.number(mount.source()))))
                 .map(MountPoints.Mount::point)
                 .toList();
-    }
-
-    /** Returns MAJOR:MINOR, or an empty string if the device does not exist. */
-    static String number(String device) {
-        try {
-            long number = (Long) Files.getAttribute(Path.of(device), "unix:rdev");
-            return ((number >> 8) & 0xfff) + ":" + ((number & 0xff) | ((number >> 12) & 0xfff00));
-        } catch (IOException | InvalidPathException e) {
-            return "";
-        }
     }
 
     @Override

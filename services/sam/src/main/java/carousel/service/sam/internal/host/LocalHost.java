@@ -3,13 +3,12 @@ package carousel.service.sam.internal.host;
 import carousel.api.process.ChildProcesses;
 import carousel.api.process.ThreadPools;
 import carousel.api.sam.Application;
+import carousel.common.bundle.BundleFiles;
 import carousel.service.sam.internal.output.OutputFile;
 import carousel.service.sam.internal.output.OutputTrimmer;
 import carousel.service.sam.internal.singleton.Permit;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,8 +25,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import org.osgi.framework.Bundle;
-import org.osgi.framework.FrameworkUtil;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -100,23 +97,8 @@ public final class LocalHost implements ProcessHost {
     }
 
     private Path unpack(String resource, String name) throws IOException {
-        try (InputStream content = open(resource)) {
-            if (content == null) {
-                throw new IOException("the bundle has no " + resource);
-            }
-            StateFiles.update(directory.resolve(name), content.readAllBytes());
-        }
+        StateFiles.update(directory.resolve(name), BundleFiles.read(LocalHost.class, resource));
         return directory.resolve(name);
-    }
-
-    /**
-     * Opens a file of this bundle. A class from the class archive would look for it in {@code classes.jar}, which an
-     * upgrade may have replaced since the node started. Without a framework, the class path has the file.
-     */
-    private static @Nullable InputStream open(String resource) throws IOException {
-        Bundle bundle = FrameworkUtil.getBundle(LocalHost.class);
-        URL entry = bundle == null ? null : bundle.getEntry(resource);
-        return entry == null ? LocalHost.class.getResourceAsStream(resource) : entry.openStream();
     }
 
     public Path directory() {
@@ -214,10 +196,30 @@ public final class LocalHost implements ProcessHost {
                     name);
         }
         boolean isUnit = !application.unit().isEmpty();
-        ProcessBuilder builder = isUnit
-                ? command(application, List.of(), unitCommand(application, permit), guardId)
-                : command(application, confinement.instancePrefix(application, guardId, instance), arguments, guardId);
         boolean hasReaper = !isUnit && confinement.hasReaper();
+        Process started;
+        if (isUnit) {
+            UnitChain chain = prepareUnits(application, permit);
+            started = Systemd.startInScope(() -> {
+                List<String> script =
+                        units.script().instanceCommand(application, chain, ReservationScript::kernelNames);
+                return ofInstance(command(application, List.of(), script, guardId), application, instance, permit);
+            });
+        } else {
+            List<String> prefix = confinement.instancePrefix(application, guardId, instance);
+            started = ChildProcesses.start(
+                    ofInstance(command(application, prefix, arguments, guardId), application, instance, permit));
+        }
+        Process process = hasReaper ? ReapedProcess.await(started) : started;
+        confinement.started(name, guardId, instance, process);
+        return process;
+    }
+
+    /** Adds the output and the variables of an instance to its command. */
+    private ProcessBuilder ofInstance(
+            ProcessBuilder builder, Application application, int instance, @Nullable Permit permit) throws IOException {
+        String name = application.name();
+        boolean hasReaper = application.unit().isEmpty() && confinement.hasReaper();
         if (hasReaper) {
             Map<String, String> environment = builder.environment();
             environment.put(LeftoverProcesses.REAPER_VARIABLE, environment.remove(GUARD_VARIABLE));
@@ -239,14 +241,11 @@ public final class LocalHost implements ProcessHost {
             }
             builder.environment().put(TOKEN_VARIABLE, Long.toString(permit.token()));
         }
-        Process started = ChildProcesses.start(builder);
-        Process process = hasReaper ? ReapedProcess.await(started) : started;
-        confinement.started(name, guardId, instance, process);
-        return process;
+        return builder;
     }
 
-    /** Returns the command that starts an application's units. A singleton's release is left to the watchdog too. */
-    private List<String> unitCommand(Application application, @Nullable Permit permit) throws IOException {
+    /** Returns the units of an instance that starts now. A singleton's release is left to the watchdog too. */
+    private UnitChain prepareUnits(Application application, @Nullable Permit permit) throws IOException {
         UnitChain chain = units.prepareStart(application);
         if (permit != null
                 && chain.needsRelease()
@@ -254,7 +253,7 @@ public final class LocalHost implements ProcessHost {
                 && UnitChain.requiresWatchdog(application)) {
             throw new IOException("its mount needs an armed watchdog, which this node does not have");
         }
-        return units.script().instanceCommand(application, chain);
+        return chain;
     }
 
     @Override
@@ -360,6 +359,12 @@ public final class LocalHost implements ProcessHost {
 
     @Override
     public Process startGuard(Application application) throws IOException {
+        return application.unit().isEmpty()
+                ? ChildProcesses.start(guardCommand(application))
+                : Systemd.startInScope(() -> guardCommand(application));
+    }
+
+    private ProcessBuilder guardCommand(Application application) throws IOException {
         String name = application.name();
         // The guard gets its own session, so that Ctrl-C in the node's terminal does not kill it.
         List<String> command = new ArrayList<>(List.of("setsid"));
@@ -379,7 +384,7 @@ public final class LocalHost implements ProcessHost {
                 .keySet()
                 // Remove the values that the node has inherited if it is itself a supervised application.
                 .removeAll(Set.of(DIRECTORY_VARIABLE, GUARD_VARIABLE));
-        return ChildProcesses.start(builder);
+        return builder;
     }
 
     @Override

@@ -3,6 +3,7 @@ package carousel.service.sam.internal.host;
 import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus.State;
 import carousel.common.process.Program;
+import carousel.service.sam.internal.disk.DeviceStack;
 import carousel.service.sam.internal.disk.Disk;
 import carousel.service.sam.internal.disk.ReservableDisk;
 import carousel.service.sam.internal.disk.Reservations;
@@ -22,9 +23,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Calls {@code reservation.sh}, and reads the files that it describes. */
 record ReservationScript(UnitScript units, Executor threads) implements Reservations {
+    private static final Logger LOG = LoggerFactory.getLogger("SAM");
+
     static final String FILE = ".reservation.sh";
 
     private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(2);
@@ -36,7 +41,7 @@ record ReservationScript(UnitScript units, Executor threads) implements Reservat
             requireDisk(disks);
             List<String> programs = new ArrayList<>(List.of("sg_persist", "sg_raw", "blockdev", "perl"));
             for (Disk disk : disks) {
-                if (!DiskScript.number(disk.device()).isEmpty()
+                if (!DeviceStack.number(disk.device()).isEmpty()
                         && kernelName(disk).startsWith("dm-")) {
                     programs.addAll(List.of("mpathpersist", "multipathd"));
                 }
@@ -70,7 +75,7 @@ record ReservationScript(UnitScript units, Executor threads) implements Reservat
     }
 
     private static String kernelName(Disk disk) throws IOException {
-        String number = DiskScript.number(disk.device());
+        String number = DeviceStack.number(disk.device());
         if (number.isEmpty()) {
             throw new IOException("its disk " + disk.device() + " does not exist");
         }
@@ -98,7 +103,12 @@ record ReservationScript(UnitScript units, Executor threads) implements Reservat
             }
         }
         long confirmations = lines.isEmpty() || !lines.get(0).matches("\\d{1,18}") ? 0 : Long.parseLong(lines.get(0));
-        return new State(confirmations, held, lines(name, ".unused"), String.join(" ", lines(name, ".unreserved")));
+        return new State(
+                confirmations,
+                held,
+                String.join(" ", lines(name, ".foreign")),
+                String.join(" ", lines(name, ".unreserved")),
+                Files.exists(Path.of(units.record(name) + ".unenforced")));
     }
 
     private List<String> lines(String name, String suffix) {
@@ -123,32 +133,60 @@ record ReservationScript(UnitScript units, Executor threads) implements Reservat
 
     private String checkNow(String name, long token, List<Disk> disks) {
         try {
-            units.createDirectory();
-            Path output = Files.writeString(Path.of(units.record(name) + ".check"), "");
-            // The fixed name keeps a hung path from collecting further checks.
-            List<String> command = new ArrayList<>(List.of(
-                    "systemd-run",
-                    "--quiet",
-                    "--collect",
-                    "--service-type=oneshot",
-                    "--unit=carousel-check-" + name + ".service",
-                    "--description=Carousel: check of the disks of the application " + name,
-                    "--property=DefaultDependencies=no",
-                    "--property=LogLevelMax=warning",
-                    "--property=StandardOutput=file:" + output,
-                    "sh",
-                    units.script().resolveSibling(FILE).toString(),
-                    "check",
-                    units.record(name),
-                    Long.toString(token)));
-            command.addAll(kernelNames(disks));
-            Program.Result result = Programs.run(Program.of(command), CHECK_TIMEOUT);
-            String reason = String.join(" ", lines(name, ".check"));
-            return result.succeeded()
-                    ? ""
-                    : reason.isEmpty() ? "the check cannot run: " + Programs.failure(result) : reason;
+            return run("check", name, token, kernelNames(disks));
         } catch (IOException e) {
             return String.valueOf(e.getMessage());
         }
+    }
+
+    @Override
+    public CompletableFuture<List<Leftover>> leftovers(String name, List<Disk> disks) {
+        return CompletableFuture.completedFuture(disks).thenApplyAsync(all -> leftoversNow(name, all), threads);
+    }
+
+    private List<Leftover> leftoversNow(String name, List<Disk> disks) {
+        List<Leftover> leftovers = new ArrayList<>();
+        for (Disk disk : disks) {
+            try {
+                String kernelName = kernelName(disk);
+                String key = run("leftover", name, 0, List.of(kernelName));
+                if (!key.isEmpty()) {
+                    leftovers.add(new Leftover(disk, key, ReservableDisk.path(Path.of("/sys/block", kernelName))));
+                }
+            } catch (IOException e) {
+                LOG.debug("{} is not searched for a reservation: {}", disk, e.getMessage());
+            }
+        }
+        return leftovers;
+    }
+
+    /** Runs the script as a service. Returns its output if it fails, and otherwise an empty string. */
+    private String run(String action, String name, long token, List<String> kernelNames) throws IOException {
+        units.createDirectory();
+        Path output = Files.writeString(Path.of(units.record(name) + ".check"), "");
+        // The fixed name keeps a hung path from collecting further checks.
+        List<String> command = new ArrayList<>(List.of(
+                "systemd-run",
+                "--quiet",
+                "--collect",
+                "--service-type=oneshot",
+                "--unit=carousel-check-" + name + ".service",
+                "--description=Carousel: check of the disks of the application " + name,
+                "--property=DefaultDependencies=no",
+                "--property=LogLevelMax=warning",
+                "--property=StandardOutput=file:" + output,
+                "--property=StandardError=null",
+                "sh",
+                units.script().resolveSibling(FILE).toString(),
+                action,
+                units.record(name),
+                Long.toString(token)));
+        command.addAll(kernelNames);
+        Program.Result result = Systemd.request(command, CHECK_TIMEOUT);
+        String reason = String.join(" ", lines(name, ".check"));
+        if (!result.succeeded() && reason.isEmpty()) {
+            throw new IOException("the check cannot run: " + Programs.failure(result));
+        }
+        return result.succeeded() ? "" : reason;
     }
 }

@@ -1,6 +1,8 @@
 package carousel.service.sam.internal.host;
 
+import carousel.api.process.ChildProcesses;
 import carousel.common.process.Program;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +22,83 @@ final class Systemd {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+    private static final long POLL_MILLIS = 5;
+    private static final long REEXECUTION_POLL_MILLIS = 100;
+
+    /** systemd recreates this socket at each {@code daemon-reexec}, which interrupts all requests. */
+    private static final File SOCKET = new File("/run/systemd/private");
+
+    /** Prepares a process. Each call of {@link #inOwnScope} returns a new name. */
+    @FunctionalInterface
+    interface Launch {
+        ProcessBuilder prepare() throws IOException;
+    }
+
     private Systemd() {}
+
+    /** Runs a program that sends a request to systemd. The request must do no harm if it is repeated. */
+    static Program.Result request(List<String> command, Duration timeout) throws IOException {
+        long beginNanos = System.nanoTime();
+        while (true) {
+            long socketMillis = SOCKET.lastModified();
+            Program.Result result = Programs.run(Program.of(command), timeout);
+            if (result.succeeded() || result.timedOut() || !wasReexecuted(socketMillis, beginNanos)) {
+                return result;
+            }
+        }
+    }
+
+    /** Starts a shell script with the prefix of {@link #inOwnScope}, and waits until systemd has created its scope. */
+    static Process startInScope(Launch launch) throws IOException {
+        long beginNanos = System.nanoTime();
+        while (true) {
+            long socketMillis = SOCKET.lastModified();
+            Process process = ChildProcesses.start(launch.prepare());
+            while (process.isAlive() && !isShell(process) && !isOverdue(beginNanos) && pause(POLL_MILLIS)) {
+                // systemd-run becomes the shell when the scope exists.
+            }
+            if (process.isAlive() || !wasReexecuted(socketMillis, beginNanos)) {
+                return process;
+            }
+        }
+    }
+
+    private static boolean isShell(Process process) {
+        try {
+            return Files.readString(Path.of("/proc/" + process.pid() + "/comm")).equals("sh\n");
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Waits until systemd responds, and returns whether it has been re-executed since the socket had this time. */
+    private static boolean wasReexecuted(long socketMillis, long beginNanos) throws IOException {
+        Program query = Program.of(List.of("systemctl", "show", "--property=Version"));
+        while (isRunning() && Account.isNodeRoot() && !isOverdue(beginNanos)) {
+            if (Programs.run(query, TIMEOUT).succeeded()) {
+                return SOCKET.lastModified() != socketMillis;
+            }
+            if (!pause(REEXECUTION_POLL_MILLIS)) {
+                break;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isOverdue(long beginNanos) {
+        return System.nanoTime() - beginNanos >= TIMEOUT.toNanos();
+    }
+
+    /** Returns false if the thread is interrupted. */
+    private static boolean pause(long millis) {
+        try {
+            Thread.sleep(millis);
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
 
     /** Returns whether the host was booted with systemd, as sd_booted(3) does. */
     static boolean isRunning() {
@@ -43,7 +121,7 @@ final class Systemd {
         List<String> command = new ArrayList<>(
                 List.of("systemctl", isUserUnit ? "--user" : "--system", "show", "--property=Id," + names, "--"));
         command.addAll(units);
-        Program.Result result = Programs.run(Program.of(command), TIMEOUT);
+        Program.Result result = request(command, TIMEOUT);
         List<Map<String, String>> all = parse(result.output());
         if (!result.succeeded() || all.size() != units.size()) {
             throw new IOException(

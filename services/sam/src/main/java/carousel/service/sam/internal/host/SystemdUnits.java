@@ -11,6 +11,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -197,6 +198,11 @@ final class SystemdUnits implements Units {
     @Override
     public CompletableFuture<String> release(String name, List<String> parts, long graceMillis) {
         return call(() -> script.release(name, parts, graceMillis));
+    }
+
+    @Override
+    public List<String> mountUsers(String name, Duration maxAge) {
+        return script.mountUsers(name, maxAge);
     }
 
     @Override

@@ -105,7 +105,7 @@ record UnitDropIns(Path stateDirectory, UnitScript script) {
     }
 
     private static void run(List<String> command, String shown) throws IOException {
-        Program.Result result = Programs.run(Program.of(command), TIMEOUT);
+        Program.Result result = Systemd.request(command, TIMEOUT);
         if (!result.succeeded()) {
             throw new IOException("\"" + shown + "\" has failed (" + Programs.failure(result) + ")");
         }

@@ -4,8 +4,9 @@ import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.Problem.Severity;
 import carousel.api.sam.Application;
 import carousel.common.process.Program;
+import carousel.service.sam.internal.disk.DeviceStack;
 import carousel.service.sam.internal.disk.Disk;
-import java.io.File;
+import carousel.text.Printable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,13 +16,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Finds valid settings of systemd units that can lose data. The methods change nothing, are thread-safe and block. */
 public final class UnitHazards {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
     private static final int NOTHING_FOUND_STATUS = 2;
-    private static final String DRBD_MAJOR = "147:";
+    /** A mount that is not active may leave its type open. */
+    private static final Set<String> SUPPORTED_TYPES = Set.of("", "auto", "ext2", "ext3", "ext4", "xfs");
+
     private static final Pattern DRBD = Pattern.compile("(^|[\\s/=])drbd(adm|setup|[-@.])");
     private static final String DECIDE =
             "Set \"singleton: yes\" for a shared disk, or \"singleton: no\" if each node has its own disk.";
@@ -51,9 +53,10 @@ public final class UnitHazards {
 
     private static void addOfSingleton(Application application, List<Problem> problems) throws IOException {
         String name = application.name();
-        boolean usesDrbd = disks(application).stream()
-                .anyMatch(disk ->
-                        disk.isDrbd() || isOnDrbd(new File("/sys/dev/block", DiskScript.number(disk.device()))));
+        UnitChain chain = chain(application);
+        addOfStorage(name, chain, problems);
+        boolean usesDrbd = chain.disks().stream()
+                .anyMatch(disk -> disk.isDrbd() || DeviceStack.of(disk.device()).hasDrbd());
         for (Map<String, String> unit :
                 Systemd.properties(application.units(), "ExecStart,Requires,MainPID,ControlGroup")) {
             usesDrbd |= unit.values().stream().anyMatch(DRBD.asPredicate());
@@ -80,12 +83,33 @@ public final class UnitHazards {
         }
     }
 
-    /** Follows a device's directory in sysfs to those below it, as from a logical volume. */
-    private static boolean isOnDrbd(File directory) {
-        File[] lower = new File(directory, "slaves").listFiles();
-        return directory.getName().startsWith(DRBD_MAJOR)
-                || directory.getName().startsWith("drbd")
-                || (lower != null && Stream.of(lower).anyMatch(UnitHazards::isOnDrbd));
+    /** Adds a warning for each mount whose storage is not in the manual's table. An inactive stack shows no layers. */
+    private static void addOfStorage(String name, UnitChain chain, List<Problem> problems) throws IOException {
+        List<String> mounts = chain.exclusiveMounts();
+        List<Map<String, String>> all = Systemd.properties(mounts, "Type");
+        for (int i = 0; i < mounts.size(); i++) {
+            String mount = mounts.get(i);
+            String type = all.get(i).getOrDefault("Type", "");
+            Optional<Disk> disk = chain.disks().stream()
+                    .filter(each -> each.unit().equals(mount))
+                    .findAny();
+            List<String> layers = new ArrayList<>();
+            // The mount of a ZFS dataset names no device.
+            if (disk.isPresent() ? !SUPPORTED_TYPES.contains(type) : type.equals("zfs")) {
+                layers.add("the file system " + type);
+            }
+            disk.ifPresent(each -> layers.addAll(DeviceStack.of(each.device()).unsupportedLayers()));
+            if (!layers.isEmpty()) {
+                problems.add(new Problem(
+                        Severity.WARNING,
+                        "storage_unsupported",
+                        name,
+                        "The mount " + mount + " of singleton " + name + " uses "
+                                + Printable.masked(String.join(" and ", layers))
+                                + ", which Carousel does not support. A move or a failover can lose data.",
+                        "Use storage from the table in docs/features/shared-disks.md."));
+            }
+        }
     }
 
     /** Returns an error for each file system of an application, by UUID. It applies if another node sees that UUID. */
@@ -120,15 +144,15 @@ public final class UnitHazards {
     }
 
     static List<Disk> disks(Application application) throws IOException {
-        if (!hasUnits(application)) {
-            return List.of();
-        }
+        return hasUnits(application) ? chain(application).disks() : List.of();
+    }
+
+    private static UnitChain chain(Application application) throws IOException {
         return new ChainDiscovery(
                         application.asSingleton(),
                         units -> Systemd.properties(units, ChainDiscovery.PROPERTIES),
                         unit -> Optional.empty(),
                         unit -> false)
-                .discover()
-                .disks();
+                .discover();
     }
 }

@@ -2,7 +2,13 @@ package carousel.service.sam.internal.host;
 
 import carousel.api.sam.Application;
 import carousel.common.process.Program;
+import carousel.service.sam.internal.disk.DeviceStack;
+import carousel.service.sam.internal.disk.Disk;
+import carousel.service.sam.internal.disk.MountPoints;
+import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -12,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Calls {@code unit.sh}. Its process stands for an application's systemd units, so that the supervisor and the guard
@@ -23,7 +30,8 @@ import java.util.TreeSet;
 record UnitScript(Path script, Path directory) {
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(60);
     private static final String PARTS = ".parts";
-    private static final String NOT_RELEASED = "Not released: ";
+    private static final int NOT_RELEASED_STATUS = 3;
+    private static final int MAX_NAMED_USERS = 4;
     private static final long MILLIS_PER_TICK = 10;
 
     void createDirectory() throws IOException {
@@ -41,8 +49,8 @@ record UnitScript(Path script, Path directory) {
 
     /** Deletes the files that remain after the release of an application. */
     void deleteRecords(String name) throws IOException {
-        for (String suffix :
-                List.of(".check", ".earlier", ".excluded", ".lock", ".unenforced", ".unreserved", ".unused")) {
+        for (String suffix : List.of(
+                ".check", ".earlier", ".excluded", ".foreign", ".lock", ".unenforced", ".unreserved", ".users")) {
             Files.deleteIfExists(Path.of(record(name) + suffix));
         }
     }
@@ -52,8 +60,14 @@ record UnitScript(Path script, Path directory) {
         return new ArrayList<>(List.of("sh", script.toString(), action, record(name)));
     }
 
+    /** Finds the kernel's names of the devices that take the reservations for disks. */
+    @FunctionalInterface
+    interface KernelNames {
+        List<String> of(List<Disk> disks) throws IOException;
+    }
+
     /** Returns the command of an instance. */
-    List<String> instanceCommand(Application application, UnitChain chain) throws IOException {
+    List<String> instanceCommand(Application application, UnitChain chain, KernelNames names) throws IOException {
         List<String> command = new ArrayList<>(Systemd.inOwnScope("instance", application.name()));
         // At a shutdown, systemd stops the node, then this scope, and only then the parts. The node thus stops them in
         // their order. Ordering the units themselves would also apply at the boot, and to "systemctl stop corosync".
@@ -65,12 +79,36 @@ record UnitScript(Path script, Path directory) {
             }
         }
         if (application.reservesDisks()) {
-            command.add(
-                    "--setenv=CAROUSEL_SAM_RESERVE=" + String.join(" ", ReservationScript.kernelNames(chain.disks())));
+            command.add("--setenv=CAROUSEL_SAM_RESERVE=" + String.join(" ", names.of(chain.disks())));
         }
+        command.add("--setenv=CAROUSEL_SAM_VOLUMES=" + String.join(" ", activeVolumes(chain.disks())));
         command.addAll(command("run", application.name()));
         command.addAll(chain.parts());
         return command;
+    }
+
+    /** Returns the logical volumes that are active before the start. One that this host has mounted is up to date. */
+    private static List<String> activeVolumes(List<Disk> disks) throws IOException {
+        Set<String> mounted = new TreeSet<>();
+        MountPoints.table().forEach(mount -> mounted.add(mount.source()));
+        return disks.stream()
+                .flatMap(
+                        disk -> DeviceStack.of(disk.device()).volumes().stream().limit(1))
+                .filter(volume -> !mounted.contains(volume))
+                .toList();
+    }
+
+    /** Implements {@link Units#mountUsers}. */
+    List<String> mountUsers(String name, Duration maxAge) {
+        File file = new File(record(name) + ".users");
+        if (System.currentTimeMillis() - file.lastModified() > maxAge.toMillis()) {
+            return List.of();
+        }
+        try (Stream<String> lines = Files.lines(file.toPath(), StandardCharsets.ISO_8859_1)) {
+            return lines.limit(MAX_NAMED_USERS).toList();
+        } catch (IOException | UncheckedIOException e) {
+            return List.of(); // the next instance deletes the file
+        }
     }
 
     /** Returns whether all units have become active since the current instance started them. */
@@ -107,10 +145,8 @@ record UnitScript(Path script, Path directory) {
         command.add(Long.toString(graceMillis / MILLIS_PER_TICK));
         command.addAll(parts);
         Program.Result result = Programs.run(Program.of(command), RELEASE_TIMEOUT.plusMillis(graceMillis));
-        for (String line : result.output().lines().toList()) {
-            if (line.startsWith(NOT_RELEASED)) {
-                return line.substring(NOT_RELEASED.length());
-            }
+        if (result.status() == NOT_RELEASED_STATUS && !result.output().isBlank()) {
+            return result.output().strip().lines().reduce("", (earlier, last) -> last);
         }
         if (!result.succeeded()) {
             throw new IOException(Programs.failure(result));

@@ -5,6 +5,7 @@ import carousel.api.sam.Application;
 import carousel.service.sam.internal.disk.Disk;
 import carousel.service.sam.internal.disk.DiskProbe;
 import carousel.service.sam.internal.disk.Reservations;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,6 +39,12 @@ public interface Units {
      * @param graceMillis the time after which services are killed
      */
     CompletableFuture<String> release(String name, List<String> parts, long graceMillis);
+
+    /**
+     * Names some of the processes that the latest stop has signalled because they kept a mount busy. The result is empty
+     * if the last new one was found longer ago than {@code maxAge}.
+     */
+    List<String> mountUsers(String name, Duration maxAge);
 
     /** Returns the applications that have started parts and not released them, even before this process started. */
     Set<String> unreleased();

@@ -25,6 +25,9 @@ class ReleaseRulesTest {
     private int completions;
     private final Units units = (Units) Proxy.newProxyInstance(
             Units.class.getClassLoader(), new Class<?>[] {Units.class}, (self, method, arguments) -> {
+                if (method.getName().equals("mountUsers")) {
+                    return List.of();
+                }
                 graceMillis.add((Long) arguments[2]);
                 return result;
             });

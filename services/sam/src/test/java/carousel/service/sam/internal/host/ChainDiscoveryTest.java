@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.sam.Application;
 import carousel.service.sam.internal.disk.Disk;
-import carousel.service.sam.internal.disk.DiskProbe;
 import carousel.service.sam.internal.disk.MountPoints;
 import java.io.IOException;
 import java.util.HashMap;
@@ -153,16 +152,7 @@ class ChainDiscoveryTest {
     }
 
     @Test
-    void recognisesFullAndAbortedFileSystems() {
-        assertEquals(
-                DiskProbe.State.FULL,
-                DiskScript.parse("readable 49 1000 4096 90 100").state());
-        assertEquals(
-                DiskProbe.State.FULL,
-                DiskScript.parse("readable 500 1000 4096 0 100").state());
-        assertEquals(
-                DiskProbe.State.READABLE,
-                DiskScript.parse("readable 1000000 1000000000 4096 0 0").state());
+    void recognisesAbortedFileSystems() {
         Map.of(
                         "rw - ext4 /dev/a ro",
                         true,

@@ -35,11 +35,11 @@ class HostCallsTest {
     void releaseNeedsTheExitStatusZeroAndNoRemainingUnit() throws IOException {
         Path file = directory.resolve("unit.sh");
         UnitScript script = new UnitScript(file, directory);
-        for (String failure : List.of("exit 1", "kill -s KILL $$")) {
+        for (String failure : List.of("echo srv.mount; exit 1", "exit 3", "kill -s KILL $$")) {
             Files.writeString(file, failure);
             assertThrows(IOException.class, () -> script.release("db", List.of(), 0));
         }
-        Files.writeString(file, "echo Not released: srv.mount; exit 1");
+        Files.writeString(file, "echo a warning; echo srv.mount; exit 3");
         assertEquals("srv.mount", script.release("db", List.of(), 0));
         Files.writeString(file, "[ $3 = 150 ]");
         assertEquals("", script.release("db", List.of(), 1500));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.service.sam.internal.disk.DiskProbe.State;
 import carousel.service.sam.internal.host.ScriptHost.Bug;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,10 +34,10 @@ class InstanceScriptsTest {
         assertFalse(host.hasCalled(START));
     }
 
-    private static void assertProbe(String response, ScriptHost host) throws Exception {
+    private static void assertProbe(State expected, ScriptHost host, String role, String mountPoint) throws Exception {
         host.write("device", "");
-        host.run("disk lock", "idle", "device", "");
-        assertEquals(response, host.output().split(" ", -1)[0]);
+        host.run("disk lock", role, "device", mountPoint);
+        assertEquals(expected, ProbeResponse.parse(host.output()).reading(false).state());
     }
 
     @Test
@@ -49,7 +50,7 @@ class InstanceScriptsTest {
                     assertEquals(64, host.run(RUN));
                     assertEquals("CAROUSEL_SAM_FENCING_TOKEN=4711\n", host.read("part.env"));
                 },
-                new Bug("unit", "wait $starter ||", "true ||"),
+                new Bug("unit", "wait $!", "true"),
                 new Bug("unit", "[ \"$1\" = success ]", "true"),
                 new Bug("unit", "${CAROUSEL_SAM_FENCING_TOKEN:-0}", "0"));
     }
@@ -63,7 +64,7 @@ class InstanceScriptsTest {
                     host.define("mv() { false; }");
                     assertStartsNothing(host);
                 },
-                new Bug("unit", "    write_parts \"$@\" || exit 1", "write_parts \"$@\""));
+                new Bug("unit", "|| write_parts \"$@\" || exit 1\n    rm", "|| write_parts \"$@\"; rm"));
     }
 
     @Test
@@ -72,12 +73,68 @@ class InstanceScriptsTest {
                 directory,
                 host -> {
                     guarded(host);
-                    host.define("CAROUSEL_SAM_RESERVE=sdb; alias systemd-run='echo no support > db.unreserved; :'");
+                    host.define("CAROUSEL_SAM_RESERVE=sdb; systemd_run() { echo no support > db.unreserved; }");
                     assertEquals(63, host.run(RUN));
                     assertFalse(host.hasCalled(START));
                     assertEquals("service part\nreservation carousel-reservation-db.service\n", host.read("db.parts"));
                 },
                 new Bug("unit", "|| reserve_disks", ""));
+    }
+
+    @Test
+    void activeVolumeIsReloadedBeforeAnythingStarts() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    guarded(host);
+                    host.define("CAROUSEL_SAM_VOLUMES=/dev/mapper/shop-data");
+                    host.define("systemd_run() { shift 4; echo \"$*\" >> calls; return 1; }");
+                    assertEquals(62, host.run(RUN));
+                    assertTrue(host.hasCalled("lvm lvchange --refresh /dev/mapper/shop-data"));
+                    assertFalse(host.hasCalled(START));
+                },
+                new Bug("unit", "|| exit $NOT_RELOADED_STATUS", ""),
+                new Bug("unit", "    reload_volumes\n", ""));
+    }
+
+    @Test
+    void startThatAReexecutionInterruptsIsRepeated() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    guarded(host);
+                    host.define("""
+                            systemctl() {
+                                [ "$1" = restart ] || { echo ActiveState=active; return; }
+                                echo restart >> calls
+                                [ ! -e run/systemd/private ] || return 0
+                                mkdir -p run/systemd/private
+                                return 1
+                            }""");
+                    assertEquals(99, host.run(RUN));
+                    assertEquals("restart\nrestart\n", host.read("calls"));
+                },
+                new Bug("unit", "!= \"$socket\" ] || return 1", "] && return 1"));
+    }
+
+    @Test
+    void secondStartWithTheSameTokenKeepsTheRunningPartsAndTheReservation() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    guarded(host);
+                    host.write("part.env", "CAROUSEL_SAM_FENCING_TOKEN=4711\n");
+                    host.write("db.reserved", "1\n");
+                    host.write("systemd/carousel-reservation-db.service", "5\n");
+                    host.define("CAROUSEL_SAM_RESERVE=sdb; systemd_run() { echo again > db.unreserved; }");
+                    assertEquals(99, host.run(RUN));
+                    assertTrue(host.hasCalled("systemctl start -- part"));
+
+                    host.write("part.env", "CAROUSEL_SAM_FENCING_TOKEN=471\n");
+                    assertEquals(63, host.run(RUN));
+                },
+                new Bug("unit", "|| is_resumed=yes", ""),
+                new Bug("unit", "\"CAROUSEL_SAM_FENCING_TOKEN=$token\" \"$", "'CAROUSEL.*' \"$"));
     }
 
     @Test
@@ -244,16 +301,29 @@ class InstanceScriptsTest {
     }
 
     @Test
+    void fileSystemThatHasShutDownIsNoticedOnAReadableDevice() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    host.define("dd() { echo 1+0 records in; }");
+                    assertProbe(State.READABLE, host, "held", "/proc");
+                    host.define("stat() { echo \"stat: cannot statx '$2': Input/output error\" >&2; return 1; }");
+                    assertProbe(State.ABORTED, host, "held", "/proc");
+                },
+                new Bug("disk", "return $SHUT_DOWN", ""));
+    }
+
+    @Test
     void diskIsReadableOnlyAfterADirectReadOfAnUnusedDevice() throws Exception {
         ScriptHost.verify(
                 directory,
                 host -> {
                     host.define("dd() { echo 1+0 records in; }");
-                    assertProbe("readable", host);
+                    assertProbe(State.READABLE, host, "idle", "");
                     host.define("dd() { echo 1+0 records in; case $* in *iflag=direct*) return 1 ;; esac; }");
-                    assertProbe("unreadable", host);
+                    assertProbe(State.UNREADABLE, host, "idle", "");
                     host.define("perl() { case $3 in *O_EXCL*) echo 16 ;; esac; }");
-                    assertProbe("in-use", host);
+                    assertProbe(State.IN_USE, host, "idle", "");
                 },
                 new Bug("disk", "status=$?", "status=0"),
                 new Bug("disk", "iflag=direct", ""),

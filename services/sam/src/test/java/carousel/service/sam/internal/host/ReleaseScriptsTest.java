@@ -2,6 +2,7 @@ package carousel.service.sam.internal.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.service.sam.internal.host.ScriptHost.Bug;
@@ -33,7 +34,7 @@ class ReleaseScriptsTest {
     }
 
     private static void assertHeld(ScriptHost host) throws Exception {
-        assertEquals(1, host.run("unit release ./db 0"));
+        assertNotEquals(0, host.run("unit release ./db 0"));
         assertTrue(Files.exists(host.path("db.parts")));
     }
 
@@ -49,7 +50,7 @@ class ReleaseScriptsTest {
                 host -> {
                     started(host, "service", "ActiveState=active\n");
                     assertHeld(host);
-                    assertEquals("Not released: part", host.output());
+                    assertEquals("part", host.output());
                     assertTrue(host.hasCalled("systemctl kill --signal=KILL -- part"));
                     assertTrue(Files.exists(host.path("part.stopping")));
                     host.write("systemd/part.stopped", INACTIVE);
@@ -57,7 +58,7 @@ class ReleaseScriptsTest {
                 },
                 new Bug("evidence", "is_inactive && ", ""),
                 new Bug("parts", "then\n            return 1", "then return 0"),
-                new Bug("parts", "\"$unit\"\n            return 1", "\"$unit\"; return 0"),
+                new Bug("parts", "return $NOT_RELEASED_STATUS", "return 0"),
                 new Bug("unit", "\"$grace_ticks\"", "\"$grace_ticks\" || true"),
                 new Bug("parts", "read -r ticks _ < /proc/uptime", "ticks=1.00"),
                 new Bug("parts", "$1))\n    forbid_starts", "$1))"),
@@ -76,7 +77,7 @@ class ReleaseScriptsTest {
                 },
                 new Bug("evidence", "\"$unit\") || return", "\"$unit\")"),
                 new Bug("evidence", "read_state || return", "read_state || return 0"),
-                new Bug("unit", "|| write_parts \"$@\" || exit 1", "|| write_parts \"$@\""));
+                new Bug("unit", "0 ] || write_parts \"$@\" || exit 1", "0 ] || write_parts \"$@\""));
     }
 
     @Test
@@ -218,7 +219,44 @@ class ReleaseScriptsTest {
                     assertHeld(host);
                 },
                 new Bug("mounts", "[ -n \"$(namespaces_with_device)\" ]", "false"),
-                new Bug("mounts", "*:/dev/*) record_device", "*:/dev/*) true"));
+                new Bug("mounts", "*:/dev/*) add_line", "*:/dev/*) true"));
+    }
+
+    @Test
+    void mountThatGetsNewUsersIsDetachedAndItsUsersAreNamed() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    busy(host, MOUNTED);
+                    assertEquals(3, host.run("unit release ./db 100"));
+                    assertTrue(host.hasCalled("kill -s KILL 77"));
+                    assertEquals("cp in backup.service\n", host.read("db.users"));
+                    assertEquals("/srv\n", host.read("detached"));
+                },
+                new Bug("parts", "then detach_mount;", "then :;"),
+                new Bug("mounts", "add_line \"$name", ": \"$name"));
+    }
+
+    @Test
+    void mountWithoutADeviceNumberStaysAttachedBecauseNothingElseShowsItsUsers() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    busy(host, "30 1 0:50 / /srv rw - btrfs /dev/fake rw\n");
+                    assertHeld(host);
+                    busy(host, "30 1 0:51 / /srv rw - nfs server:/srv rw\n");
+                    assertHeld(host);
+                    assertEquals("", host.read("detached"));
+                },
+                new Bug("mounts", " && [ \"${device%:*}\" != 0 ]", ""));
+    }
+
+    private static void busy(ScriptHost host, String mountLine) throws IOException {
+        started(host, "mount", "ActiveState=active\nWhere=/srv\n");
+        host.write("proc/1/mountinfo", mountLine);
+        host.write("proc/77/comm", "cp\n");
+        host.write("proc/77/cgroup", "0::/system.slice/backup.service\n");
+        host.define("sleep() { :; }; sort() { echo 77; }; systemd_run() { echo \"${4#*WHERE=}\" > detached; }");
     }
 
     @Test

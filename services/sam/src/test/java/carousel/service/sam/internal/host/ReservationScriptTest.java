@@ -19,6 +19,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests single rules of {@code reservation.sh}, on two servers with two paths each. */
 class ReservationScriptTest {
@@ -26,8 +28,11 @@ class ReservationScriptTest {
     private SimulatedServer first;
     private SimulatedServer second;
 
+    @TempDir
+    Path directory;
+
     @BeforeEach
-    void connect(@TempDir Path directory) throws IOException {
+    void connect() throws IOException {
         first = new SimulatedServer("a", new ScriptHost(directory, null), List.of(target), 2);
         second = new SimulatedServer("b", new ScriptHost(directory, null), List.of(target), 2);
     }
@@ -135,9 +140,9 @@ class ReservationScriptTest {
     void diskThatEnforcesNothingFailsTheCheckAndTheTakeover() throws IOException {
         hold(first, 1, EarlierOwners.RELEASED);
         assertEquals("", check(1));
-        assertEquals("/dev/dm-0 does not show the reservation of the owner on the path sda", check(2));
+        assertEquals("/dev/dm-0 does not show the reservation of the owner", check(2));
         target.enforces = false;
-        assertEquals("/dev/dm-0 accepts writes on the path sda although the owner has reserved it", check(1));
+        assertEquals("/dev/dm-0 accepts writes although the owner has reserved it", check(1));
         hold(second, 2, EarlierOwners.RELEASED);
         assertFailure(second, "accepts writes although another server has reserved it");
     }
@@ -180,35 +185,103 @@ class ReservationScriptTest {
         assertFailure(first, "is registered by other software, with the key 0x9c0e0001");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {5, 19})
+    void diskWithoutAptplIsReservedWithEitherReleaseOfSg3Utils(int status) throws IOException {
+        target.canPersist = false;
+        target.invalidParameterStatus = status;
+        try (SimulatedServer server = new SimulatedServer("c", new ScriptHost(directory, null), List.of(target), 1)) {
+            hold(server, 1, EarlierOwners.RELEASED);
+            assertEquals("1\nsda yes no", server.file("db.reserved"));
+        }
+    }
+
     @Test
-    void pathWithoutTheKeyIsDisabledUntilTheNextStart() throws IOException {
+    void busyTargetOnlyDelaysTheStart() throws IOException {
+        target.busyCommands = 3;
+        hold(first, 1, EarlierOwners.RELEASED);
+        for (int pass = 0; pass < 3; pass++) {
+            assertFalse(first.isReserved());
+            first.runPass();
+        }
+        assertTrue(first.isReserved());
+    }
+
+    @Test
+    void cachedBlocksAreDroppedAfterTheWaitForEarlierOwners() throws IOException {
+        hold(first, 1, EarlierOwners.UNKNOWN);
+        assertEquals(List.of("open", "blockdev --flushbufs /dev/dm-0"), first.calls.subList(0, 2));
+        first.calls.clear();
+        first.setEarlierOwners(EarlierOwners.TIMED_OUT);
+        first.runPass();
+        assertTrue(first.isReserved() && first.calls.contains("blockdev --flushbufs /dev/dm-0"));
+    }
+
+    @Test
+    void returningPathIsRegisteredOnlyForTheOwner() throws IOException {
         Link late = first.paths.get(0);
         first.setUp(late, false);
         hold(first, 1, EarlierOwners.RELEASED);
         first.setUp(late, true);
-        first.runPass();
-        assertTrue(first.isReserved() && late.isDisabled);
-        stop(first);
-        hold(first, 2, EarlierOwners.RELEASED);
-        assertTrue(!late.isDisabled && target.accepts(late.connection));
+        assertTrue(first.isReserved() && target.accepts(late.connection));
+
+        first.setUp(late, false);
+        hold(second, 2, EarlierOwners.UNKNOWN);
+        first.setUp(late, true);
+        assertFalse(target.accepts(late.connection));
     }
 
     @Test
-    void newSessionsAreNoticedAlthoughTheKeyIsStillListed() throws IOException {
+    void startWaitsForAPathWhoseLossMultipathdHasNotNoticed() throws IOException {
+        Link brief = first.paths.get(0);
+        first.setUpUnnoticed(brief, false);
         hold(first, 1, EarlierOwners.RELEASED);
-        first.paths.get(0).connection = "new";
-        first.runPathTest();
-        assertTrue(first.isReserved() && first.paths.get(0).isDisabled);
-        first.paths.get(1).connection = "newer";
-        first.runPathTest();
-        assertFailure(first, "rejects this server's writes, for example after a new iSCSI session");
+        assertFalse(first.isReserved());
+        first.setUpUnnoticed(brief, true);
+        first.runPass();
+        assertTrue(first.isReserved() && target.accepts(brief.connection));
     }
 
     @Test
-    void ownerRemovesTheLateRegistrationOfAnEarlierInstance() throws IOException {
+    void multipathdWithoutAKeyFileGetsOneButKeepsAFixedKey() throws IOException {
+        first.host.write("multipathd.conf", "defaults {\n}\nmultipaths {\n\treservation_key 0x7\n}\n");
+        hold(first, 1, EarlierOwners.RELEASED);
+        first.runPass();
+        assertTrue(first.isReserved());
+
+        second.host.write("multipathd.conf", "defaults {\n\treservation_key 0x7\n}\n");
+        assertTrue(check(1).contains("which have a fixed key"));
+        assertEquals("", second.file("etc/multipath/conf.d/carousel.conf"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0x4000000000000001", "0x1234"})
+    void ownerRemovesAndReportsAForeignKey(String key) throws IOException {
         hold(second, 2, EarlierOwners.RELEASED);
-        target.execute("late", List.of("--out", "--register-ignore", "--param-sark=0x4000000000000001"));
-        second.runPathTest();
+        target.execute("late", List.of("--out", "--register-ignore", "--param-sark=" + key));
+        second.runPass();
         assertFalse(target.accepts("late"));
+        assertEquals(key + " on /dev/dm-0", second.file("db.foreign"));
+    }
+
+    @Test
+    void ownerLeavesTheKeyOfItsSuccessor() throws IOException {
+        hold(first, 1, EarlierOwners.RELEASED);
+        target.execute("next", List.of("--out", "--register-ignore", "--param-sark=0x4000000000000002"));
+        first.runPass();
+        assertTrue(target.accepts("next"));
+        assertEquals("", first.file("db.foreign"));
+    }
+
+    @Test
+    void reservationOfADeadOwnerIsFoundWithoutTheKey() throws IOException {
+        second.start("leftover", 0);
+        second.runPass();
+        assertEquals("", second.file("output"));
+        hold(first, 1, EarlierOwners.RELEASED);
+        first.close();
+        second.start("leftover", 0);
+        second.runPass();
+        assertEquals("0x4000000000000001", second.file("output"));
     }
 }

@@ -1,6 +1,7 @@
 package carousel.service.sam.internal.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -24,7 +25,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Interleaves the commands of three servers, whose instances start at any time, whatever the placement would allow. The
- * invariant is that no write of an earlier owner completes after a later one has mounted the disks.
+ * invariant is that no write of an earlier owner completes after a later one has mounted the disks. With multipath, each
+ * working path must also accept the writes of an owner that has not been preempted.
  */
 @Tag("long")
 class ReservationSimulationTest {
@@ -55,7 +57,7 @@ class ReservationSimulationTest {
                 new Bug("reservation", "are_earlier_owners RELEASED && is_free", "is_free"),
                 new Bug("reservation", "    exclude_earlier_owners\n", "preempt=--preempt; exclude_earlier_owners\n"),
                 new Bug("reservation", "is_free || fail", "true || fail"),
-                new Bug("scsi", "change --param-aptpl", "change"));
+                new Bug("scsi", "$program --param-aptpl", "$program"));
     }
 
     @ParameterizedTest
@@ -116,8 +118,7 @@ class ReservationSimulationTest {
         } else if (choice < 85) {
             server.reboot();
         } else if (choice < 88) {
-            link.target.endSession(link.connection);
-            link.connection += "'";
+            server.logInAgain(link);
         } else if (choice < 97) {
             server.setUp(link, choice > 90);
         } else {
@@ -157,12 +158,15 @@ class ReservationSimulationTest {
         for (SimulatedServer server : servers) {
             for (Link link : server.paths) {
                 Write write = new Write(link.connection, server.mountedToken);
-                if (write.token() == 0 || !link.isUp || link.isDisabled || link.target.pending.contains(write)) {
+                if (write.token() == 0 || !link.isUp || link.target.pending.contains(write)) {
                     continue;
                 }
                 if (link.target.accepts(link.connection)) {
                     link.target.pending.add(write);
                 } else {
+                    assertFalse(
+                            !link.disk.equals(link.name) && link.target.keys.containsValue((1L << 62) + write.token()),
+                            "A working path of a multipath device rejects its owner");
                     rejectedWrites++;
                 }
             }

@@ -41,8 +41,11 @@ final class ScriptHost {
                 assertEquals(2, text.split(Pattern.quote(bug.correct()), -1).length, bug + " must match once");
                 text = text.replace(bug.correct(), bug.wrong());
             }
+            text = text.replace("systemd-run ", "systemd_run "); // the name of a function cannot have a hyphen
             // Only root can create a block device, so a regular file stands for one.
-            write("." + script + ".sh", text.replaceAll("/(proc|sys)/", "$1/").replace("[ ! -b ", "[ ! -f "));
+            write(
+                    "." + script + ".sh",
+                    text.replaceAll("/(etc|proc|run|sys)/", "$1/").replace("[ ! -b ", "[ ! -f "));
         }
         write("proc/uptime", "10.08 0.00\n");
         write("proc/1/mountinfo", "");

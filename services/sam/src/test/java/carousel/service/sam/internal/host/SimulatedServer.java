@@ -9,7 +9,9 @@ import carousel.service.sam.internal.singleton.EarlierOwners;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -23,10 +25,16 @@ final class SimulatedServer implements AutoCloseable {
             ask() { echo "$*" >&3; read -r fake_status fake_text <&4 || exit 99; echo "$fake_text"; return $fake_status; }
             sg_persist() { ask scsi "$@"; }
             sg_raw() { ask scsi "$@"; }
-            mpathpersist() { ask scsi "$@"; }
-            multipathd() { ask "$@"; }
+            mpathpersist() { grep -qs 'reservation_key file' multipathd.conf && ask mpathpersist "$@"; }
+            multipathd() {
+                case $* in
+                    'show config') cat multipathd.conf ;;
+                    'show paths'*) cat multipathd.paths ;;
+                    reconfigure) cp etc/multipath/conf.d/carousel.conf multipathd.conf ;;
+                esac
+            }
             perl() { ask open; }
-            blockdev() { :; }
+            blockdev() { ask blockdev "$@"; }
             yes() { :; }
             sleep() { ask sleep || command kill -s TERM $$; }
             """;
@@ -38,7 +46,9 @@ final class SimulatedServer implements AutoCloseable {
         final SimulatedTarget target;
         String connection;
         boolean isUp = true;
-        boolean isDisabled;
+
+        /** Whether multipathd takes the path for working. */
+        boolean isActive = true;
 
         Link(String name, String disk, SimulatedTarget target, String connection) {
             this.name = name;
@@ -58,13 +68,21 @@ final class SimulatedServer implements AutoCloseable {
 
     boolean isStopping;
 
-    private final ScriptHost host;
+    /** The programs that the script has run, with their arguments. */
+    final List<String> calls = new ArrayList<>();
+
+    final ScriptHost host;
+
+    /** The command with which multipathd registers a path, by disk. It outlasts a reboot. */
+    private final Map<String, List<String>> registrations = new HashMap<>();
+
     private @Nullable Process process;
     private @Nullable String request;
 
     SimulatedServer(String name, ScriptHost host, List<SimulatedTarget> targets, int pathCount) throws IOException {
         this.host = host;
         host.define(PROGRAMS);
+        host.write("multipathd.conf", "defaults {\n\treservation_key file\n}\n");
         for (int i = 0; i < targets.size(); i++) {
             for (int j = 0; j < pathCount; j++) {
                 String pathName = "sd" + (char) ('a' + paths.size());
@@ -72,28 +90,67 @@ final class SimulatedServer implements AutoCloseable {
                         pathName, pathCount == 1 ? pathName : "dm-" + i, targets.get(i), name + "-" + pathName);
                 paths.add(path);
                 setUp(path, true);
-                host.write("sys/block/" + pathName + "/queue/logical_block_size", "512\n");
+                host.write("sys/block/" + path.disk + "/queue/logical_block_size", "512\n");
                 if (pathCount > 1) {
                     host.write("sys/block/" + path.disk + "/dm/uuid", "");
-                    host.write("sys/block/" + path.disk + "/slaves/" + pathName, "");
                 }
             }
         }
     }
 
+    /** Changes the state of a path, and lets multipathd notice that. */
     void setUp(Link path, boolean isUp) throws IOException {
+        setUpUnnoticed(path, isUp);
+        if (isUp && !path.isActive) {
+            registerIfAllowed(path);
+        }
+        path.isActive = isUp;
+        host.write(
+                "multipathd.paths",
+                paths.stream()
+                        .map(each -> each.name + (each.isActive ? " ready\n" : " faulty\n"))
+                        .collect(Collectors.joining()));
+    }
+
+    void setUpUnnoticed(Link path, boolean isUp) throws IOException {
         path.isUp = isUp;
-        host.write("sys/block/" + path.name + "/device/state", isUp ? "running\n" : "blocked\n");
+        host.write("sys/block/" + path.disk + "/slaves/" + path.name + "/device/state", isUp ? "running" : "blocked");
+    }
+
+    /** Replaces the session of a path, as a logout and a login do. */
+    void logInAgain(Link path) {
+        path.target.endSession(path.connection);
+        path.connection += "'";
+        registerIfAllowed(path);
+    }
+
+    /** Does what multipathd does for a returning path, without a pause between its two commands. */
+    private void registerIfAllowed(Link path) {
+        List<String> command = registrations.get(path.disk);
+        if (path.isUp
+                && command != null
+                && path.target.keys.containsValue(SimulatedTarget.parameter(command, "sark"))) {
+            register(path, command);
+        }
+    }
+
+    private static Response register(Link path, List<String> command) {
+        Response response = path.target.execute(path.connection, command);
+        return response.status() == SimulatedTarget.UNIT_ATTENTION ? register(path, command) : response;
     }
 
     void start(String action, long newToken) throws IOException {
+        String disks = paths.stream().map(path -> path.disk).distinct().collect(Collectors.joining(" "));
+        launch("reservation " + action + " ./db " + newToken + " " + disks, newToken);
+    }
+
+    /** Starts any script; see {@link ScriptHost#run}. */
+    void launch(String commandLine, long newToken) throws IOException {
         token = newToken;
         isStopping = false;
         Files.deleteIfExists(host.path("db.reserved"));
         Files.deleteIfExists(host.path("db.unreserved"));
-        String disks = paths.stream().map(path -> path.disk).distinct().collect(Collectors.joining(" "));
-        process = host.command("reservation " + action + " ./db " + token + " " + disks)
-                .start();
+        process = host.command(commandLine).start();
         request = process.inputReader(UTF_8).readLine();
     }
 
@@ -130,40 +187,32 @@ final class SimulatedServer implements AutoCloseable {
         } while (request != null && !request.equals("sleep"));
     }
 
-    /** Runs enough passes for one of them to test the paths. */
-    void runPathTest() throws IOException {
-        for (int pass = 0; pass < 10; pass++) {
-            runPass();
-        }
+    private Response execute(List<String> words) {
+        calls.add(String.join(" ", words));
+        return switch (words.get(0)) {
+            case "sleep" -> new Response(isStopping ? 1 : 0, "");
+            case "open" -> new Response(mountedToken == 0 ? 0 : 1, "");
+            case "blockdev" -> Response.OK;
+            default -> send(words);
+        };
     }
 
-    private Response execute(List<String> words) {
-        String device = words.get(words.size() - 1);
-        switch (words.get(0)) {
-            case "sleep" -> {
-                return new Response(isStopping ? 1 : 0, "");
+    /** A multipath device passes a command to one path, and mpathpersist sends it through all that work. */
+    private Response send(List<String> words) {
+        assertFalse(words.contains("--register-ignore") && mountedToken != 0, "It registers under an old mount");
+        assertTrue(SimulatedTarget.parameter(words, "sark") <= (1L << 62) + token, "It preempts a higher key");
+        Response response = new Response(99, "transport error");
+        for (Link path : paths) {
+            if (!path.isUp || !words.contains("/dev/" + path.disk)) {
+                continue;
             }
-            case "open" -> {
-                return new Response(mountedToken == 0 ? 0 : 1, "");
+            if (!words.get(0).equals("mpathpersist")) {
+                return path.target.execute(path.connection, words);
             }
-            case "fail", "reinstate" -> {
-                paths.stream()
-                        .filter(path -> path.name.equals(device))
-                        .forEach(path -> path.isDisabled = words.contains("fail"));
-                return Response.OK;
-            }
-            default -> {
-                assertFalse(
-                        words.contains("--register-ignore") && mountedToken != 0, "It registers under an old mount");
-                assertTrue(SimulatedTarget.parameter(words, "sark") <= (1L << 62) + token, "It preempts a higher key");
-                return paths.stream()
-                        .filter(path -> path.isUp
-                                && (words.contains("/dev/" + path.name) || words.contains("/dev/" + path.disk)))
-                        .findFirst()
-                        .map(path -> path.target.execute(path.connection, words))
-                        .orElse(new Response(99, "transport error"));
-            }
+            registrations.put(path.disk, words);
+            response = register(path, words);
         }
+        return response;
     }
 
     /** Ends the script wherever it is. Its subshells exit when they find their input closed. */
@@ -180,12 +229,12 @@ final class SimulatedServer implements AutoCloseable {
     void reboot() throws IOException {
         close();
         mountedToken = 0;
-        for (String file : List.of("reserved", "unreserved", "earlier", "excluded", "unused")) {
+        for (String file : List.of("reserved", "unreserved", "earlier", "excluded", "foreign")) {
             Files.deleteIfExists(host.path("db." + file));
         }
         for (Link path : paths) {
-            path.isDisabled = false;
             path.target.endSession(path.connection);
+            registerIfAllowed(path);
         }
     }
 }

@@ -16,6 +16,7 @@ final class SimulatedTarget {
     static final int INVALID_OPCODE = 9;
     static final int MISCOMPARE = 14;
     static final int CONFLICT = 24;
+    static final int BUSY = 26;
 
     /** The exit status and the output of a program of sg3_utils. */
     record Response(int status, String output) {
@@ -33,6 +34,12 @@ final class SimulatedTarget {
     boolean enforces = true;
     boolean canAbort = true;
     boolean canPersist = true;
+
+    /** The status for an invalid parameter, which is 19 from sg3_utils 1.48. */
+    int invalidParameterStatus = ILLEGAL_REQUEST;
+
+    /** The number of further commands that the target responds to with BUSY. */
+    int busyCommands;
 
     /** Whether writes are accepted and aborted by server, as on Linux. A connection's name begins with its server. */
     boolean isPerServer;
@@ -64,6 +71,10 @@ final class SimulatedTarget {
 
     /** Executes sg_persist with these arguments, or else sg_raw. */
     Response execute(String connection, List<String> arguments) {
+        if (busyCommands > 0) {
+            busyCommands--;
+            return new Response(BUSY, "Device busy");
+        }
         if (attention.remove(connection)) {
             return new Response(UNIT_ATTENTION, "Unit attention");
         }
@@ -87,8 +98,10 @@ final class SimulatedTarget {
             return new Response(
                     0, header + (holder.isEmpty() ? "NO reservation" : "Key=0x" + Long.toHexString(key(holder))));
         }
-        if ((arguments.contains("--param-aptpl") && !canPersist)
-                || (arguments.contains("--preempt-abort") && !canAbort)) {
+        if (arguments.contains("--param-aptpl") && !canPersist) {
+            return new Response(invalidParameterStatus, "Invalid field in parameter list");
+        }
+        if (arguments.contains("--preempt-abort") && !canAbort) {
             return new Response(ILLEGAL_REQUEST, "Illegal request");
         }
         if (arguments.contains("--reserve") && !keys.containsKey(connection)) {
