@@ -59,6 +59,20 @@ class FailedCheckTest {
     }
 
     @Test
+    void recoveryThatAHighFallToleratesIsReported() {
+        startHealthy(UNIT.withFall(240));
+        machine.isHealthy = false;
+        machine.loop.advanceMillis(60_000);
+        assertEquals(List.of(), machine.signals);
+        assertEquals(
+                List.of("application_unhealthy"),
+                supervisor.problems().stream().map(Problem::kind).toList());
+        machine.isHealthy = true;
+        machine.loop.advanceMillis(1000);
+        assertEquals(List.of(), supervisor.problems());
+    }
+
+    @Test
     void unhealthyUnitGetsItsStopTimeout() {
         failUntilWarned(UNIT);
         machine.loop.advanceMillis(UNIT.stopTimeoutMillis() - 1);

@@ -178,6 +178,11 @@ final class HealthChecks {
         listener.accept(Verdict.UNKNOWN);
     }
 
+    /** Returns how many checks have failed in a row. */
+    int failures() {
+        return failures;
+    }
+
     /** Returns why the checks cannot be run, or an empty string. */
     String obstacle() {
         return obstacle;

@@ -193,10 +193,15 @@ public final class Instance {
                 "The node notices no failure other than an exit until you correct this."));
     }
 
-    /** Returns a problem if the checks fail and nothing restarts the instance for it. */
+    /** Returns a problem if the checks fail and nothing restarts the instance for it yet. */
     private List<Problem> healthProblems() {
         if (failsWhileFrozen) {
             return List.of(unhealthy("is frozen and fails its health checks", "Unfreeze it to have it restarted."));
+        }
+        if (wasReady && checks.failures() >= Application.DEFAULT_FALL) {
+            return List.of(unhealthy(
+                    "fails its health checks",
+                    "It may be recovering. The node restarts it after " + settings.fall() + " failures in a row."));
         }
         if (!wasReady && isProbed() && loop.nanoTime() - startedNanos > SLOW_START_NANOS) {
             return List.of(unhealthy(
