@@ -223,13 +223,15 @@ class DatabaseScenario:
         self._hosts.attempt(fault.host, "systemctl stop holder")
 
     def _pinned_move(self, fault: Fault) -> None:
-        """Moves the service while its mount cannot be released. It must stay down until the mount is free."""
+        """Moves the service while its mount cannot be released. The move must fail, and the service must return."""
         spare = other_server(fault.host)
         with self._hosts.pinned(fault.host, MOUNT_POINT):
-            move = self._tasks.start(partial(self._command, fault, f"move db {spare}"))
+            move = self._tasks.start(partial(self._nodes.attempt, fault.choose(SERVERS), f"move db {spare}"))
             self._tasks.sleep(fault.seconds)
             if fault.is_alone:
-                self._expect_outage(spare, "CRITICAL")
+                move.join()
+                if self._client.await_commit("the service has returned").server != fault.host:
+                    raise Failed(f"the singleton has moved to {spare}, but must stay where it is")
         move.join()
 
     def _pinned(self, inject: Callable[[Fault], None], fault: Fault) -> None:

@@ -50,15 +50,16 @@ def hung(servers: Servers) -> None:
 
 
 def busy(servers: Servers) -> None:
-    """A move that cannot unmount a readable disk causes no reset, but a reboot that hangs then does."""
+    """A standby that cannot unmount a readable disk causes no reset, but a reboot that hangs then does."""
     servers.keep_disk_busy()
-    servers.hosts.attempt("spare", "timeout 10 carousel cluster move store spare")
+    servers.hosts.attempt("spare", "timeout 10 carousel cluster standby guest")
     servers.await_problem("cannot be unmounted")
     servers.expect_no_reset(MARGIN_SECONDS + EXPIRY_SECONDS)
     if (check := servers.cluster("status --check")).status != 2:
         raise Failed(f"the status is not critical: {check.output}")
     servers.guest.start("systemctl reboot")
     servers.expect_reset()
+    servers.command("unstandby guest")
 
 
 def lease(servers: Servers) -> None:

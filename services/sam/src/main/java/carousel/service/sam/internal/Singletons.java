@@ -316,7 +316,9 @@ final class Singletons {
                                 state.isCrashLooping(),
                                 application.progress(pending(name)),
                                 records.ownedToken(name),
-                                faults.fitness(name).level() == Fitness.Level.UNFIT));
+                                faults.fitness(name).level() == Fitness.Level.UNFIT,
+                                application.cannotUnmount()
+                                        && units.disks().fitness(name).equals(Fitness.FIT)));
             }
         }
         units.availability()
@@ -467,6 +469,11 @@ final class Singletons {
         @Override
         public void revoked(String name, long timeoutMillis) {
             loop.tryExecute(() -> supervisor.named(name).ifPresent(application -> application.revoked(timeoutMillis)));
+        }
+
+        @Override
+        public void stays(String name, long token) {
+            loop.tryExecute(() -> supervisor.named(name).ifPresent(application -> application.stay(token)));
         }
 
         @Override

@@ -282,6 +282,70 @@ class OwnerFaultsRulesTest implements HostWatchdog {
     }
 
     @Test
+    void blockedMoveStartsAgainWithoutEndingThePermit() {
+        own();
+        machine.units.stuck = "srv.mount";
+        machine.units.mountUsers = List.of("cp in backup.service");
+        db().revoked(Integer.MAX_VALUE);
+        advance(3000);
+        assertFalse(db().cannotUnmount());
+        advance(5000);
+        assertTrue(db().progress("").blocker().contains("It was used by cp in backup.service."));
+
+        machine.problems.put("db", "systemd does not respond");
+        db().stay(token);
+        assertTrue(db().cannotUnmount());
+        machine.problems.clear();
+        db().stay(token + 1);
+        assertTrue(db().cannotUnmount());
+        db().stay(token);
+        advance(5000);
+        assertTrue(db().isServing());
+        assertEquals(token, db().fencingToken());
+        assertEquals(1, holds.size());
+        assertTrue(db().progress("").lastFailure().contains("in use by cp in backup.service"));
+    }
+
+    @Test
+    void failedInstanceDoesNotStartAgainOnAStuckMount() {
+        own();
+        failWithStuckMount();
+        db().revoked(Integer.MAX_VALUE);
+        advance(8000);
+        db().stay(token);
+        assertTrue(db().isStopping() && !db().cannotUnmount());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ACTIVE_VOLUME, volume_active, READY, FIT",
+        "ACTIVE_STACK, volume_active, UNCOORDINATED, FIT",
+        "INCOMPLETE_VOLUME, disk_unavailable, READY, UNFIT",
+        "TOO_SMALL, disk_too_small, READY, UNFIT",
+        "DAMAGED, file_system_damaged, READY, FIT"
+    })
+    void idleNodeReportsAnOutdatedOrDamagedDisk(
+            DiskProbe.State state, String kind, Availability availability, Fitness.Level level) {
+        disk.state = state;
+        advance(4000);
+        assertProblems(kind);
+        assertEquals(availability, units.availability().getOrDefault("db", Availability.READY));
+        assertEquals(level, units.disks().fitness("db").level());
+    }
+
+    @Test
+    void leftoverReservationIsReportedUntilItIsCleared() {
+        machine.units.leftovers =
+                List.of(new Reservations.Leftover(new Disk("srv.mount", "/dev/dm-0", false), "0x7", "/dev/sdc"));
+        advance(15_000);
+        assertProblems("reservation_left");
+        assertTrue(units.problems().get(0).advice().endsWith("sg_persist --out --clear --param-rk=1 /dev/sdc"));
+        machine.units.leftovers = List.of();
+        advance(15_000);
+        assertProblems();
+    }
+
+    @Test
     void startThatAlwaysHangsResetsTheHostOnlyOnce() {
         machine.isHealthy = false;
         for (int boots = 0; boots < 3; boots++) {

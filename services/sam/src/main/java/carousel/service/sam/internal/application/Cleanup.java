@@ -5,6 +5,7 @@ import carousel.api.diagnosis.Problem.Severity;
 import carousel.api.loop.LoopTimer;
 import carousel.api.sam.Application;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -95,6 +96,11 @@ final class Cleanup {
                         "It does not restart or move until they are gone. Check its disks. "
                                 + UnitProblems.LAST_RESORT))
                 : List.of();
+    }
+
+    /** Returns the release of the units if a mount has remained for seconds. */
+    Optional<UnitRelease> blockedUnmount() {
+        return Optional.ofNullable(units).filter(UnitRelease::cannotUnmount);
     }
 
     void cancel() {

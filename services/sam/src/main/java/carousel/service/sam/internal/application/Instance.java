@@ -13,6 +13,7 @@ import carousel.service.sam.internal.host.Guard;
 import carousel.service.sam.internal.host.ReapedProcess;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -175,6 +176,10 @@ public final class Instance {
     /** Returns whether the main process has exited, while others may remain. */
     boolean hasMainExited() {
         return cleanup != null;
+    }
+
+    Optional<UnitRelease> blockedUnmount() {
+        return Optional.ofNullable(cleanup).flatMap(Cleanup::blockedUnmount);
     }
 
     /** Returns the faults that the application's state does not show. */

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -293,7 +294,8 @@ public final class SupervisedApplication implements Instance.Owner {
                 .findFirst()
                 .orElse("");
         long restartMillis = settings.stopTimeoutMillis() + settings.startTimeoutMillis() + probation.requiredMillis();
-        return new Progress(phase(), restartMillis, lastFailure, blocker, pending, isFrozenStartRequested);
+        String failure = cannotUnmount() ? moveFailure() : lastFailure;
+        return new Progress(phase(), restartMillis, failure, blocker, pending, isFrozenStartRequested);
     }
 
     private Phase phase() {
@@ -345,6 +347,51 @@ public final class SupervisedApplication implements Instance.Owner {
             boolean staysCandidate = stateAfter == null || restartRequested;
             stopSingleton(staysCandidate ? null : stateAfter, Math.min(timeoutMillis, settings.stopTimeoutMillis()));
         }
+    }
+
+    /** Returns whether a stop for a move has ended the services, but cannot release a mount. */
+    public boolean cannotUnmount() {
+        return permit != null
+                && stateAfter == State.STANDBY
+                && !hasFailed()
+                && instance != null
+                && instance.blockedUnmount().isPresent();
+    }
+
+    /**
+     * Starts the stopped parts again if {@link #cannotUnmount} still holds. The permit never ends in between, so the
+     * claim, the lease and the watchdog keep covering the mount, even if this start fails.
+     */
+    public void stay(long token) {
+        Instance blocked = instance;
+        Permit held = permit;
+        if (blocked == null || held == null || held.token() != token || held.isExpired() || !cannotUnmount()) {
+            return;
+        }
+        lastFailure = moveFailure();
+        try {
+            Guard guard = guards.getOrStart(held, settings.warningSignal());
+            Process process = spare.startInstance(nextNumber(), guard.pid(), held);
+            LOG.warn("Singleton {} {}. It starts again on this node.", settings.name(), lastFailure);
+            blocked.detach();
+            stateAfter = null;
+            restartRequested = false;
+            pendingStops.forEach(end -> end.cancel(false));
+            pendingStops.clear();
+            supervise(process, guard);
+        } catch (IOException e) {
+            LOG.error("Singleton {} cannot start again on this node: {}.", settings.name(), e.getMessage());
+        }
+    }
+
+    private String moveFailure() {
+        List<String> users = Optional.ofNullable(instance)
+                .flatMap(Instance::blockedUnmount)
+                .map(UnitRelease::mountUsers)
+                .orElse(List.of());
+        return "could not move, because its disk stayed in use by "
+                + (users.isEmpty() ? "" : UnitProblems.list(users) + ", or by ")
+                + "the kernel, as for a loop device or an NFS export";
     }
 
     /** Stops a singleton so that another node can serve it. {@code reason} is a predicate about this node. */
@@ -469,15 +516,7 @@ public final class SupervisedApplication implements Instance.Owner {
             }
             context.endpoints().open(settings);
             context.beforeStart().run();
-            Process process = spare.startInstance(nextNumber(), guard.pid(), permit);
-            if (permit != null) {
-                permit.onExpiry(() -> guard.killAll(process));
-            }
-            lastNumber = nextNumber();
-            statusPublisher.setState(State.STARTING);
-            Instance next = new Instance(settings, context, process, lastNumber, guard, this);
-            instance = next;
-            next.started();
+            supervise(spare.startInstance(nextNumber(), guard.pid(), permit), guard);
         } catch (IOException e) {
             boolean isRevoked = permit != null && permit.isExpired();
             closePermit();
@@ -491,6 +530,17 @@ public final class SupervisedApplication implements Instance.Owner {
             // An immediate retry would fail for the same reason.
             failed(reason, 0, false, RestartRules.DEFAULT.delayMillis());
         }
+    }
+
+    private void supervise(Process process, Guard guard) {
+        if (permit != null) {
+            permit.onExpiry(() -> guard.killAll(process));
+        }
+        lastNumber = nextNumber();
+        statusPublisher.setState(State.STARTING);
+        Instance next = new Instance(settings, context, process, lastNumber, guard, this);
+        instance = next;
+        next.started();
     }
 
     private void guardLost() {

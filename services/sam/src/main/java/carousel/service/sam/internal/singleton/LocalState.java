@@ -6,10 +6,21 @@ package carousel.service.sam.internal.singleton;
  * @param isCrashLooping whether the last instances failed in a row, so that another node should try
  * @param ownedToken the token of the last instance that this node ran, if it remembers one across a restart; otherwise 0
  * @param isUnfit whether the node lacks a disk or an address, so that it is a candidate only if no other node has them
+ * @param cannotUnmount whether a planned stop cannot release a working disk, so that only this node can run the service
  */
 public record LocalState(
-        Availability availability, boolean isCrashLooping, Progress progress, long ownedToken, boolean isUnfit) {
+        Availability availability,
+        boolean isCrashLooping,
+        Progress progress,
+        long ownedToken,
+        boolean isUnfit,
+        boolean cannotUnmount) {
     public static final LocalState ABSENT = new LocalState(Availability.UNAVAILABLE, false);
+
+    public LocalState(
+            Availability availability, boolean isCrashLooping, Progress progress, long ownedToken, boolean isUnfit) {
+        this(availability, isCrashLooping, progress, ownedToken, isUnfit, false);
+    }
 
     public LocalState(Availability availability, boolean isCrashLooping, Progress progress, long ownedToken) {
         this(availability, isCrashLooping, progress, ownedToken, false);
@@ -23,7 +34,7 @@ public record LocalState(
     /** Returns the state on a host that allows no more than this. Later constants allow less than earlier ones. */
     public LocalState limitedTo(Availability limit) {
         return limit.compareTo(availability) > 0
-                ? new LocalState(limit, isCrashLooping, progress, ownedToken, isUnfit)
+                ? new LocalState(limit, isCrashLooping, progress, ownedToken, isUnfit, cannotUnmount)
                 : this;
     }
 }

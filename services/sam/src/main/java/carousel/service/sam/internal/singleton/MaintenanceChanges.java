@@ -157,7 +157,14 @@ final class MaintenanceChanges {
                 }
                 return;
             }
-            if (view.modes().get(mode).value() != made.value()) {
+            int value = view.modes().get(mode).value();
+            if (value != made.value() && value != 0 && request.action() == MaintenanceRequest.Action.MOVE) {
+                // An owner that cannot unmount makes itself the preferred node.
+                throw incomplete("The move has been replaced, and the singleton " + request.singleton()
+                        + " now prefers " + view.describe(value) + "."
+                        + view.lastFailures(request.singleton(), Set.of(value)));
+            }
+            if (value != made.value()) {
                 throw incomplete("A concurrent command has replaced the change. Check \"carousel cluster status\".");
             }
             awaitSingletons(made, isOverdue);

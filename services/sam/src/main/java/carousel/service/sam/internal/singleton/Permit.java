@@ -43,10 +43,12 @@ public final class Permit {
 
     /**
      * Makes the watchdog reset the host if this permit is still open when the other nodes may start the next instance.
-     * Call it at most once, before the start. Returns false if no watchdog is armed.
+     * Call it before the start. Returns false if no watchdog is armed.
      */
     public boolean holdWatchdog() {
-        hold = watchdog == null ? null : watchdog.hold(lease::isOverdue).orElse(null);
+        if (hold == null && watchdog != null) {
+            hold = watchdog.hold(lease::isOverdue).orElse(null);
+        }
         return hold != null;
     }
 

@@ -65,6 +65,9 @@ final class Placement {
         /** Stops the instance, and kills it after the timeout. A repeated call has a shorter timeout. */
         void stop(String name, long token, long timeoutMillis, String reason);
 
+        /** Withdraws a planned stop, so that the instance's stopped parts start again. */
+        default void stay(String name, long token) {}
+
         /** Writes a fencing token to disk, and then calls {@link #stored}. At most one write is pending. */
         void store(long token);
 
@@ -333,6 +336,7 @@ final class Placement {
         if (isConnected()) {
             maintenance.catchUp(view(), statelessNodes.apply(quorum.ring()));
         }
+        slots.forEach(this::cancelBlockedMove);
         Map<String, Entry> entries = new TreeMap<>();
         Map<String, Progress> progress = new TreeMap<>();
         slots.forEach((name, slot) -> {
@@ -355,6 +359,22 @@ final class Placement {
             actions.send(report);
         }
         actions.updated();
+    }
+
+    /** Keeps a singleton here if no other node can get its disk. This node has held its claim throughout. */
+    private void cancelBlockedMove(String name, Slot slot) {
+        if (slot.local.cannotUnmount()
+                && slot.stopTimeoutMillis == PLANNED_STOP_MILLIS
+                && !isLeaving
+                && !tokens.isExhausted()
+                && !maintenance.modes().forbidsStart(name)
+                && !maintenance.modes().isStandby(settings.nodeId())) {
+            slot.stopTimeoutMillis = Long.MAX_VALUE;
+            actions.stay(name, slot.claimToken);
+            if (view().move(name).value() != 0) {
+                maintenance.set(new Mode(Kind.PREFERRED, name), settings.nodeId());
+            }
+        }
     }
 
     private void learn(String name, Slot slot) {

@@ -46,6 +46,9 @@ public final class PlacementService {
 
         void revoked(String name, long timeoutMillis);
 
+        /** Withdraws the planned stop of the instance with this token. */
+        default void stays(String name, long token) {}
+
         void statusChanged(Map<String, SingletonStatus> statuses);
 
         void maintenanceChanged(MaintenanceState state);
@@ -237,6 +240,11 @@ public final class PlacementService {
             }
             listener.revoked(name, timeoutMillis);
             LOG.info("Stopping singleton {}, because {}.", name, reason);
+        }
+
+        @Override
+        public void stay(String name, long token) {
+            listener.stays(name, token);
         }
 
         @Override

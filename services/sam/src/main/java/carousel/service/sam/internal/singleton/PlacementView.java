@@ -163,7 +163,7 @@ record PlacementView(
     }
 
     /** Returns the last move. */
-    private Setting move(String name) {
+    Setting move(String name) {
         return modes.get(new Mode(Kind.PREFERRED, name));
     }
 

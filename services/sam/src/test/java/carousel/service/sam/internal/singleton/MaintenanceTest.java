@@ -122,6 +122,43 @@ class MaintenanceTest {
     }
 
     @Test
+    void moveThatCannotUnmountIsCancelledAndCanBeRepeated() {
+        cluster.node(1).stops = false;
+        CompletableFuture<?> move = begin(3, Action.MOVE, 2);
+        cluster.advance(1000);
+        cluster.node(1).blockUnmount("web");
+        assertFails("The move has been replaced, and the singleton web now prefers n1", move);
+        cluster.advance(SETTLE_MILLIS);
+        assertEquals(
+                Phase.RUNNING,
+                cluster.node(3).placement().status().reported("web").phase());
+        assertOwners(1);
+
+        cluster.node(1).stops = true;
+        assertEquals(2, web(request(3, Action.MOVE, 2)).ownerNodeId());
+    }
+
+    @Test
+    void standbyAndDisableThatCannotUnmountLastUntilTheyAreUndone() {
+        cluster.node(1).stops = false;
+        for (List<Action> pair :
+                List.of(List.of(Action.STANDBY, Action.UNSTANDBY), List.of(Action.DISABLE, Action.ENABLE))) {
+            var unused = begin(3, pair.get(0), 1);
+            cluster.advance(1000);
+            cluster.node(1).blockUnmount("web");
+            cluster.advance(SETTLE_MILLIS);
+            assertEquals(
+                    Phase.STOPPING,
+                    cluster.node(3).placement().status().reported("web").phase());
+            request(3, pair.get(1), 1);
+            cluster.advance(1000);
+            assertEquals(
+                    Phase.RUNNING,
+                    cluster.node(3).placement().status().reported("web").phase());
+        }
+    }
+
+    @Test
     void standbyOfAllNodesStopsTheSingletonAndGivesTheRemedy() {
         request(1, Action.STANDBY, 2);
         request(1, Action.STANDBY, 3);

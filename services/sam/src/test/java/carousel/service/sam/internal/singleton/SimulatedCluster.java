@@ -378,11 +378,17 @@ final class SimulatedCluster {
                             state.isCrashLooping(),
                             progress.getOrDefault(name, state.progress()),
                             state.ownedToken(),
-                            state.isUnfit())));
+                            state.isUnfit(),
+                            state.cannotUnmount())));
             placement()
                     .setResources(
                             Map.of("db", new Resources(List.of("db.mount"), reportsWatchdog ? watchdogMillis : 0)));
             placement().localChanged(all, returnedTokens);
+        }
+
+        void blockUnmount(String name) {
+            states.put(name, new LocalState(Availability.READY, false, Progress.NONE, 0, false, true));
+            publish(Set.of());
         }
 
         void report(String name, Progress next) {
@@ -570,6 +576,13 @@ final class SimulatedCluster {
                     sendKeepalive(name, permit, loop.newTimer(() -> end(name, token)));
                 }
             }
+        }
+
+        @Override
+        public void stay(String name, long token) {
+            assertEquals(token, node.instances.get(name));
+            node.states.put(name, new LocalState(Availability.READY, false));
+            loop.execute(() -> node.report(name, node.started));
         }
 
         private boolean hasMount(String name) {
