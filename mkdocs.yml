@@ -74,6 +74,7 @@ nav:
       - features/README.md
       - features/supervision.md
       - features/singletons.md
+      - features/shared-disks.md
       - features/floating-addresses.md
       - features/load-balancer.md
       - features/watchdog.md
@@ -110,7 +111,6 @@ nav:
       - internals/architecture.md
       - internals/simulator.md
       - internals/consistency-test.md
-      - internals/deployment-test.md
       - internals/keepalived-test.md
       - internals/kubernetes-test.md
       - internals/dependencies.md

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs a few rounds of the test in docs/internals/deployment-test.md, and the tests of its fault driver. */
+/** Runs a few rounds of the test in itests/deployment/README.md, and the tests of its fault driver. */
 class DatabaseDeploymentIT {
     private static final int TIMEOUT_SECONDS = 840;
     private static final int CANNOT_BOOT = 77;
