@@ -19,10 +19,20 @@ probe_file_system() {
     return 0
 }
 
-# Prints the size of each disk of an inactive logical volume, the size that LVM expects, and its name. LVM reads the disks.
+# Prints the size of each disk of an inactive logical volume, or 0 if it is unreadable, the size that LVM expects, and its
+# name. LVM lists them twice a minute, outside the node's sandbox.
 probe_volume() {
-    pvs --readonly --noheadings --nosuffix --units=b --options=dev_size,pv_size,pv_name \
-        --select="lv_path=$device || lv_dm_path=$device" 9>&- | xargs
+    if [ -z "$(find "$lock.volume" -mmin -0.5)" ] && true > "$lock.volume.new"; then
+        systemd-run --quiet --collect --service-type=oneshot --property=DefaultDependencies=no \
+            --property=LogLevelMax=warning --property=StandardError=null --property=StandardOutput="file:$lock.volume.new" \
+            pvs --readonly --noheadings --nosuffix --units=b --options=dev_size,pv_size,pv_name \
+            --select="lv_path=$device || lv_dm_path=$device" && mv -f "$lock.volume.new" "$lock.volume"
+    fi
+    [ -n "$(find "$lock.volume" -mmin -2)" ] || { echo 'the command pvs has failed' && return $UNKNOWN; }
+    while read -r size expected name; do
+        dd if="$name" of=/dev/null bs=4096 count=1 iflag=direct || size=0
+        printf '%s ' "$size" "$expected" "$name"
+    done < "$lock.volume"
     return $INACTIVE_VOLUME
 }
 

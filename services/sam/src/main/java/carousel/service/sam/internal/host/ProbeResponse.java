@@ -64,7 +64,7 @@ record ProbeResponse(int status, String output) {
         return new Reading(State.READABLE, "");
     }
 
-    /** Each disk has three words: its size, which is 0 if it is missing, the size that LVM expects, and its name. */
+    /** Each disk has three words: its size, which is 0 if it is unreadable, the size that LVM expects, and its name. */
     private Reading disksOfVolume() {
         List<String> words = List.of(output.split(" "));
         if (words.size() % 3 != 0) {
@@ -72,7 +72,7 @@ record ProbeResponse(int status, String output) {
         }
         for (int i = 0; i < words.size(); i += 3) {
             if (!words.get(i).matches("[1-9]\\d{0,17}") || !words.get(i + 1).matches("\\d{1,18}")) {
-                return new Reading(State.INCOMPLETE_VOLUME, "LVM does not find one of the volume's disks");
+                return new Reading(State.INCOMPLETE_VOLUME, "one of the volume's disks is missing or unreadable");
             }
             if (Long.parseLong(words.get(i)) < Long.parseLong(words.get(i + 1))) {
                 return new Reading(State.TOO_SMALL, words.get(i + 2) + " is smaller than its physical volume");
