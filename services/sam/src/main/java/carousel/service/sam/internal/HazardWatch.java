@@ -43,7 +43,7 @@ final class HazardWatch {
         check();
     }
 
-    /** Searches again if the settings, the running instances or systemd's units have changed. */
+    /** Searches again if the settings, the running instances, systemd's units or the disks' layers have changed. */
     void check() {
         List<Application> applications = applications();
         if (applications.isEmpty()) {
@@ -54,7 +54,7 @@ final class HazardWatch {
         List<Boolean> serving = supervisor.applications().stream()
                 .map(SupervisedApplication::isServing)
                 .toList();
-        List<Object> basis = List.of(applications, undecided, serving, units.fingerprint());
+        List<Object> basis = List.of(applications, undecided, serving, units.fingerprint(), units.unsupportedLayers());
         if (!isSearching && !basis.equals(searchedFor)) {
             searchedFor = basis;
             repetition.start(REPEAT_NANOS);

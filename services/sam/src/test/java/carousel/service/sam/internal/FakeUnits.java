@@ -92,6 +92,11 @@ final class FakeUnits implements Units, Reservations {
     }
 
     @Override
+    public List<String> unsupportedLayers() {
+        return List.of();
+    }
+
+    @Override
     public DiskProbe probe(String name, Disk probed) {
         return disk;
     }

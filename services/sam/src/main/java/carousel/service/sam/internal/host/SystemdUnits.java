@@ -3,6 +3,7 @@ package carousel.service.sam.internal.host;
 import carousel.api.diagnosis.Problem;
 import carousel.api.process.ThreadPools;
 import carousel.api.sam.Application;
+import carousel.service.sam.internal.disk.DeviceStack;
 import carousel.service.sam.internal.disk.Disk;
 import carousel.service.sam.internal.disk.DiskProbe;
 import carousel.service.sam.internal.disk.MountPoints;
@@ -234,6 +235,14 @@ final class SystemdUnits implements Units {
                         .filter(unit -> !Files.exists(UnitDropIns.file(unit)))
                         .sorted()
                         .toList();
+    }
+
+    @Override
+    public List<String> unsupportedLayers() {
+        return chains.values().stream()
+                .flatMap(chain -> chain.disks().stream())
+                .flatMap(disk -> DeviceStack.of(disk.device()).unsupportedLayers().stream())
+                .toList();
     }
 
     @Override

@@ -55,6 +55,9 @@ public interface Units {
     /** Returns a value that changes when systemd reloads its units or a restriction is deleted. It starts no process. */
     String fingerprint();
 
+    /** Returns the unsupported layers below the singletons' disks, which can change while they are mounted. */
+    List<String> unsupportedLayers();
+
     /** Returns a new probe of an application's disk. */
     DiskProbe probe(String name, Disk disk);
 
