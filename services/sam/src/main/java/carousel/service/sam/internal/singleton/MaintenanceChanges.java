@@ -157,9 +157,13 @@ final class MaintenanceChanges {
                 }
                 return;
             }
-            int value = view.modes().get(mode).value();
+            Setting current = view.modes().get(mode);
+            int value = current.value();
             if (value != made.value() && value != 0 && request.action() == MaintenanceRequest.Action.MOVE) {
-                // An owner that cannot unmount makes itself the preferred node.
+                // An owner that cannot unmount makes itself the preferred node, and its next report has the reason.
+                if (!isOverdue && view.members().contains(value) && !hasStored(view, value, current)) {
+                    return;
+                }
                 throw incomplete("The move has been replaced, and the singleton " + request.singleton()
                         + " now prefers " + view.describe(value) + "."
                         + view.lastFailures(request.singleton(), Set.of(value)));

@@ -124,10 +124,12 @@ class MaintenanceTest {
     @Test
     void moveThatCannotUnmountIsCancelledAndCanBeRepeated() {
         cluster.node(1).stops = false;
-        CompletableFuture<?> move = begin(3, Action.MOVE, 2);
+        CompletableFuture<?> move = begin(1, Action.MOVE, 2);
         cluster.advance(1000);
         cluster.node(1).blockUnmount("web");
-        assertFails("The move has been replaced, and the singleton web now prefers n1", move);
+        assertFails(
+                "The move has been replaced, and the singleton web now prefers n1 (id 1). Last failure on n1 (id 1): is busy.",
+                move);
         cluster.advance(SETTLE_MILLIS);
         assertEquals(
                 Phase.RUNNING,

@@ -388,7 +388,7 @@ final class SimulatedCluster {
 
         void blockUnmount(String name) {
             states.put(name, new LocalState(Availability.READY, false, Progress.NONE, 0, false, true));
-            publish(Set.of());
+            report(name, new Progress(Phase.STOPPING, 0, "is busy", "", "", false));
         }
 
         void report(String name, Progress next) {
@@ -582,7 +582,7 @@ final class SimulatedCluster {
         public void stay(String name, long token) {
             assertEquals(token, node.instances.get(name));
             node.states.put(name, new LocalState(Availability.READY, false));
-            loop.execute(() -> node.report(name, node.started));
+            loop.execute(() -> node.report(name, new Progress(Phase.RUNNING, 0, "is busy", "", "", false)));
         }
 
         private boolean hasMount(String name) {
