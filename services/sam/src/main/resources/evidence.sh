@@ -4,6 +4,16 @@
 # systemd forgets the results of commands at a reload, so marks keep what has been observed; see services/sam/README.md.
 # shellcheck disable=SC2154,SC2034 # the callers set and read variables
 
+# Runs a request to systemd, and repeats it if "daemon-reexec" has interrupted it. That recreates the socket.
+request() {
+    until socket=$(stat --format=%y /run/systemd/private 2>&1); "$@"; do
+        for _ in $(seq 50); do
+            if systemctl show --property=Version > /dev/null 2>&1; then break; else sleep 0.1; fi
+        done
+        [ "$(stat --format=%y /run/systemd/private 2>&1)" != "$socket" ] || return 1
+    done
+}
+
 mark() {
     true > "${record%/*}/$unit.$1"
 }
@@ -103,7 +113,7 @@ has_failed_to_stop() {
 }
 
 is_released() {
-    read_state || return
+    read_state || request read_state || return
     [ "$active" != active ] || mark active
     [ "$kind" != mount ] || is_unmounted || return
     # An inactive unit can have processes: with KillMode=process, or if they wait for a disk, as the command mount can.

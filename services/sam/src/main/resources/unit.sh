@@ -18,14 +18,6 @@ set -u
 UNLIMITED_TICKS=100000000
 FIRST_FAILURE_STATUS=64 NOT_RESERVED_STATUS=63 NOT_RELOADED_STATUS=62
 
-# Runs a request to systemd, and repeats it if "daemon-reexec" has interrupted it. That recreates the socket.
-request() {
-    until socket=$(stat --format=%y /run/systemd/private 2>&1); "$@"; do
-        until systemctl show --property=Version > /dev/null 2>&1; do sleep 0.1; done
-        [ "$(stat --format=%y /run/systemd/private 2>&1)" != "$socket" ] || return 1
-    done
-}
-
 # Runs a request that can take long, and watches the guard meanwhile.
 await_request() {
     request "$@" &

@@ -7,6 +7,7 @@ import carousel.common.log.Futures;
 import carousel.service.sam.internal.host.Units;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,6 +23,9 @@ final class UnitRelease {
 
     private static final long OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** One attempt can use up its time on a slow host, or while systemd is re-executed, before it has asked for a stop. */
+    private static final int OVERDUE_ATTEMPTS = 3;
+
     private final EventLoop loop;
     private final Units units;
     private final String name;
@@ -32,6 +36,8 @@ final class UnitRelease {
     private long killNanos;
     private List<Problem> problems = List.of();
     private boolean isCancelled;
+    private @Nullable String lastRemaining;
+    private int attemptsWithSameResult;
 
     /** {@code parts} are stopped if the application has no record of a start. */
     UnitRelease(EventLoop loop, Units units, String name, List<String> parts, Runnable done) {
@@ -79,7 +85,9 @@ final class UnitRelease {
             return;
         }
         long elapsedNanos = loop.nanoTime() - beginNanos;
-        if (elapsedNanos >= OVERDUE_NANOS) {
+        attemptsWithSameResult = Objects.equals(remaining, lastRemaining) ? attemptsWithSameResult + 1 : 1;
+        lastRemaining = remaining;
+        if (elapsedNanos >= OVERDUE_NANOS && (failure != null || attemptsWithSameResult >= OVERDUE_ATTEMPTS)) {
             Problem problem = failure == null
                     ? UnitProblems.notReleased(name, String.valueOf(remaining), mountUsers())
                     : UnitProblems.releaseUnknown(

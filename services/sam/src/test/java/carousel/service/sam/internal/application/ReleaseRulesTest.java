@@ -59,6 +59,17 @@ class ReleaseRulesTest {
     }
 
     @Test
+    void oneSlowAttemptIsNoProblemYet() {
+        release.start(0);
+        loop.advanceMillis(20_000);
+        result.complete("srv.mount");
+        loop.advanceMillis(3000);
+        assertEquals(List.of(), release.problems());
+        loop.advanceMillis(2000);
+        assertTrue(release.cannotUnmount());
+    }
+
+    @Test
     void endOfTheGraceTimeKillsImmediatelyAndTheReleaseCompletesOnce() {
         loop.advanceMillis(1000);
         release.start(90_000);

@@ -114,7 +114,7 @@ class InstanceScriptsTest {
                     assertEquals(99, host.run(RUN));
                     assertEquals("restart\nrestart\n", host.read("calls"));
                 },
-                new Bug("unit", "!= \"$socket\" ] || return 1", "] && return 1"));
+                new Bug("evidence", "!= \"$socket\" ] || return 1", "] && return 1"));
     }
 
     @Test
