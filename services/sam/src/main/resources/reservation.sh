@@ -162,6 +162,7 @@ give_up() {
 hold() {
     trap give_up TERM
     summary='' must_wait='' confirmations=0
+    rm -f "$record.foreign"
     for disk in $disks; do
         reserve_disk
     done
@@ -172,7 +173,7 @@ hold() {
     for disk in $disks; do
         blockdev --flushbufs "/dev/$disk" || fail "has cached data that cannot be dropped"
     done
-    rm -f "$record.unreserved" "$record.foreign"
+    rm -f "$record.unreserved"
     while :; do
         confirm_disks
         pause $WATCH_SECONDS

@@ -5,7 +5,7 @@
 # shellcheck disable=SC2154,SC2034 # the caller sets and reads variables
 
 # The exit statuses of sg3_utils. Those of mpathpersist are the same up to 6.
-UNIT_ATTENTION=6 MISCOMPARE=14 CONFLICT=24
+UNIT_ATTENTION=6 MISCOMPARE=14 CONFLICT=24 TRANSPORT_ERROR=35
 # "Write Exclusive, registrants only": every registered path may write, and all others may only read.
 RESERVATION_TYPE=5
 # This outlasts a path switch, and a restart of multipathd.
@@ -23,14 +23,16 @@ is_unsupported() {
 
 # Runs a program until the disk has executed or rejected its command, and sets "status" and "output".
 send() {
-    attempts=1
-    until output=$("$@" 2>&1); do
-        status=$? attempts=$((attempts + 1))
-        case $status in "$MISCOMPARE" | "$CONFLICT") return 1 ;; esac
-        ! is_unsupported && [ $attempts -le $max_attempts ] || return 1
-        [ $status = $UNIT_ATTENTION ] || pause 1
+    for attempt in $(seq $max_attempts); do
+        output=$("$@" 2>&1)
+        status=$?
+        # If a path fails during its command, sg_persist 1.46 exits with 0, and prints the response of an unused disk.
+        case $status:$output in 0:*': transport: '* | 0:*': scsi status: '*) status=$TRANSPORT_ERROR ;; esac
+        case $status in 0 | "$MISCOMPARE" | "$CONFLICT") break ;; esac
+        ! is_unsupported || break
+        [ $status = $UNIT_ATTENTION ] || [ "$attempt" = $max_attempts ] || pause 1
     done
-    status=0
+    [ $status = 0 ]
 }
 
 # query OPTION: sets "found" to the keys in the response. The other hexadecimal number in it follows "generation=".

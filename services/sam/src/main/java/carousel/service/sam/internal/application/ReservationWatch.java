@@ -134,7 +134,7 @@ final class ReservationWatch {
         if (isUnconfirmed()) {
             problems.add(DiskProblems.reservationUnproven(name, "the disks do not respond to its queries"));
         }
-        if (!state.foreignKey().isEmpty()) {
+        if (isReserved() && !state.foreignKey().isEmpty()) {
             problems.add(DiskProblems.foreignKey(name, state.foreignKey()));
         }
         return problems;

@@ -68,7 +68,6 @@ class ReservationScriptTest {
 
     @Test
     void simulatedTargetRespondsLikeThatOfLinux() throws IOException {
-        target.isPerServer = true;
         try (InputStream in = getClass().getResourceAsStream("/target-commands.txt")) {
             for (String line : new String(in.readAllBytes(), StandardCharsets.UTF_8)
                     .replaceAll("#.*\n", "")
@@ -205,6 +204,19 @@ class ReservationScriptTest {
             first.runPass();
         }
         assertTrue(first.isReserved());
+    }
+
+    @Test
+    void commandThatFailsWithItsPathIsNoLossOfTheReservation() throws IOException {
+        hold(first, 1, EarlierOwners.RELEASED);
+        for (Link path : first.paths) {
+            first.setUp(path, false);
+        }
+        first.runPass();
+        assertEquals("1\ndm-0 yes yes", first.file("db.reserved"));
+        first.setUp(first.paths.get(1), true);
+        first.runPass();
+        assertEquals("2\ndm-0 yes yes", first.file("db.reserved"));
     }
 
     @Test

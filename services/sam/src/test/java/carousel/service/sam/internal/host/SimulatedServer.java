@@ -201,7 +201,10 @@ final class SimulatedServer implements AutoCloseable {
     private Response send(List<String> words) {
         assertFalse(words.contains("--register-ignore") && mountedToken != 0, "It registers under an old mount");
         assertTrue(SimulatedTarget.parameter(words, "sark") <= (1L << 62) + token, "It preempts a higher key");
-        Response response = new Response(99, "transport error");
+        // This is what sg_persist 1.46 does when the path fails during its command.
+        Response response = words.contains("--no-inquiry")
+                ? new Response(0, "reserve in: transport: Host_status=0x0e PR generation=0x0, NO reservation")
+                : new Response(99, "transport error");
         for (Link path : paths) {
             if (!path.isUp || !words.contains("/dev/" + path.disk)) {
                 continue;
