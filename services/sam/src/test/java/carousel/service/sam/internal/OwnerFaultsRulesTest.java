@@ -18,6 +18,8 @@ import carousel.service.sam.internal.disk.DiskProbe;
 import carousel.service.sam.internal.disk.Reservations;
 import carousel.service.sam.internal.host.UnitChain;
 import carousel.service.sam.internal.singleton.Availability;
+import carousel.service.sam.internal.singleton.FrozenPermits;
+import carousel.service.sam.internal.singleton.InstanceLease;
 import carousel.service.sam.internal.singleton.NodeLease;
 import carousel.service.sam.internal.singleton.Permit;
 import carousel.service.sam.internal.singleton.Resources;
@@ -39,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests when an owner with a disk and an address gives way, and when its host is reset. */
 class OwnerFaultsRulesTest implements HostWatchdog {
@@ -56,6 +59,7 @@ class OwnerFaultsRulesTest implements HostWatchdog {
     private final SingletonAddresses addresses = new SingletonAddresses(machine.loop, this::balancer, () -> {});
     private final List<BooleanSupplier> holds = new ArrayList<>();
     private boolean isAddressBlocked;
+    private int changes;
     private long token;
     private Process guard;
     private OwnerFaults faults;
@@ -117,9 +121,12 @@ class OwnerFaultsRulesTest implements HostWatchdog {
     }
 
     private void setChain(boolean needsStopCommands) {
+        setChain(DB.units(), needsStopCommands);
+    }
+
+    private void setChain(List<String> parts, boolean needsStopCommands) {
         List<Disk> disks = List.of(new Disk("srv.mount", "/dev/sdb", false));
-        machine.units.chains.put(
-                "db", new UnitChain(DB.units(), Map.of(), needsStopCommands, List.of(), List.of(), disks));
+        machine.units.chains.put("db", new UnitChain(parts, Map.of(), needsStopCommands, List.of(), List.of(), disks));
     }
 
     private void useReservation() {
@@ -146,7 +153,7 @@ class OwnerFaultsRulesTest implements HostWatchdog {
 
     private void boot() {
         faults = new OwnerFaults(
-                machine.loop, supervisor, units, addresses, new SingletonRecords(directory), lease, () -> {});
+                machine.loop, supervisor, units, addresses, new SingletonRecords(directory), lease, () -> changes++);
         faults.setSuccessors(Set.of("db"));
         advance(5000);
     }
@@ -155,11 +162,12 @@ class OwnerFaultsRulesTest implements HostWatchdog {
         return supervisor.find("db");
     }
 
-    private void own() {
+    private Permit own() {
         Permit permit = TestPermits.grant(lease, ++token);
         assertTrue(permit.holdWatchdog());
         db().granted(permit);
         advance(5000);
+        return permit;
     }
 
     private void advance(long millis) {
@@ -215,6 +223,54 @@ class OwnerFaultsRulesTest implements HostWatchdog {
         assertNotEquals(Resources.Fencing.ABANDONED, fencing());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"nfs.mount", "+nfs.mount"})
+    void mountThatIsNoReservedDiskMakesASuccessorWaitForTheWatchdog(String mount) {
+        Map<String, Resources> waiting = Map.of("db", new Resources(DB.units(), resetMillis(), Resources.Fencing.NONE));
+        setChain(List.of("srv.mount", mount, "db.service"), false);
+        useReservation();
+        assertEquals(waiting, faults.resources());
+        own();
+        confirmReservation(1, true);
+        assertEquals(waiting, faults.resources());
+        failWithStuckMount();
+        advance(RESET_MILLIS + 1000);
+        assertEquals(waiting, faults.resources());
+        assertTrue(isResetPending());
+    }
+
+    @Test
+    void abandonedInstanceIsReportedOnceAndItsHostIsStillReset() {
+        useReservation();
+        own();
+        confirmReservation(1, true);
+        failWithStuckMount();
+        advance(DB.stopTimeoutMillis() + InstanceLease.STOP_MILLIS);
+        assertEquals(0, changes);
+        advance(500);
+        assertEquals(1, changes);
+        advance(OwnerFaults.RESET_MARGIN_MILLIS);
+        assertEquals(1, changes);
+        assertEquals(Resources.Fencing.ABANDONED, fencing());
+        assertTrue(isResetPending());
+    }
+
+    @Test
+    void nextInstanceInheritsNeitherTheAbandonmentNorTheReset() {
+        useReservation();
+        own();
+        confirmReservation(1, true);
+        failWithStuckMount();
+        advance(RESET_MILLIS + 1000);
+        assertEquals(Resources.Fencing.ABANDONED, fencing());
+        machine.units.stuck = "";
+        advance(60_000);
+        own();
+        assertTrue(db().isServing());
+        assertEquals(Resources.Fencing.RESERVATION, fencing());
+        assertFalse(isResetPending());
+    }
+
     @Test
     void ownerShowsOnlyARecentlyConfirmedReservationAsHeld() {
         assertEquals("watchdog", protection());
@@ -266,6 +322,49 @@ class OwnerFaultsRulesTest implements HostWatchdog {
         }
         assertFalse(isResetPending());
         advance(2000);
+        assertTrue(isResetPending());
+    }
+
+    @Test
+    void resetNeedsNoFurtherEvent() {
+        own();
+        failWithStuckMount();
+        faults.check();
+        machine.loop.advanceMillis(RESET_MILLIS + 2000);
+        assertTrue(isResetPending());
+    }
+
+    @Test
+    void mountThatAnEarlierSupervisorHasLeftEndsInAReset() {
+        machine.units.stuck = "srv.mount";
+        machine.units.unreleased.add("db");
+        advance(RESET_MILLIS);
+        assertFalse(isResetPending());
+        advance(2000);
+        assertTrue(isResetPending());
+    }
+
+    @Test
+    void resetIsPostponedUntilAWatchdogIsArmed() {
+        own();
+        lease.useWatchdog(null);
+        failWithStuckMount();
+        advance(RESET_MILLIS + 1000);
+        lease.useWatchdog(this);
+        assertFalse(isResetPending());
+        advance(500);
+        assertTrue(isResetPending());
+    }
+
+    @Test
+    void frozenSingletonDoesNotResetItsHost() {
+        Permit permit = own();
+        failWithStuckMount();
+        FrozenPermits.setFrozen(permit, true);
+        advance(2 * RESET_MILLIS);
+        assertFalse(isResetPending());
+        FrozenPermits.setFrozen(permit, false);
+        advance(OwnerFaults.RESET_MARGIN_MILLIS + 1000);
         assertTrue(isResetPending());
     }
 
@@ -360,6 +459,16 @@ class OwnerFaultsRulesTest implements HostWatchdog {
     }
 
     @Test
+    void instanceThatWasHealthyResetsTheHostAgain() {
+        assertTrue(new SingletonRecords(directory).addReset("db"));
+        boot();
+        own();
+        failWithStuckMount();
+        advance(RESET_MILLIS + 1000);
+        assertTrue(isResetPending());
+    }
+
+    @Test
     void pathSwitchIsReportedButTolerated() {
         own();
         disk.hangs = true;
@@ -393,6 +502,35 @@ class OwnerFaultsRulesTest implements HostWatchdog {
         assertTrue(db().isStandby());
         assertEquals(Map.of("db", Availability.UNAVAILABLE), units.availability());
         assertEquals(1, disk.blocked.size());
+    }
+
+    @Test
+    void ownerGivesWayOnlyToASuccessorThatHasBeenReadyWithoutInterruption() {
+        own();
+        faults.setSuccessors(Set.of());
+        disk.hangs = true;
+        advance(DB.diskTimeoutMillis() + 5000);
+        faults.setSuccessors(Set.of("db"));
+        machine.loop.advanceMillis(OwnerFaults.SUCCESSOR_MILLIS - 1000);
+        faults.setSuccessors(Set.of());
+        faults.setSuccessors(Set.of("db"));
+        machine.loop.advanceMillis(OwnerFaults.SUCCESSOR_MILLIS - 1000);
+        faults.setSuccessors(Set.of("db"));
+        assertTrue(db().isServing());
+        machine.loop.advanceMillis(1000);
+        assertFalse(db().isServing());
+    }
+
+    @Test
+    void frozenSingletonDoesNotGiveWay() {
+        Permit permit = own();
+        FrozenPermits.setFrozen(permit, true);
+        disk.hangs = true;
+        advance(2 * DB.diskTimeoutMillis());
+        assertTrue(db().isServing());
+        FrozenPermits.setFrozen(permit, false);
+        advance(500);
+        assertFalse(db().isServing());
     }
 
     @Test

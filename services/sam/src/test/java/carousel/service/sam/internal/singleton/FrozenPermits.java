@@ -1,0 +1,10 @@
+package carousel.service.sam.internal.singleton;
+
+/** Freezes permits without a placement. */
+public final class FrozenPermits {
+    private FrozenPermits() {}
+
+    public static void setFrozen(Permit permit, boolean isFrozen) {
+        permit.setFrozen(isFrozen);
+    }
+}
