@@ -69,9 +69,16 @@ class Client:
         self._hosts = hosts
         self._tasks = hosts.tasks
         self._address = address
+        self._connect_timeout_seconds = CONNECT_TIMEOUT_SECONDS
+        self._commit_timeout_seconds = COMMIT_TIMEOUT_SECONDS
+
+    def be_patient(self) -> None:
+        """Waits for a slow server, which would never commit within the usual timeouts. Outages must exceed 3 s."""
+        self._connect_timeout_seconds = 0.5
+        self._commit_timeout_seconds = QUERY_TIMEOUT_SECONDS
 
     def _connect(self) -> socket.socket:
-        return socket.create_connection((self._address, PORT), CONNECT_TIMEOUT_SECONDS)
+        return socket.create_connection((self._address, PORT), self._connect_timeout_seconds)
 
     def write_rows(self) -> None:
         """Runs until the tasks stop. A row whose commit was not acknowledged may or may not exist."""
@@ -83,7 +90,7 @@ class Client:
                 for row in rows:
                     sent = time.monotonic()
                     insert = f"INSERT INTO numbers VALUES ({row}) RETURNING current_setting('cluster_name')"
-                    server = connection.query(insert, COMMIT_TIMEOUT_SECONDS)
+                    server = connection.query(insert, self._commit_timeout_seconds)
                     self.commits.append(Commit(row, server, sent, time.monotonic()))
                     self._tasks.sleep(ROW_INTERVAL_SECONDS)
             self._tasks.sleep(ROW_INTERVAL_SECONDS)

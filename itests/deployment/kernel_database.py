@@ -31,6 +31,7 @@ class KernelDeployment:
     def set_up(self, logs: Path) -> None:
         logs.mkdir(parents=True, exist_ok=True)
         self._manager.set_up()
+        self._database.client.be_patient()
         for server in reversed(SERVERS):
             # Softdog does not have the timeout of the containers' watchdog, so sbd has to set it.
             self._hosts.run(server, "systemctl stop pacemaker corosync; sed -i /^SBD_OPTS=-T/d /etc/default/sbd")
@@ -52,7 +53,7 @@ class KernelDeployment:
         self._database.client.await_commit("the database works")
 
     def power_loss_seconds(self, settle_seconds: float) -> float:
-        """Returns the outage. The server stays off."""
+        """Returns the outage, after the server has booted again."""
         assert self._storage
         client = self._database.client
         self._hosts.tasks.sleep(settle_seconds)
@@ -62,6 +63,8 @@ class KernelDeployment:
         client.await_commit(f"the database has left {owner}", other_than=owner)
         seconds = client.longest_outage_seconds(first_commit)
         client.check_rows()
+        self._storage.boot(owner, self._start)
+        self._await_service()
         return seconds
 
     def close(self) -> None:
