@@ -13,6 +13,7 @@ from tasks import TIMEOUT_SECONDS, Failed
 
 HERE = Path(__file__).resolve().parent
 LAUNCHER = HERE.parent / "native/boot-guest"
+MODULES = "/usr/lib/uml/modules"
 RESET_MESSAGE = "softdog: Initiating system reboot"
 
 # Each process takes long to start, so the guest boots only what the node needs.
@@ -26,6 +27,8 @@ UNITS = {
 
 def convert(hosts: Hosts, name: str) -> None:
     """Switches a host's container off, and prepares its files for a guest. Each boot begins with those files."""
+    if not hosts.file(name, MODULES).exists():  # the host has another system than this machine
+        shutil.copytree(MODULES, hosts.file(name, MODULES), symlinks=True)
     hosts.run(
         name,
         """

@@ -15,9 +15,11 @@ PREFIX = "iqn.2027-01.test.carousel"
 TARGET = f"{PREFIX}:disk"
 PORTS = (3260, 3261)
 MULTIPATH_DEVICE = "/dev/mapper/shared"
+DISK_SETTINGS = "/sys/kernel/config/target/core/iblock_0/disk"
+SECTOR_BYTES = 512
 SERIAL = "12345678-1234-1234-1234-123456789012"
 
-# The guest kernel has no handler for ALUA.
+# The guest kernel has no handler for ALUA. There is no reservation_key, as the manual of release 0.6.0 required.
 MULTIPATH = f"""
 defaults {{
     find_multipaths no
@@ -28,7 +30,6 @@ devices {{
         product ".*"
         hardware_handler "0"
         no_path_retry queue
-        path_grouping_policy multibus
         path_selector "round-robin 0"
     }}
 }}
@@ -40,15 +41,18 @@ multipaths {{
 }}
 """
 
-# The target keeps its settings and its reservations in this directory, which outlasts its power losses.
+# The target keeps its settings and its reservations in /target, which outlasts its power losses. Its tools expect
+# them in one of two directories, depending on their release.
 START_TARGET = """
 for module in configfs target_core_mod target_core_iblock iscsi_target_mod crc32c_generic; do
     busybox modprobe $module || true
 done
 mountpoint -q /sys/kernel/config || mount -t configfs configfs /sys/kernel/config
-mkdir -p /etc/rtslib-fb-target
-mount -t hostfs -o /target none /etc/rtslib-fb-target
-targetctl restore
+for directory in /etc/rtslib-fb-target /etc/target; do
+    mkdir -p $directory
+    mount -t hostfs -o /target none $directory
+done
+targetctl restore /etc/target/saveconfig.json
 """
 
 
@@ -63,13 +67,28 @@ def target_settings(servers: Sequence[str], address: str, ports: Sequence[int]) 
             {"node_wwn": f"{PREFIX}:{name}", "mapped_luns": [{"index": 0, "tpg_lun": 0}]} for name in servers
         ],
     }
-    disk = {"plugin": "block", "name": "disk", "dev": "/dev/ubdb", "wwn": SERIAL}
+    disk = {"plugin": "block", "name": "disk", "dev": "/dev/dm-0", "wwn": SERIAL}
     return json.dumps({"storage_objects": [disk], "targets": [{"fabric": "iscsi", "wwn": TARGET, "tpgs": [group]}]})
+
+
+def with_controllers(settings: str) -> str:
+    """Gives each portal its own portal group and ALUA state, so that each path needs its own registration."""
+    parsed = json.loads(settings)
+    target, disk = parsed["targets"][0], parsed["storage_objects"][0]
+    portals = [(group, portal) for group in target["tpgs"] for portal in group["portals"]]
+    target["tpgs"], disk["alua_tpgs"] = [], []
+    for tag, (group, portal) in enumerate(portals, start=1):
+        luns = [lun | {"alua_tg_pt_gp_name": f"controller{tag}"} for lun in group["luns"]]
+        target["tpgs"].append(group | {"tag": tag, "portals": [portal], "luns": luns})
+        disk["alua_tpgs"].append({"name": f"controller{tag}", "tg_pt_gp_id": tag})
+    return json.dumps(parsed)
 
 
 class IscsiServers:
     def __init__(self, hosts: Hosts, addresses: Mapping[str, str], logs: Path, path_count: int) -> None:
         """Takes the addresses of the two servers and of "target". With one path, the disk is also /dev/sdb."""
+        # The servers see this much of the hosts' disk.
+        self.size_bytes = (hosts.directory / "disk").stat().st_size
         self._hosts = hosts
         self._ports = PORTS[:path_count]
         names = [name for name in addresses if name != "target"]
@@ -80,7 +99,8 @@ class IscsiServers:
             if path_count == 1:
                 hosts.write(name, "/etc/udev/rules.d/99-disk.rules", 'KERNEL=="sda", SYMLINK+="sdb"\n')
         hosts.file(names[0], "/target/pr").mkdir(parents=True)
-        hosts.write(names[0], "/target/saveconfig.json", target_settings(names, addresses["target"], self._ports))
+        settings = with_controllers(target_settings(names, addresses["target"], self._ports))
+        hosts.write(names[0], "/target/saveconfig.json", settings)
         self.servers = {name: Guest(hosts, name, addresses[name], logs) for name in names}
         self.target = Guest(hosts, "target", addresses["target"], logs, files_of=names[0])
         self.target.storage = "target"
@@ -105,7 +125,23 @@ class IscsiServers:
     def restart_target(self) -> None:
         """Cuts the target's power, and boots it again."""
         self.target.boot()
-        self.target.run(START_TARGET)
+        self.target.run(f"dmsetup create disk --noudevsync --table '{self._table()}'\n{START_TARGET}")
+
+    def _table(self) -> str:
+        return f"0 {self.size_bytes // SECTOR_BYTES} linear /dev/ubdb 0"
+
+    def enlarge(self, added_bytes: int) -> None:
+        """Enlarges the disk. The servers notice that only at a rescan."""
+        self.size_bytes += added_bytes
+        self.target.run(f"dmsetup reload disk --table '{self._table()}'; dmsetup resume --noudevsync disk")
+
+    @contextlib.contextmanager
+    def standby(self, port: int) -> Iterator[None]:
+        """Puts a controller into the ALUA state "standby", in which it neither reads nor writes."""
+        state = f"{DISK_SETTINGS}/alua/controller{PORTS.index(port) + 1}/alua_access_state"
+        self.target.run(f"echo 2 > {state}")
+        yield
+        self.target.run(f"echo 0 > {state}")
 
     def session(self, port: int) -> str:
         """Returns the beginning of a command for one session of a server."""
@@ -117,8 +153,8 @@ class IscsiServers:
         server = self.servers[name]
         server.boot()
         server.run(
-            "for module in crc32c_generic iscsi_tcp sd_mod dm-round-robin; do busybox modprobe $module || true; done\n"
-            f"systemctl start systemd-udevd iscsid {'multipathd' if is_multipath else ''}\n"
+            "for module in crc32c_generic iscsi_tcp sd_mod dm-round-robin dm-mirror; do busybox modprobe $module || true; done\n"
+            f"mkdir -p /run/lock; systemctl start systemd-udevd iscsid {'multipathd' if is_multipath else ''}\n"
             + "".join(f"{self.session(port)} --op new; {self.session(port)} --login\n" for port in self._ports)
         )
         is_ready = f"multipath -l | grep -c ' active .* running' | grep 2; test -b {MULTIPATH_DEVICE}"

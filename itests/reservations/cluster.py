@@ -1,13 +1,15 @@
-"""A singleton on an iSCSI disk with two paths, on two servers with their own kernels and a witness in a container."""
+"""A singleton on an iSCSI disk, on two servers with their own kernels and a witness in a container."""
 
 import shutil
 import subprocess
+from functools import partial
 from pathlib import Path
 
 import package
 from hosts import Hosts, Result
 from iscsi import MULTIPATH_DEVICE, IscsiServers
 from records import Client, DataDamaged, Record
+from stacks import DEFAULT_STACK, Stack
 from tasks import Failed
 
 SERVERS = {"server1": "10.79.0.1", "server2": "10.79.0.2"}
@@ -15,6 +17,8 @@ ADDRESSES = {**SERVERS, "witness": "10.79.0.3"}
 TARGET_ADDRESS = "10.79.0.4"
 CLIENT_ADDRESS = "10.79.0.9"
 WATCHDOG_SECONDS = 15
+# A successor with a reservation does not wait for this time. It lets a resumed server reconnect and try its writes.
+RESERVED_WATCHDOG_SECONDS = 60
 START_NODE = "systemctl start corosync"
 
 NODES = "".join(
@@ -59,22 +63,30 @@ FILES = {
 }
 
 
-def install(hosts: Hosts, deb: Path, reserves: bool) -> None:
-    subprocess.check_call(["mkfs.ext4", "-q", hosts.directory / "disk"])
+def install(hosts: Hosts, deb: Path, reserves: bool, stack: Stack = DEFAULT_STACK) -> None:
+    configuration = CONFIGURATION.replace("RESERVES", "yes" if reserves else "no")
+    if reserves:
+        timeout = f"watchdog_timeout: {RESERVED_WATCHDOG_SECONDS}"
+        configuration = configuration.replace(f"watchdog_timeout: {WATCHDOG_SECONDS}", timeout)
+    if stack.has_volume:
+        configuration = configuration.replace("unit: ", "unit: activate-volume.service ")
+    else:
+        subprocess.check_call([f"mkfs.{stack.file_system}", "-q", hosts.directory / "disk"])
     for host in hosts.names:
         hosts.file(host, "/var/lib/man-db/auto-update").unlink(missing_ok=True)
     package.install(hosts, hosts.names, deb)
     for host in hosts.names:
         hosts.run(host, "systemctl disable --now corosync")
-        hosts.write(host, "/etc/corosync/corosync.conf", CONFIGURATION.replace("RESERVES", "yes" if reserves else "no"))
+        hosts.write(host, "/etc/corosync/corosync.conf", configuration)
     for host in SERVERS:
-        for path, text in FILES.items():
+        for path, text in (FILES | stack.files()).items():
             hosts.write(host, path, text)
         shutil.copy(Path(__file__).with_name("recorder"), hosts.file(host, "/root/recorder"))
 
 
 class Cluster:
-    def __init__(self, hosts: Hosts, storage: IscsiServers) -> None:
+    def __init__(self, hosts: Hosts, storage: IscsiServers, stack: Stack = DEFAULT_STACK) -> None:
+        self.stack = stack
         self.hosts = hosts
         self.tasks = hosts.tasks
         self.storage = storage
@@ -105,6 +117,30 @@ class Cluster:
 
     def await_problem(self, text: str) -> None:
         self.tasks.until(f'the status shows "{text}"', lambda: text in self._status(), 1, state=self._status)
+
+    def await_check(self, text: str) -> str:
+        """Waits until the monitoring check fails with this text, and returns the status."""
+        check = partial(self.attempt, "status --check")
+        self.tasks.until(f'the check shows "{text}"', lambda: text in check().output, 1, state=check)
+        return self._status()
+
+    def key(self, owner: Record) -> str:
+        return hex((1 << 62) + owner.token)
+
+    def keys(self, name: str) -> str:
+        """Returns the registered keys, as a server reads them."""
+        query = f"sg_persist --no-inquiry --read-keys {self.stack.disk()}"
+        # The first commands may only return a unit attention.
+        return self.servers[name].run(f"{query} || {query} || {query}")
+
+    def expect_same_instance(self, owner: Record) -> None:
+        if self.client.await_record("the singleton serves").token != owner.token:
+            raise Failed("the singleton has restarted")
+
+    def move(self, owner: Record) -> Record:
+        """Moves the singleton to the other server, and returns a record of that server."""
+        self.command(f"move store {self.other(owner.server)}")
+        return self.client.await_record("the singleton has moved", owner.token)
 
     def boot(self, name: str) -> None:
         self.storage.boot(name, START_NODE)
@@ -140,12 +176,14 @@ class Cluster:
         return record
 
     def check_disk(self) -> None:
-        """Stops the singleton, and reads the disk from outside the servers."""
+        """Stops the singleton, and checks the records and the file system."""
         self.command("disable store")
-        disk = str(self.hosts.directory / "disk")
-        content = subprocess.run(["debugfs", "-R", "cat records", disk], capture_output=True, check=False).stdout
-        self.client.check(len(self.client.records), content.decode(errors="replace"))
-        result = subprocess.run(["e2fsck", "-fn", disk], capture_output=True, text=True, check=False)
-        # With -n, some findings leave the status at 0.
-        if result.returncode != 0 or "? no" in result.stdout:
-            raise DataDamaged(f"e2fsck found errors:\n{result.stdout}")
+        server, device = self.servers["server1"], self.stack.device()
+        if self.stack.has_volume:
+            server.run("vgchange --activate y")
+        result = server.attempt(f"{self.stack.checker()} -n {device}")
+        # With -n, some findings of e2fsck leave the status at 0.
+        if result.status != 0 or "? no" in result.output:
+            raise DataDamaged(f"the file system has errors:\n{result.output}")
+        content = server.run(f"mount -o ro {device} /srv/store; cat /srv/store/records; umount /srv/store")
+        self.client.check(len(self.client.records), content)

@@ -1,6 +1,5 @@
-"""The faults. Each begins with a healthy cluster, gets its owner's latest record, and repairs what it has broken."""
-
-from collections.abc import Callable
+"""Faults of servers and of the whole disk. Each begins with a healthy cluster, gets its owner's latest record, and
+repairs what it has broken."""
 
 from cluster import ADDRESSES, START_NODE, Cluster
 from iscsi import PORTS
@@ -11,16 +10,13 @@ from tasks import Failed
 SUCCESSOR_RECORDS = 15
 
 
-def expect_same_instance(cluster: Cluster, owner: Record) -> None:
-    if cluster.client.await_record("the singleton serves").token != owner.token:
-        raise Failed("the singleton has restarted")
-
-
-def await_paths(cluster: Cluster, name: str, count: int) -> None:
-    script = "multipathd show paths raw format '%t %T' | grep -c 'active ready'"
+def await_successor(cluster: Cluster, owner: Record) -> Record:
+    successor = cluster.await_takeover(owner)
     cluster.tasks.until(
-        f"{name} has {count} paths", lambda: cluster.servers[name].attempt(script).output == str(count), 1
+        f"the successor has synced {SUCCESSOR_RECORDS} records",
+        lambda: sum(each.token > owner.token for each in cluster.client.records) >= SUCCESSOR_RECORDS,
     )
+    return successor
 
 
 def pause(cluster: Cluster, owner: Record) -> None:
@@ -29,11 +25,7 @@ def pause(cluster: Cluster, owner: Record) -> None:
     peers = [name for name in ADDRESSES if name != owner.server]
     with cluster.hosts.cut((peer, owner.server) for peer in peers):
         with server.paused():
-            cluster.await_takeover(owner)
-            cluster.tasks.until(
-                f"the successor has synced {SUCCESSOR_RECORDS} records",
-                lambda: sum(each.token > owner.token for each in cluster.client.records) >= SUCCESSOR_RECORDS,
-            )
+            await_successor(cluster, owner)
         is_released = "test ! -e /run/carousel-sam/units/store.parts"
         cluster.tasks.until(
             f"{owner.server} has released the disk",
@@ -46,7 +38,7 @@ def power_loss(cluster: Cluster, owner: Record) -> None:
     """The owner loses its power."""
     cluster.servers[owner.server].power_off()
     successor = cluster.servers[cluster.await_takeover(owner).server]
-    if "UNKNOWN" not in successor.run("cat /run/carousel-sam/units/store.earlier"):
+    if not cluster.stack.has_volume and "UNKNOWN" not in successor.run("cat /run/carousel-sam/units/store.earlier"):
         raise Failed("the successor has waited for the watchdog")
 
 
@@ -68,7 +60,7 @@ def crash(cluster: Cluster, owner: Record) -> None:
 
 def move(cluster: Cluster, owner: Record) -> None:
     """An administrator moves the singleton."""
-    cluster.command(f"move store {cluster.other(owner.server)}")
+    cluster.move(owner)
 
 
 def target_restart(cluster: Cluster, owner: Record) -> None:
@@ -77,45 +69,6 @@ def target_restart(cluster: Cluster, owner: Record) -> None:
         cluster.await_takeover(owner)
         cluster.storage.restart_target()
         cluster.client.await_record("the successor serves again", owner.token)
-
-
-def path_loss(cluster: Cluster, owner: Record) -> None:
-    """The owner loses one of its two paths, which then returns."""
-    with cluster.storage.cut_paths(owner.server, PORTS[:1]):
-        await_paths(cluster, owner.server, 1)
-        expect_same_instance(cluster, owner)
-    await_paths(cluster, owner.server, 2)
-    expect_same_instance(cluster, owner)
-
-
-def late_path(cluster: Cluster, owner: Record) -> None:
-    """A server takes over with one path. The other path returns, and stays unused until the singleton restarts."""
-    successor = cluster.other(owner.server)
-    with cluster.storage.cut_paths(successor, PORTS[1:]):
-        await_paths(cluster, successor, 1)
-        move(cluster, owner)
-        owner = cluster.client.await_record("the singleton has moved", owner.token)
-    are_connected = "grep -cx running /sys/block/sd?/device/state | grep -c :1"
-    cluster.tasks.until(
-        "the path has returned", lambda: cluster.servers[successor].attempt(are_connected).output == "2", 1
-    )
-    cluster.await_problem("does not use the path")
-    expect_same_instance(cluster, owner)
-    cluster.servers[successor].run("carousel sam restart store")
-    await_paths(cluster, successor, 2)
-
-
-def new_session(cluster: Cluster, owner: Record) -> None:
-    """The owner logs out of one path, and logs in again with a new session."""
-    server, session = cluster.servers[owner.server], cluster.storage.session(PORTS[0])
-    server.run(f"{session} --logout; {session} --login")
-    # Either a write fails and the singleton restarts, or the path is disabled first.
-    cluster.tasks.until(
-        "the owner has noticed the session",
-        lambda: cluster.client.records[-1].token > owner.token or "does not use" in cluster.attempt("status").output,
-        1,
-    )
-    server.attempt("carousel sam restart store")
 
 
 def hung_disk(cluster: Cluster, owner: Record) -> None:
@@ -129,25 +82,21 @@ def hung_disk(cluster: Cluster, owner: Record) -> None:
 
 def cleared(cluster: Cluster, owner: Record) -> None:
     """Someone removes all registrations."""
-    key = hex((1 << 62) + owner.token)
-    path = "/dev/$(ls /sys/block/dm-0/slaves | head -n 1)"
-    cluster.servers[owner.server].run(f"sg_persist --out --clear --param-rk={key} {path}")
+    clear = f"sg_persist --out --clear --param-rk={cluster.key(owner)} {cluster.stack.disk()}"
+    cluster.servers[owner.server].run(f"{clear} || {clear}")
     cluster.client.await_record("the singleton has restarted", owner.token)
 
 
-FAULTS: dict[str, Callable[[Cluster, Record], None]] = {
-    fault.__name__.replace("_", "-"): fault
-    for fault in (
-        pause,
-        power_loss,
-        reboot,
-        crash,
-        move,
-        target_restart,
-        path_loss,
-        late_path,
-        new_session,
-        hung_disk,
-        cleared,
-    )
-}
+def foreign_key(cluster: Cluster, owner: Record) -> None:
+    """The idle server registers an earlier key, as multipathd would after a pause between its two commands."""
+    idle, key = cluster.other(owner.server), hex(int(cluster.key(owner), 16) - 1)
+    register = f"sg_persist --out --register-ignore --param-aptpl --param-sark={key} {cluster.stack.disk()}"
+    cluster.servers[idle].run(f"{register} || {register} || {register}")
+    cluster.await_check(f"has removed the foreign key {key}")
+    if key in cluster.keys(idle):
+        raise Failed("the foreign key is still registered")
+    cluster.expect_same_instance(owner)
+    cluster.move(owner)
+
+
+SERVER_FAULTS = (pause, power_loss, reboot, crash, move, target_restart, hung_disk, cleared, foreign_key)

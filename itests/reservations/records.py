@@ -15,7 +15,7 @@ INTERVAL_SECONDS = 0.2
 
 
 class DataDamaged(Failed):
-    """The disk lacks an acknowledged record, has one of a former owner after the takeover, or fails e2fsck."""
+    """The disk lacks an acknowledged record, has one of a former owner after the takeover, or fails its check."""
 
 
 class Record(NamedTuple):

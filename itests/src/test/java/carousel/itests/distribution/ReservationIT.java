@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import carousel.itests.fixture.Alone;
 import carousel.itests.fixture.ProgramRun;
 import carousel.itests.fixture.Soak;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the key {@code disk_reservation} on two servers with their own kernels and Linux's iSCSI target. */
+/** Checks the supported kinds of shared storage on two servers with their own kernels and Linux's iSCSI target. */
 @Alone
 @Timeout(ReservationIT.TIMEOUT_SECONDS + 60)
 class ReservationIT {
@@ -40,7 +41,34 @@ class ReservationIT {
     @Test
     @Soak.Multipath
     void serviceSurvivesFaultsOfItsPaths() throws Exception {
-        run("--only", "path-loss", "late-path", "new-session", "hung-disk", "cleared", "crash");
+        run("--only", "late-path", "new-session", "standby-path", "hung-disk", "cleared", "crash", "damage");
+    }
+
+    @Test
+    @Soak.Multipath
+    void formerOwnerDoesNotRegisterAReturningPath() throws Exception {
+        run("--only", "foreign-key", "late-session", "paused-path");
+    }
+
+    @Test
+    @Soak.Storage
+    void multipathOfDebian13BehavesAlike() throws Exception {
+        assumeTrue(
+                Files.exists(Path.of("/var/cache/carousel-storage/made-by")),
+                "skipped: Debian 13 is missing (\"itests/cts/make-root storage\" installs it)");
+        run("--debian-13", "--only", "late-path", "paused-path", "new-session");
+    }
+
+    @Test
+    @Soak.Storage
+    void reservedXfsOnOnePathSurvivesOrdinaryWork() throws Exception {
+        run("--file-system=xfs", "--paths=1", "--only", "shutdown", "freeze", "backup-loop", "loop-device", "reexec", "power-loss", "leftover");
+    }
+
+    @Test
+    @Soak.Storage
+    void logicalVolumeIsNeverMountedOutOfDate() throws Exception {
+        run("--lvm", "--file-system=xfs", "--only", "pvmove", "idle-disk-loss", "cache", "power-loss", "grow");
     }
 
     private void run(String... options) throws Exception {
@@ -50,6 +78,8 @@ class ReservationIT {
                 "/usr/bin/sg_persist",
                 "/sbin/multipathd",
                 "/sbin/iscsid",
+                "/sbin/lvm",
+                "/sbin/mkfs.xfs",
                 "/usr/bin/targetctl");
         assumeTrue("root".equals(System.getProperty("user.name")), "skipped: booting containers needs root");
         Path archive = Packages.buildFull("1.0.0", directory.resolve("carousel.deb"));

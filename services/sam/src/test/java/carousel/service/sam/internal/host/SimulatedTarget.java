@@ -41,7 +41,7 @@ final class SimulatedTarget {
     /** The number of further commands that the target responds to with BUSY. */
     int busyCommands;
 
-    /** Whether writes are accepted and aborted by server, as on Linux. A connection's name begins with its server. */
+    /** Whether writes are accepted and aborted by server, as within one portal group of Linux's target. A connection's name begins with its server. */
     boolean isPerServer;
 
     private final Set<String> attention = new HashSet<>();
