@@ -56,12 +56,20 @@ final class LocalOffers {
     List<ServiceOffer> list(List<Problem> ownProblems) {
         return offers.stream()
                 .map(offer -> ownProblems.stream()
-                        .filter(problem -> offer.isUsable() && problem.isFault() && concerns(problem, offer))
+                        .filter(problem -> offer.isUsable() && isObstacle(problem) && concerns(problem, offer))
                         .findFirst()
                         .map(problem -> new ServiceOffer(
                                 offer.service(), offer.ownerId(), offer.needsQuorum(), problem.message()))
                         .orElse(offer))
                 .toList();
+    }
+
+    /** These warnings about a singleton's storage do not keep the node from starting it. */
+    private static boolean isObstacle(Problem problem) {
+        return problem.severity() == Problem.Severity.CRITICAL
+                || (problem.isFault()
+                        && !List.of("file_system_damaged", "storage_unsupported", "volume_active")
+                                .contains(problem.kind()));
     }
 
     private boolean concerns(Problem problem, ServiceOffer offer) {

@@ -127,7 +127,13 @@ class RedundancyTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"singleton_given_up, db, false", "load_balancer, eth0, false", "restart_needed, '', true"})
+    @CsvSource({
+        "singleton_given_up, db, false",
+        "load_balancer, eth0, false",
+        "restart_needed, '', true",
+        "storage_unsupported, db, true",
+        "file_system_damaged, db, true"
+    })
     void faultOfTheSpareThatConcernsTheServiceForbidsTheStop(String kind, String subject, boolean isSafe) {
         singletonOnBoth();
         keys.put("maglev.floating.web.application", "db");
