@@ -389,7 +389,7 @@ public final class SupervisedApplication implements Instance.Owner {
                 .flatMap(Instance::blockedUnmount)
                 .map(UnitRelease::mountUsers)
                 .orElse(List.of());
-        return "could not move, because its disk stayed in use by "
+        return "could not leave this node, because its disk stayed in use by "
                 + (users.isEmpty() ? "" : UnitProblems.list(users) + ", or by ")
                 + "the kernel, as for a loop device or an NFS export";
     }

@@ -29,7 +29,8 @@ final class UnitProblems {
                         + " Read \"journalctl -u " + unit + "\", and "
                         + (isMount
                                 ? "look for a stalled disk, or an NFS export, loop device or swap file on it."
-                                : "check its disks. If its stop command has failed, undo what it set up, and run"
+                                        + " If you undo a standby or disable, it starts again here."
+                                : "check that its disks work and are not frozen. If its stop command has failed, undo what it set up, and run"
                                         + " \"systemctl reset-failed " + unit + "\".")
                         + " " + LAST_RESORT);
     }

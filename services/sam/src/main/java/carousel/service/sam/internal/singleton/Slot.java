@@ -33,6 +33,9 @@ final class Slot {
         if (stopTimeoutMillis != Long.MAX_VALUE) {
             return progress.withPhase(Phase.STOPPING);
         }
+        if (local.cannotUnmount()) { // the stop has been withdrawn, so the mount no longer blocks anything
+            return new Progress(Phase.STARTING, progress.restartMillis(), progress.lastFailure(), "", "", false);
+        }
         return progress.phase() == Phase.DOWN ? progress.withPhase(Phase.STARTING) : progress;
     }
 }

@@ -388,7 +388,7 @@ final class SimulatedCluster {
 
         void blockUnmount(String name) {
             states.put(name, new LocalState(Availability.READY, false, Progress.NONE, 0, false, true));
-            report(name, new Progress(Phase.STOPPING, 0, "is busy", "", "", false));
+            report(name, new Progress(Phase.STOPPING, 0, "is busy", "It cannot unmount.", "", false));
         }
 
         void report(String name, Progress next) {
@@ -581,8 +581,11 @@ final class SimulatedCluster {
         @Override
         public void stay(String name, long token) {
             assertEquals(token, node.instances.get(name));
-            node.states.put(name, new LocalState(Availability.READY, false));
-            loop.execute(() -> node.report(name, new Progress(Phase.RUNNING, 0, "is busy", "", "", false)));
+            loop.newTimer(() -> {
+                        node.states.put(name, new LocalState(Availability.READY, false));
+                        node.report(name, new Progress(Phase.RUNNING, 0, "is busy", "", "", false));
+                    })
+                    .start(TimeUnit.MILLISECONDS.toNanos(500));
         }
 
         private boolean hasMount(String name) {
