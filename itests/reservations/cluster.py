@@ -65,7 +65,7 @@ FILES = {
 
 def install(hosts: Hosts, deb: Path, reserves: bool, stack: Stack = DEFAULT_STACK) -> None:
     configuration = CONFIGURATION.replace("RESERVES", "yes" if reserves else "no")
-    if reserves:
+    if reserves and stack.path_count > 1:
         timeout = f"watchdog_timeout: {RESERVED_WATCHDOG_SECONDS}"
         configuration = configuration.replace(f"watchdog_timeout: {WATCHDOG_SECONDS}", timeout)
     if stack.has_volume:

@@ -62,7 +62,17 @@ class ReservationIT {
     @Test
     @Soak.Storage
     void reservedXfsOnOnePathSurvivesOrdinaryWork() throws Exception {
-        run("--file-system=xfs", "--paths=1", "--only", "shutdown", "freeze", "backup-loop", "loop-device", "reexec", "power-loss", "leftover");
+        run(
+                "--file-system=xfs",
+                "--paths=1",
+                "--only",
+                "shutdown",
+                "freeze",
+                "backup-loop",
+                "loop-device",
+                "reexec",
+                "power-loss",
+                "leftover");
     }
 
     @Test

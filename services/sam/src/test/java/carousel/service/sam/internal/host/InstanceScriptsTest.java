@@ -326,7 +326,7 @@ class InstanceScriptsTest {
                     assertProbe(State.IN_USE, host, "idle", "");
                 },
                 new Bug("disk", "status=$?", "status=0"),
-                new Bug("disk", "iflag=direct", ""),
+                new Bug("disk", "iflag=direct conv", "conv"),
                 new Bug("disk", " | O_EXCL", ""));
     }
 }
