@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
@@ -105,8 +105,8 @@ public final class DeviceStack {
     }
 
     /** Names the layers that keep state on a host, which a move or a failover does not carry over. DRBD is left out. */
-    public SortedSet<String> unsupportedLayers() {
-        SortedSet<String> names = new TreeSet<>();
+    public Set<String> unsupportedLayers() {
+        Set<String> names = new TreeSet<>();
         layers.forEach(layer -> unsupported(layer).ifPresent(names::add));
         return names;
     }

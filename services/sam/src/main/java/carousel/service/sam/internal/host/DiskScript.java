@@ -5,6 +5,7 @@ import carousel.service.sam.internal.disk.DeviceStack;
 import carousel.service.sam.internal.disk.Disk;
 import carousel.service.sam.internal.disk.DiskProbe;
 import carousel.service.sam.internal.disk.MountPoints;
+import carousel.service.sam.internal.disk.ProbeResponse;
 import carousel.service.sam.internal.disk.Superblock;
 import java.io.File;
 import java.io.IOException;
@@ -104,7 +105,7 @@ final class DiskScript implements DiskProbe {
     }
 
     /** Returns the most urgent finding. {@code space} is that for the free space. */
-    static Reading ofReadableDevice(Reading space, Superblock superblock, DeviceStack stack, boolean isIdle) {
+    private static Reading ofReadableDevice(Reading space, Superblock superblock, DeviceStack stack, boolean isIdle) {
         if (isIdle && !stack.volumes().isEmpty()) {
             return new Reading(stack.volumes().size() == 1 ? State.ACTIVE_VOLUME : State.ACTIVE_STACK, "");
         }

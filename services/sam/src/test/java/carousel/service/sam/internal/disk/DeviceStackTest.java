@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,7 +36,7 @@ class DeviceStackTest {
             }
             lower = device;
         }
-        return new DeviceStack(lower);
+        return new DeviceStack(Objects.requireNonNull(lower));
     }
 
     @ParameterizedTest

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.service.sam.internal.disk.DiskProbe.State;
+import carousel.service.sam.internal.disk.ProbeResponse;
 import carousel.service.sam.internal.host.ScriptHost.Bug;
 import java.io.IOException;
 import java.nio.file.Files;

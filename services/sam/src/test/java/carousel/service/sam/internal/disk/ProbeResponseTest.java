@@ -1,4 +1,4 @@
-package carousel.service.sam.internal.host;
+package carousel.service.sam.internal.disk;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

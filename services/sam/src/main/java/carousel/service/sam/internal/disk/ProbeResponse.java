@@ -1,4 +1,4 @@
-package carousel.service.sam.internal.host;
+package carousel.service.sam.internal.disk;
 
 import carousel.service.sam.internal.disk.DiskProbe.Reading;
 import carousel.service.sam.internal.disk.DiskProbe.State;
@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** A response of {@code disk.sh}: an exit status, and the output that belongs to it. */
-record ProbeResponse(int status, String output) {
+public record ProbeResponse(int status, String output) {
     private static final int READABLE = 0;
     private static final int UNKNOWN = 1;
     private static final int ABSENT = 2;
@@ -19,7 +19,7 @@ record ProbeResponse(int status, String output) {
     private static final long FULL_PERCENT = 5;
     private static final long FULL_BYTES = 1L << 30;
 
-    static ProbeResponse parse(String line) {
+    public static ProbeResponse parse(String line) {
         String[] words = (line + " ").split(" ", 2);
         return words[0].matches("\\d{1,3}")
                 ? new ProbeResponse(Integer.parseInt(words[0]), words[1].strip())
@@ -27,17 +27,17 @@ record ProbeResponse(int status, String output) {
     }
 
     /** Returns whether the script has read the device's first block. */
-    boolean isReadable() {
+    public boolean isReadable() {
         return status == READABLE;
     }
 
     /** Returns whether LVM knows the device as an inactive volume. */
-    boolean isKnownVolume() {
+    public boolean isKnownVolume() {
         return status == INACTIVE_VOLUME && !output.isEmpty();
     }
 
     /** Returns the result. {@code mustBeVolume} is whether an absent device cannot be anything but a logical volume. */
-    Reading reading(boolean mustBeVolume) {
+    public Reading reading(boolean mustBeVolume) {
         Reading absent = new Reading(State.ABSENT, "the device does not exist");
         return switch (status) {
             case READABLE -> space();
