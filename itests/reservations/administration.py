@@ -96,16 +96,15 @@ def reexec(cluster: Cluster, owner: Record) -> None:
 def leftover(cluster: Cluster, owner: Record) -> None:
     """disk_reservation is removed while the owner is off. The command in the status clears that owner's reservation."""
     idle = cluster.servers[cluster.other(owner.server)]
-    edit = "sed -i 's/disk_reservation: .*/disk_reservation: %s/' /etc/corosync/corosync.conf"
     idle.run("systemctl stop corosync")
     cluster.servers[owner.server].power_off()
-    idle.run(f"{edit % 'no'}; {START_NODE}")
+    idle.run(f"sed -i /disk_reservation/d /etc/corosync/corosync.conf; {START_NODE}")
     command = re.search(r"sg_persist --out.*--param-rk=1 /dev/\w+", cluster.await_check("is reserved with the key"))
     if not command:
         raise Failed("the status has no command that clears the reservation")
     idle.run(command[0])
     cluster.client.await_record("the singleton serves without a reservation", owner.token)
-    idle.run(f"{edit % 'yes'}; systemctl restart corosync")
+    idle.power_off()  # its next boot has the key again
 
 
 def pvmove(cluster: Cluster, owner: Record) -> None:
