@@ -153,7 +153,8 @@ class IscsiServers:
         server = self.servers[name]
         server.boot()
         server.run(
-            "for module in crc32c_generic iscsi_tcp sd_mod dm-round-robin dm-mirror; do busybox modprobe $module || true; done\n"
+            "for module in crc32c_generic iscsi_tcp sd_mod dm-round-robin dm-mirror; do\n"
+            "busybox modprobe $module || true; done\n"
             f"mkdir -p /run/lock; systemctl start systemd-udevd iscsid {'multipathd' if is_multipath else ''}\n"
             + "".join(f"{self.session(port)} --op new; {self.session(port)} --login\n" for port in self._ports)
         )

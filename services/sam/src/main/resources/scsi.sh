@@ -32,7 +32,7 @@ send() {
         ! is_unsupported || break
         [ $status = $UNIT_ATTENTION ] || [ "$attempt" = $max_attempts ] || pause 1
     done
-    [ $status = 0 ]
+    [ "$status" = 0 ]
 }
 
 # query OPTION: sets "found" to the keys in the response. The other hexadecimal number in it follows "generation=".
