@@ -6,6 +6,8 @@ import carousel.api.config.LoggingConfiguration;
 import carousel.api.config.SystemConfiguration;
 import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.JoinRequest;
+import carousel.api.knet.Channel;
+import carousel.api.knet.ChannelListener;
 import carousel.api.knet.KnetSettings;
 import carousel.api.quorum.QuorumState;
 import carousel.api.service.ClusterService;
@@ -61,12 +63,40 @@ final class ParentMember implements HostedServices, ServiceContext {
         this.loop = loop;
         this.log = log;
         this.satellites = satellites;
-        control = new FakeNode(node.id(), configuration(node.id(), configuration));
+        control = new FakeNode(node.id(), configuration(node.id(), configuration)) {
+            @Override
+            public Channel openChannel(int number, ChannelListener listener) {
+                return new UnsupportedChannel();
+            }
+        };
         parent = new AssembledParent(
                 cpg, cpg.relay(), this::quorum, (satellite, answer) -> satellites.connect(this, satellite, answer));
         services = List.of(cpg.service(), parent.service());
         session = cpg.join(JoinRequest.of(SimulatedSatellites.GROUP).onLoop(loop), view);
         services.forEach(service -> service.attach(this));
+    }
+
+    /** The channel of a transport that carries no datagrams, which the simulated satellites do not send. */
+    private static final class UnsupportedChannel implements Channel {
+        @Override
+        public boolean isSupported() {
+            return false;
+        }
+
+        @Override
+        public void broadcast(ByteBuffer message) {
+            throw new AssertionError("the channel is not supported");
+        }
+
+        @Override
+        public void unicast(int hostId, ByteBuffer message) {
+            broadcast(message);
+        }
+
+        @Override
+        public void close() {
+            // it has no resources
+        }
     }
 
     private static ClusterConfiguration configuration(int nodeId, NavigableMap<String, String> keys) {
