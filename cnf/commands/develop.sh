@@ -108,7 +108,7 @@ Runs a benchmark on this machine, and compares with the other product if it is i
   maglev      the kernel load balancer compared with nftables and HAProxy: CPU time per packet and per connection
   failover    the outage and the lost connections when the owner of a floating address fails, compared with keepalived
   sam         the recovery time of a killed application compared with libsam, and the cost of supervision
-  satellites  three nodes with 1,000 satellites: deliveries, latency, failure of a parent, memory
+  satellites  three parents with thousands of satellites: connecting, a group and a failover; or compared with NATS
   console     the CPU time and latency that ten open console pages add to a node
 
 "./carousel bench KIND --help" describes the method and the options. Exit status: 0 success, 1 failure, 2 usage error.

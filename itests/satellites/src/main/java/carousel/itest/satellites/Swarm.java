@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -24,8 +25,8 @@ import java.util.function.Supplier;
  *
  * <pre>
  * parents              how many satellites each parent has, 0 for none: 0:3 2:100 3:97
- * join GROUP           all join
- * members              fewest and most members that one of them sees
+ * join GROUP COUNT     so many join, evenly chosen from all satellites; responds with COUNT
+ * members              fewest and most members that one of those sees
  * flood ..., late ...  see {@link FlowCommands}
  * </pre>
  */
@@ -33,6 +34,7 @@ public final class Swarm {
     private final LocalSatellites satellites = new LocalSatellites();
     private final NodeEventLoop loop = satellites.loop();
     private final List<SwarmMember> members = new ArrayList<>();
+    private final List<SwarmMember> joined = new ArrayList<>();
     private final FlowCommands flows = new FlowCommands(loop);
 
     private Swarm() {}
@@ -65,7 +67,6 @@ public final class Swarm {
                 satellite.start();
                 members.add(new SwarmMember(satellite, loop, flows::arrived, flows::pump));
             }
-            flows.configure(members.size(), members.get(0)::send);
             return count;
         });
     }
@@ -89,19 +90,25 @@ public final class Swarm {
     private String run(String[] arguments) throws InterruptedException {
         return switch (arguments[0]) {
             case "parents" -> onLoop(this::parents);
-            case "join" ->
-                onLoop(() -> {
-                    members.forEach(member -> member.join(arguments[1]));
-                    return "joined " + members.size();
-                });
-            case "members" ->
-                onLoop(() -> members.stream()
-                                .mapToInt(SwarmMember::members)
-                                .min()
-                                .orElse(0) + " "
-                        + members.stream().mapToInt(SwarmMember::members).max().orElse(0));
+            case "join" -> onLoop(() -> join(arguments[1], Integer.parseInt(arguments[2])));
+            case "members" -> onLoop(this::memberCounts);
             default -> flows.run(arguments);
         };
+    }
+
+    private String join(String group, int count) {
+        for (int i = 0; i < count; i++) {
+            joined.add(members.get(i * members.size() / count));
+        }
+        joined.forEach(member -> member.join(group));
+        flows.configure(count, joined.get(0)::send);
+        return Integer.toString(count);
+    }
+
+    private String memberCounts() {
+        IntSummaryStatistics counts =
+                joined.stream().mapToInt(SwarmMember::members).summaryStatistics();
+        return joined.isEmpty() ? "0 0" : counts.getMin() + " " + counts.getMax();
     }
 
     private String parents() {

@@ -82,10 +82,14 @@ final class ParentAcceptor implements LinkChannel.Listener {
 
     /** Starts to listen, and retries until the address is available. The outcome is logged. */
     void open(NettyEventLoop netty, InetSocketAddress address, LinkSecurity firstSecurity) {
+        open(new ServerBootstrap(), netty, address, firstSecurity);
+    }
+
+    /** Starts to listen with the options that {@code server} already has. */
+    void open(ServerBootstrap server, NettyEventLoop netty, InetSocketAddress address, LinkSecurity firstSecurity) {
         security = firstSecurity;
         bind(
-                new ServerBootstrap()
-                        .group(netty.netty())
+                server.group(netty.netty())
                         .channel(LinkSockets.server(netty.netty()))
                         .option(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
                         .childHandler(new ChannelInitializer<Channel>() {

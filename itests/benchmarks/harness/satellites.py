@@ -1,0 +1,187 @@
+"""A ring of three parents, one process with all their satellites, and a NATS server with as many subscribers."""
+
+import contextlib
+import json
+import re
+import subprocess
+from collections.abc import Callable, Iterable, Iterator
+from pathlib import Path
+
+from harness import builds, pauses, processes
+from harness.cluster import Cluster
+from harness.failure import Failure, await_true
+from harness.shell import Shell
+from harness.systems import System
+
+MODULES = (builds.distribution_module("full"), builds.LOAD_MODULE, "itests/satellites")
+PARENTS = (1, 2, 3)
+# The namespace of the satellites and the subscribers. It is not in the nodelist.
+RECEIVERS = 4
+FIRST_ID = 1001
+NETWORK = "10.99.0.0/16"
+FIRST_ADDRESS = "10.99.0.1"
+PORT = 5405
+NATS_PORT = 4222
+TIMEOUT_SECONDS = 900
+# Each poll costs the parents or the satellites work in proportion to the number of satellites.
+POLL_SECONDS = 0.1
+SPARES_POLL_SECONDS = 1
+
+
+def install(tree: Path, home: Path) -> Path:
+    """Installs the parents' distribution from a built source tree."""
+    builds.install(builds.built_file(tree, f"{MODULES[0]}/target/node"), home, [builds.load_bundle(tree)])
+    return home
+
+
+class Parents(Cluster):
+    """The nodes have the default token, and their configuration names the satellites."""
+
+    def __init__(self, system: System, home: Path, directory: Path, satellites: int) -> None:
+        super().__init__(system, len(PARENTS), home, directory)
+        self.satellites = satellites
+        self.running = list(PARENTS)
+        self.shells: dict[int, Shell] = {}
+
+    def up(self, sched_rr: str) -> None:
+        self.create("aes256/sha256", sched_rr, "--nodes", RECEIVERS)
+        section = f"satellites {{\ncrowd {{\nnodeid: {FIRST_ID}\naddress: {FIRST_ADDRESS}\ncount: {self.satellites}\n"
+        for node in PARENTS:
+            path = self._configuration(node)
+            text = re.sub(rf"\tnode \{{\s+name: node{RECEIVERS}.*?\}}\n", "", path.read_text(), flags=re.DOTALL)
+            path.write_text(text + section + "}\n}\n")
+            processes.run(self.command(node, "ip", "route", "add", NETWORK, "via", self.address(RECEIVERS)))
+        processes.run(self.command(RECEIVERS, "ip", "route", "add", "local", NETWORK, "dev", "lo"))
+        self.start(PARENTS, pauses.JAVA_OPTIONS)
+        self.await_ring()
+        self.shells = {node: Shell(self.state_directory(node)) for node in PARENTS}
+
+    def close(self) -> None:
+        for shell in self.shells.values():
+            shell.close()
+        super().close()
+
+    def address(self, node: int) -> str:
+        return self._setting(rf"name: node{node}\s.*?ring0_addr")
+
+    def cluster_name(self) -> str:
+        return self._setting("cluster_name")
+
+    def has_spare_connections(self) -> bool:
+        counts = [json.loads(self.shells[node].ask("carousel:satellites spares --json")) for node in self.running]
+        return bool(sum(count["ready"] for count in counts) == self.satellites)
+
+    def ring_changes(self, node: int) -> list[str]:
+        """Returns the node's log lines about new rings."""
+        return [line for line in self.log(node).splitlines() if "A new membership" in line]
+
+    def _configuration(self, node: int) -> Path:
+        return self.namespaces.node_directory(node) / "etc/corosync.conf"
+
+    def _setting(self, pattern: str) -> str:
+        return str(re.findall(pattern + r": (\S+)", self._configuration(RECEIVERS).read_text(), re.DOTALL)[0])
+
+
+class Receivers:
+    """A Java process with many receivers. It responds to each command with one line."""
+
+    def __init__(self, process: subprocess.Popen[str]) -> None:
+        self.pid = process.pid
+        self._process = process
+        self._response()
+
+    def ask(self, *words: object) -> list[int]:
+        """Returns the numbers of the response. Any other response is an error message."""
+        print(*words, file=self._process.stdin, flush=True)
+        response = self._response()
+        if not re.fullmatch(r"[\d: ]+", response):
+            raise Failure(response)
+        return list(map(int, re.findall(r"\d+", response)))
+
+    def _response(self) -> str:
+        line = self._process.stdout.readline() if self._process.stdout else ""
+        if not line:
+            raise Failure("the process of the receivers has exited")
+        return line.strip()
+
+
+class Swarm(Receivers):
+    """All satellites. They have the product's classes, but share one event loop."""
+
+    def __init__(self, process: subprocess.Popen[str], parents: Parents) -> None:
+        super().__init__(process)
+        self._parents = parents
+
+    def loads(self) -> dict[int, int]:
+        """Returns the number of satellites by parent. Those without a parent count for node 0."""
+        numbers = self.ask("parents")
+        return dict(zip(numbers[::2], numbers[1::2], strict=True))
+
+    def await_parents(self, nodes: Iterable[int]) -> None:
+        allowed = set(nodes)
+        self.await_condition(f"all satellites have a parent among {allowed}", lambda: set(self.loads()) <= allowed)
+
+    def await_even_loads(self) -> None:
+        def is_even() -> bool:
+            loads = self.loads()
+            return set(loads) == set(self._parents.running) and max(loads.values()) - min(loads.values()) <= 1
+
+        self.await_condition("the parents' loads are even", is_even)
+
+    def await_spare_connections(self) -> None:
+        description = "all satellites have a spare connection"
+        self.await_condition(description, self._parents.has_spare_connections, SPARES_POLL_SECONDS)
+
+    def await_members(self, members: int) -> None:
+        self.await_condition(f"all members see {members} members", lambda: self.ask("members") == [members, members])
+
+    def await_condition(
+        self, description: str, condition: Callable[[], bool], poll_seconds: float = POLL_SECONDS
+    ) -> None:
+        def is_reached() -> bool:
+            self._parents.require_running()
+            return condition()
+
+        await_true(description, is_reached, TIMEOUT_SECONDS, poll_seconds, self._parents.node_logs)
+
+
+def _spawn_java(
+    parents: Parents, program: str, *arguments: object
+) -> contextlib.AbstractContextManager[subprocess.Popen[str]]:
+    """Runs a program with the JVM options of a node, and with enough memory for thousands of receivers."""
+    defaults = builds.ROOT / MODULES[0] / "target/node/defaults"
+    lines = "".join((defaults / name).read_text() for name in ("compiler-optimising.options", "jvm.options"))
+    options = [line for line in lines.splitlines() if line.startswith("-")]
+    memory = ["-Xms2g", "-Xmn64m", "-Xmx2g", "-XX:+AlwaysPreTouch", "-XX:MaxDirectMemorySize=1g"]
+    target = builds.ROOT / MODULES[2] / "target"
+    class_path = f"{target / 'classes'}:{(target / 'class-path').read_text().strip()}"
+    java = ["java", *options, *memory, "-cp", class_path, f"carousel.itest.satellites.{program}", *arguments]
+    return processes.spawn(parents.command(RECEIVERS, *java), stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+
+
+@contextlib.contextmanager
+def swarm(parents: Parents) -> Iterator[Swarm]:
+    """Starts all satellites. The parents connect to them while the block begins."""
+    identity = (parents.cluster_name(), "/etc/corosync/authkey", FIRST_ID, FIRST_ADDRESS, PORT, parents.satellites)
+    with _spawn_java(parents, "Swarm", *identity) as process:
+        yield Swarm(process, parents)
+
+
+@contextlib.contextmanager
+def nats(parents: Parents, directory: Path, subscribers: int) -> Iterator[tuple[int, Receivers]]:
+    """Starts a NATS server with TLS on the host of node 1. Yields its process id and its subscribers."""
+    certificate, key = directory / "nats.pem", directory / "nats.key"
+    key_options = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-keyout", key]
+    name = ["-subj", "/CN=nats", "-addext", f"subjectAltName=IP:{parents.address(1)}"]
+    processes.run(["openssl", "req", "-x509", *key_options, *name, "-out", certificate])
+    log = directory / "nats.log"
+    log.write_text("")
+    # The default timeout of 2 s is too short for the first handshake of a new JVM on a busy machine.
+    configuration = directory / "nats.conf"
+    configuration.write_text(f'tls {{ cert_file: "{certificate}", key_file: "{key}", timeout: 30 }}\n')
+    options = ["-a", parents.address(1), "-p", NATS_PORT, "-c", configuration, "-l", log]
+    with processes.spawn(parents.command(1, "nats-server", *options)) as server:
+        await_true("the NATS server is ready", lambda: "Server is ready" in log.read_text())
+        arguments = (parents.address(1), NATS_PORT, certificate, subscribers)
+        with _spawn_java(parents, "NatsSwarm", *arguments) as process:
+            yield server.pid, Receivers(process)
