@@ -90,7 +90,12 @@ public final class ClusterTls {
      * @param isClient whether this end opens the connection
      */
     public SslHandler newHandler(boolean isClient) {
-        return newHandler(context, isClient, ThreadPools.shared());
+        return newHandler(isClient, ThreadPools.shared());
+    }
+
+    /** Creates a handler like {@link #newHandler(boolean)}, whose handshake runs its expensive parts on this executor. */
+    public SslHandler newHandler(boolean isClient, Executor tasks) {
+        return newHandler(context, isClient, tasks);
     }
 
     private static SslHandler newHandler(SSLContext context, boolean isClient, Executor tasks) {

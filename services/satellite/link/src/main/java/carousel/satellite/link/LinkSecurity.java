@@ -1,7 +1,6 @@
 package carousel.satellite.link;
 
 import carousel.api.config.ClusterConfiguration;
-import carousel.api.process.ThreadPools;
 import carousel.tls.ClusterTls;
 import carousel.tls.KeyFiles;
 import io.netty.buffer.ByteBufAllocator;
@@ -57,7 +56,7 @@ public final class LinkSecurity {
 
     private LinkSecurity(byte[] secret, Role role, boolean isClusterKey) throws GeneralSecurityException {
         ClusterTls tls = new ClusterTls(secret, role.purpose, role.peer().purpose);
-        handlers = satellite -> tls.newHandler(role == Role.PARENT);
+        handlers = satellite -> tls.newHandler(role == Role.PARENT, Handshakes.executor());
         usesClusterKey = isClusterKey;
         fingerprint = fingerprint(List.of(secret));
         expiries = List.of();
@@ -66,7 +65,7 @@ public final class LinkSecurity {
     LinkSecurity(SslContext certified, List<byte[]> files, List<CertificateExpiry> expiries)
             throws GeneralSecurityException {
         handlers = satellite -> certified.newHandler(
-                ByteBufAllocator.DEFAULT, satellite.getHostString(), satellite.getPort(), ThreadPools.shared());
+                ByteBufAllocator.DEFAULT, satellite.getHostString(), satellite.getPort(), Handshakes.executor());
         usesClusterKey = false;
         fingerprint = fingerprint(files);
         this.expiries = List.copyOf(expiries);

@@ -2,10 +2,10 @@ package carousel.service.satellite.internal;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.loop.EventLoop;
-import carousel.api.process.ThreadPools;
 import carousel.common.log.Futures;
 import carousel.loop.NettyEventLoop;
 import carousel.satellite.link.CertificateExpiry;
+import carousel.satellite.link.Handshakes;
 import carousel.satellite.link.LinkChannel;
 import carousel.satellite.link.LinkCredentials;
 import carousel.satellite.link.LinkFailure;
@@ -109,7 +109,7 @@ record NettyDialler(NettyEventLoop loop, LinkCredentials credentials) implements
      */
     private void secure(SatelliteConnection connection, Channel channel, InetSocketAddress address) {
         LinkSecurity security = Objects.requireNonNull(credentials.current());
-        ThreadPools.shared().execute(() -> {
+        Handshakes.executor().execute(() -> {
             SslHandler handler = security.newHandler(address);
             String problem = begin(handler);
             loop.tryExecute(() -> {
