@@ -12,6 +12,7 @@ import carousel.service.cpg.internal.datagram.DatagramRouter;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -66,8 +67,10 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
     private final GroupTable groups;
     private final Sender sender;
     private final TreeMap<Integer, Satellite> satellites = new TreeMap<>();
-    /** The admitted satellites, which receive all changes. */
-    private List<Integer> admitted = List.of();
+    /** The satellite for which each undelivered marker message was sent. */
+    private final Map<Long, Satellite> markers = new HashMap<>();
+    /** The cached result of {@link #admitted}, or null after a change. */
+    private @Nullable List<Integer> admitted;
     /** Incremented with each change of {@link #admitted}. */
     private long changes;
 
@@ -106,7 +109,7 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
         // If the previous parent crashed while it was sending a fragmented message, the members drop the next frame
         // from this satellite. Send a no-op message first, so that no real message is lost.
         sender.sendFirst(nodeId, NO_OP_MESSAGE);
-        satellite.marker = sendMarker(); // The marker's sender differs, so the no-op gets its own frame.
+        satellite.marker = sendMarker(satellite); // The marker's sender differs, so the no-op gets its own frame.
         satellite.processes.forEach(process -> sender.sendFirst(
                 nodeId, CpgMessages.process(CpgMessages.PROCJOIN, process.group(), process.processId(), Reason.JOIN)));
         service.wake();
@@ -125,10 +128,23 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
 
     private void satellitesChanged() {
         changes++;
-        admitted = satellites.entrySet().stream()
-                .filter(satellite -> satellite.getValue().isAdmitted)
-                .map(Map.Entry::getKey)
-                .toList();
+        admitted = null;
+        if (satellites.isEmpty()) {
+            markers.clear(); // without satellites, delivered messages are not examined
+        }
+    }
+
+    /** Returns the satellites that receive all changes. Listing them for each admission would take quadratic time. */
+    private List<Integer> admitted() {
+        List<Integer> ids = admitted;
+        if (ids == null) {
+            ids = satellites.entrySet().stream()
+                    .filter(satellite -> satellite.getValue().isAdmitted)
+                    .map(Map.Entry::getKey)
+                    .toList();
+            admitted = ids;
+        }
+        return ids;
     }
 
     @Override
@@ -144,7 +160,8 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
     private void sendState(int nodeId, List<Integer> transitional) {
         RelayListener current = listener;
         ServiceContext ring = service.context();
-        if (current == null || ring == null || !ring.isSynchronised() || !admitted.contains(nodeId)) {
+        Satellite satellite = satellites.get(nodeId);
+        if (current == null || ring == null || !ring.isSynchronised() || satellite == null || !satellite.isAdmitted) {
             return; // the satellite gets the state with the next ring
         }
         List<Integer> recipient = List.of(nodeId);
@@ -295,9 +312,10 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
         }
     }
 
-    private long sendMarker() {
+    private long sendMarker(Satellite satellite) {
         GroupMember self = new GroupMember(service.nodeId(), 0);
         sender.sendFirst(self.nodeId(), CpgMessages.mcast(MARKER_GROUP, self, ++lastMarker));
+        markers.put(lastMarker, satellite);
         return lastMarker;
     }
 
@@ -309,7 +327,8 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
             return false;
         }
         long marker = CpgMessages.number(message);
-        for (Satellite satellite : satellites.values()) {
+        Satellite satellite = markers.remove(marker);
+        if (satellite != null) {
             satellite.isMarkerDelivered |= satellite.marker == marker;
             satellite.rejoinMarker = satellite.rejoinMarker == marker ? 0 : satellite.rejoinMarker;
         }
@@ -333,7 +352,7 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
                 && satellite.processes.contains(process)
                 && !satellite.pendingJoins.contains(process)) {
             resend(node, CpgMessages.process(CpgMessages.PROCJOIN, process.group(), process.processId(), Reason.JOIN));
-            satellite.rejoinMarker = sendMarker();
+            satellite.rejoinMarker = sendMarker(satellite);
         }
     }
 
@@ -369,9 +388,9 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
                 Group group = groups.find(message);
                 yield (group == null || isForServicesOnly(group, function, senderNodeId, message))
                         ? List.of()
-                        : group.nodesAmong(admitted, changes);
+                        : group.nodesAmong(admitted(), changes);
             }
-            case CpgMessages.PROCJOIN, CpgMessages.PROCLEAVE -> admitted;
+            case CpgMessages.PROCJOIN, CpgMessages.PROCLEAVE -> admitted();
             default -> List.of();
         };
     }
@@ -383,15 +402,15 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
 
     void ringChanging(List<Integer> transitional, List<Integer> members, RingId ring) {
         RelayListener current = listener;
-        if (current != null && !admitted.isEmpty()) {
-            current.ringChanging(admitted, transitional, members, ring);
+        if (current != null && !admitted().isEmpty()) {
+            current.ringChanging(admitted(), transitional, members, ring);
         }
     }
 
     void ringChanged() {
         RelayListener current = listener;
-        if (current != null && !admitted.isEmpty()) {
-            sendMembers(current, admitted);
+        if (current != null && !admitted().isEmpty()) {
+            sendMembers(current, admitted());
         }
     }
 
