@@ -25,7 +25,6 @@ import carousel.service.satellite.internal.roster.RosterMessage;
 import carousel.service.satellite.internal.roster.RosterMessage.Kind;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -34,8 +33,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -82,11 +79,11 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     private final SatelliteKeys keys = new SatelliteKeys();
     private final ConnectLimit connectLimit = new ConnectLimit();
 
-    private final Map<Integer, SatelliteConnection> connections = new TreeMap<>();
-    /** The failed attempts since each satellite was last connected. */
-    private final Map<Integer, Integer> failures = new HashMap<>();
-    /** The satellites that are not retried before the next poll. */
-    private final Set<Integer> backingOff = new HashSet<>();
+    private final ConnectQueue queue = new ConnectQueue();
+
+    private final Map<Integer, SatelliteConnection> connections = new HashMap<>();
+    /** The satellites in {@link #connections} that have not been admitted yet. */
+    private final Set<Integer> connecting = new HashSet<>();
     /** The satellites that the next poll reports to the other parents as unreachable. */
     private final Set<Integer> unreached = new TreeSet<>();
     /** The requested new parent of each satellite that is being moved. */
@@ -102,7 +99,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
 
     private boolean draining;
     private boolean isSpreadWanted;
-    private boolean changeScheduled;
+    private boolean areConnectsScheduled;
     private boolean closed;
 
     /** Joins the parents' process group. No satellite is connected until all parents have reported their state. */
@@ -160,6 +157,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
             }
         }
         roster.configure(satellites);
+        queue.retain(satellites.keySet());
         rebalancer.configure(settings.rebalance());
         overview = null;
         parents.sendState();
@@ -177,55 +175,52 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         List.copyOf(connections.values())
                 .forEach(connection -> connection.close(Reason.LEAVE, "the parent's key or certificates changed"));
         log.reset();
-        scheduleReconcile();
+        scheduleConnects();
     }
 
     // ---- assignment
 
     @Override
     public void changed() {
-        SortedSet<Integer> assigned = roster.of(node.nodeId());
-        if (closed || !roster.isComplete() || !roster.isParent(node.nodeId())) {
+        roster.chooseConnectors();
+        if (!isActive()) {
             return;
         }
         if (isSpreadWanted) { // rebalance only now that every satellite is assigned to a parent
             isSpreadWanted = false;
             roster.spread().forEach(this::release);
         }
-        for (SatelliteConnection connection : List.copyOf(connections.values())) {
-            Satellite satellite = connection.satellite();
-            int id = satellite.nodeId();
-            Satellite configured = roster.satellite(id);
+        roster.takeChanged().forEach(this::reconcile);
+        scheduleConnects();
+    }
+
+    private boolean isActive() {
+        return !closed && roster.isComplete() && roster.isParent(node.nodeId());
+    }
+
+    /** Closes, takes over or queues a satellite's connection, as the roster requires. */
+    private void reconcile(int id) {
+        SatelliteConnection connection = connections.get(id);
+        Satellite configured = roster.satellite(id);
+        boolean isAssigned = roster.isAssigned(id, node.nodeId());
+        if (connection != null) {
             int holder = roster.holder(id);
             if (holder != 0 && holder != node.nodeId()) {
                 connection.handOver("its parent is now " + names().describe(holder));
-            } else if (!assigned.contains(id)
+            } else if (!isAssigned
                     || configured == null
-                    || !configured.address().equals(satellite.address())) {
+                    || !configured.address().equals(connection.satellite().address())) {
                 connection.close(Reason.LEAVE, "its assignment or address changed");
             } else {
-                continue;
+                return;
             }
-            failures.remove(id); // closing on purpose does not count as a failed attempt
-            backingOff.remove(id);
+            queue.reset(id); // closing on purpose does not count as a failed attempt
         }
-        if (!dialler.isReady()) {
-            return;
+        if (isAssigned && !queue.isBackingOff(id) && !takeOver(id)) {
+            queue.add(id);
+        } else {
+            queue.remove(id);
         }
-        long connecting = connecting();
-        assigned.removeAll(connections.keySet());
-        assigned.removeAll(backingOff);
-        assigned.removeIf(this::takeOver);
-        assigned.stream()
-                .sorted(Comparator.comparingInt(id -> failures.getOrDefault(id, 0)))
-                .limit(Math.max(0, connectLimit.current() - connecting))
-                .forEach(this::connect);
-    }
-
-    private long connecting() {
-        return connections.values().stream()
-                .filter(connection -> !connection.isMember())
-                .count();
     }
 
     /** Takes a satellite over through its standby connection. Returns false if there is none. */
@@ -233,9 +228,33 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         SatelliteConnection standby = standbys.take(id);
         if (standby != null) {
             connections.put(id, standby);
+            connecting.add(id);
             standby.takeOver();
         }
         return standby != null;
+    }
+
+    private void scheduleConnects() {
+        if (!areConnectsScheduled && !queue.isEmpty()) {
+            areConnectsScheduled = true;
+            node.loop().execute(this::startConnects);
+        }
+    }
+
+    private void startConnects() {
+        areConnectsScheduled = false;
+        // The number is fixed in advance, because an attempt that fails immediately frees its place again.
+        for (int free = connectLimit.current() - connecting.size();
+                free > 0 && isActive() && dialler.isReady();
+                free--) {
+            Integer id = queue.poll();
+            if (id == null) {
+                return;
+            }
+            if (!takeOver(id)) {
+                connect(id);
+            }
+        }
     }
 
     private void connect(int id) {
@@ -243,33 +262,27 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         SatelliteConnection connection =
                 new SatelliteConnection(Objects.requireNonNull(roster.satellite(id)), relay, this);
         connections.put(id, connection);
+        connecting.add(id);
         dialler.connect(connection);
-    }
-
-    private void scheduleReconcile() {
-        if (!changeScheduled) {
-            changeScheduled = true;
-            node.loop().execute(() -> {
-                changeScheduled = false;
-                changed();
-            });
-        }
     }
 
     private void poll() {
         poll.start(POLL_NANOS);
-        List.copyOf(connections.values()).stream()
+        connecting.stream().map(connections::get).filter(Objects::nonNull).toList().stream()
                 .filter(SatelliteConnection::isOverdue)
                 .forEach(connection -> connection.close(Reason.NODEDOWN, "the connection setup timed out"));
-        backingOff.clear();
         if (!unreached.isEmpty()) {
             unreached.forEach(satellite -> parents.send(Kind.UNABLE, 0, satellite));
             unreached.clear();
         }
         changed();
+        if (isActive()) {
+            queue.endBackoffs().forEach(this::reconcile);
+            scheduleConnects();
+        }
         rebalancer.poll(services.quorum().quorate());
         Set<Satellite> wanted = new LinkedHashSet<>(rebalancer.incoming());
-        boolean isBusy = recentJoins >= BUSY_JOINS_PER_POLL || connectLimit.isCongested(connecting());
+        boolean isBusy = recentJoins >= BUSY_JOINS_PER_POLL || connectLimit.isCongested(connecting.size());
         if (dialler.isReady() && roster.isComplete() && (!isBusy || !wanted.isEmpty())) {
             wanted.addAll(roster.standbySatellites(node.nodeId()));
             standbys.poll(wanted, dialler);
@@ -367,7 +380,8 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     @Override
     public void joined(SatelliteConnection connection) {
         int id = connection.satellite().nodeId();
-        failures.remove(id);
+        queue.reset(id);
+        connecting.remove(id);
         connectLimit.ended(id, node.loop().nanoTime());
         log.joined(connection.satellite());
         recentJoins++;
@@ -375,7 +389,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         connection.send(new Frame.Quorum(services.quorum()));
         parents.send(Kind.HELD, 0, id);
         reportConnected(connection);
-        scheduleReconcile();
+        scheduleConnects();
     }
 
     private void reportConnected(SatelliteConnection connection) {
@@ -401,6 +415,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         if (!connections.remove(id, connection) || closed) {
             return;
         }
+        connecting.remove(id);
         connectLimit.ended(id, node.loop().nanoTime());
         if (connection.hasFailed()) {
             list.failed(id, connection.hasAuthenticationFailed(), reason);
@@ -411,7 +426,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
                     .log("Satellite {} disconnected: {}", connection.satellite(), reason);
             parents.send(Kind.RELEASED, next == null ? 0 : next, id);
         } else {
-            int attempts = failures.merge(id, 1, Integer::sum);
+            int attempts = queue.failed(id);
             if (!connection.hasAuthenticationFailed()) {
                 log.connectFailed(connection.satellite(), reason);
                 LOG.atLevel(attempts == 1 ? Level.INFO : Level.DEBUG)
@@ -421,8 +436,8 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
                 unreached.add(id);
             }
         }
-        backingOff.add(id);
-        scheduleReconcile();
+        queue.backOff(id);
+        scheduleConnects();
     }
 
     /** Sends a frame to all admitted satellites. */

@@ -100,12 +100,13 @@ final class SatelliteStatuses {
 
     /** Returns all configured satellites. {@code pins} has the parent of each pinned satellite. */
     List<SatelliteStatus> satellites(Map<Integer, Integer> pins) {
+        NodeNames nodes = names.get();
         return roster.satellites().values().stream()
-                .map(satellite -> status(satellite, pins.getOrDefault(satellite.nodeId(), 0)))
+                .map(satellite -> status(satellite, pins.getOrDefault(satellite.nodeId(), 0), nodes))
                 .toList();
     }
 
-    private SatelliteStatus status(Satellite satellite, int pin) {
+    private SatelliteStatus status(Satellite satellite, int pin, NodeNames nodes) {
         int id = satellite.nodeId();
         Outcome outcome = outcomes.get(id);
         State state = State.CONNECTING;
@@ -118,9 +119,9 @@ final class SatelliteStatuses {
             reason = outcome.reason();
         } else if (roster.requestedParent(id) != 0) {
             state = State.MOVING;
-            reason = "it is moving to " + names.get().name(roster.requestedParent(id));
+            reason = "it is moving to " + nodes.name(roster.requestedParent(id));
         } else if (roster.connector(id) != 0) {
-            reason = names.get().name(roster.connector(id)) + " is trying to connect";
+            reason = nodes.name(roster.connector(id)) + " is trying to connect";
         } else {
             reason = "the parents are exchanging their state";
         }
@@ -130,10 +131,8 @@ final class SatelliteStatuses {
     }
 
     List<SatelliteOverview.Parent> parents() {
-        Map<Integer, Integer> counts = new HashMap<>();
-        roster.holders().values().forEach(parent -> counts.merge(parent, 1, Integer::sum));
         return roster.parents().stream()
-                .map(id -> new SatelliteOverview.Parent(id, counts.getOrDefault(id, 0), roster.isDraining(id)))
+                .map(id -> new SatelliteOverview.Parent(id, roster.heldCount(id), roster.isDraining(id)))
                 .toList();
     }
 }

@@ -12,6 +12,7 @@ import carousel.common.log.Futures;
 import carousel.service.satellite.internal.roster.RosterMessage.Kind;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -49,13 +50,16 @@ public final class ParentGroup implements InternalGroupListener, AutoCloseable {
         void changed();
     }
 
+    /** A message to which more satellites can be added. */
+    private record Unsent(Kind kind, int argument, List<Integer> satellites) {}
+
     private final int nodeId;
     private final EventLoop loop;
     private final Roster roster;
     private final Owner owner;
     private final RejoiningSession session;
     /** The messages to send at the end of the current event loop iteration, in order. */
-    private final ArrayDeque<RosterMessage> unsent = new ArrayDeque<>();
+    private final ArrayDeque<Unsent> unsent = new ArrayDeque<>();
 
     public ParentGroup(int nodeId, EventLoop loop, Cpg cpg, Roster roster, Owner owner) {
         this.nodeId = nodeId;
@@ -68,10 +72,9 @@ public final class ParentGroup implements InternalGroupListener, AutoCloseable {
 
     /** Sends a message about one satellite. Consecutive messages of the same kind are merged. */
     public void send(Kind kind, int argument, int satellite) {
-        RosterMessage last = unsent.peekLast();
+        Unsent last = unsent.peekLast();
         if (last != null && last.kind() == kind && last.argument() == argument) {
-            unsent.removeLast();
-            unsent.add(last.and(satellite));
+            last.satellites().add(satellite);
         } else {
             send(RosterMessage.of(kind, argument, List.of(satellite)));
         }
@@ -82,7 +85,7 @@ public final class ParentGroup implements InternalGroupListener, AutoCloseable {
         if (unsent.isEmpty()) {
             loop.execute(this::sendQueued);
         }
-        unsent.add(message);
+        unsent.add(new Unsent(message.kind(), message.argument(), new ArrayList<>(message.satellites())));
     }
 
     /** Sends a notice to all parents, after the queued messages. */
@@ -92,8 +95,9 @@ public final class ParentGroup implements InternalGroupListener, AutoCloseable {
     }
 
     private void sendQueued() {
-        for (RosterMessage message = unsent.poll(); message != null; message = unsent.poll()) {
-            multicast(message.bytes(), message.toString());
+        for (Unsent next = unsent.poll(); next != null; next = unsent.poll()) {
+            RosterMessage message = new RosterMessage(next.kind(), next.argument(), next.satellites());
+            multicast(message.bytes(), "the message " + message.kind());
         }
     }
 

@@ -1,9 +1,12 @@
 package carousel.service.satellite.internal.roster;
 
 import carousel.service.satellite.internal.config.Satellite;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -13,6 +16,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,12 +38,12 @@ public final class Roster {
      */
     private final Map<Integer, List<Integer>> claims = new HashMap<>();
     /** Each satellite's current parent: the one that most recently reported a connection to it. */
-    private final TreeMap<Integer, Integer> holders = new TreeMap<>();
+    private final Assignment holders = new Assignment(this::markChanged);
     /**
      * The parent that is to connect to each unassigned satellite. Cleared whenever a parent reports its state, so that
      * all rosters agree from then on, whatever they held before.
      */
-    private final TreeMap<Integer, Integer> connectors = new TreeMap<>();
+    private final Assignment connectors = new Assignment(this::markChanged);
     /** The satellites whose parent has just left. Cleared together with {@code connectors}. */
     private final SortedSet<Integer> orphans = new TreeSet<>();
 
@@ -48,13 +52,26 @@ public final class Roster {
     /** The parents that failed to reach each satellite. Cleared together with {@code connectors}. */
     private final Map<Integer, Set<Integer>> unable = new HashMap<>();
 
+    /** The satellites that may lack both a holder and a connector. All others have one of the two. */
+    private final SortedSet<Integer> unplaced = new TreeSet<>();
+    /** The satellites whose assignment or configuration has changed since {@link #takeChanged}. */
+    private SortedSet<Integer> changed = new TreeSet<>();
+
     public Roster(SortedMap<Integer, Satellite> satellites) {
         this.satellites = satellites;
+        satellites.keySet().forEach(this::markChanged);
     }
 
     /** Replaces the configured satellites. A call of {@link #state} must follow. */
     public void configure(SortedMap<Integer, Satellite> newSatellites) {
+        changed.addAll(satellites.keySet());
         satellites = newSatellites;
+        satellites.keySet().forEach(this::markChanged);
+    }
+
+    private void markChanged(int satellite) {
+        unplaced.add(satellite);
+        changed.add(satellite);
     }
 
     public SortedMap<Integer, Satellite> satellites() {
@@ -78,7 +95,7 @@ public final class Roster {
         parents.clear();
         parents.addAll(present);
         // The rosters disagree about the satellites of a parent that has left before it reported its state.
-        holders.forEach((satellite, holder) -> {
+        holders.asMap().forEach((satellite, holder) -> {
             if (!parents.contains(holder) && known.contains(holder)) {
                 orphans.add(satellite);
             }
@@ -94,14 +111,14 @@ public final class Roster {
                     .filter(parent -> !parents.contains(parent))
                     .forEach(parent -> unclaim(parent, satellite));
         }
-        connectors.values().retainAll(parents);
+        connectors.removeParents(connector -> !parents.contains(connector));
         requestedParents.values().retainAll(parents);
     }
 
     /** Replaces everything known about a parent with its reported state. */
     public void state(int parent, boolean isDraining, Collection<Integer> held) {
         known.add(parent);
-        connectors.clear();
+        connectors.removeParents(connector -> true);
         orphans.clear();
         unable.clear();
         List.copyOf(claims.keySet()).forEach(satellite -> unclaim(parent, satellite));
@@ -113,7 +130,7 @@ public final class Roster {
     public void drain(int parent, boolean isDraining) {
         if (isDraining) {
             draining.add(parent);
-            connectors.values().removeIf(connector -> connector == parent);
+            connectors.removeParents(connector -> connector == parent);
         } else {
             draining.remove(parent);
         }
@@ -159,7 +176,9 @@ public final class Roster {
     void markUnable(int parent, int satellite) {
         unable.computeIfAbsent(satellite, unused -> new HashSet<>()).add(parent);
         requestedParents.remove(satellite, parent);
-        connectors.remove(satellite, parent);
+        if (connector(satellite) == parent) {
+            connectors.remove(satellite);
+        }
     }
 
     public SortedSet<Integer> parents() {
@@ -184,12 +203,12 @@ public final class Roster {
 
     /** Returns the satellite's parent, or 0 if it has none. */
     public int holder(int satellite) {
-        return holders.getOrDefault(satellite, 0);
+        return holders.parentOf(satellite);
     }
 
     /** Returns the parent that is to connect to the satellite, or 0. */
     public int connector(int satellite) {
-        return connectors.getOrDefault(satellite, 0);
+        return connectors.parentOf(satellite);
     }
 
     /** Returns the parent to which the satellite is being moved, or 0. */
@@ -203,53 +222,70 @@ public final class Roster {
 
     /** Returns the parent of each satellite that has one. */
     public SortedMap<Integer, Integer> holders() {
-        return new TreeMap<>(holders);
+        return new TreeMap<>(holders.asMap());
+    }
+
+    /** Returns the number of satellites that are connected to this parent. */
+    public int heldCount(int parent) {
+        return holders.count(parent);
     }
 
     /** Returns the satellites that are connected or assigned to this parent. No other parent tries to take them. */
     public SortedSet<Integer> of(int parent) {
-        if (isComplete()) {
-            chooseConnectors();
-        }
-        SortedSet<Integer> assigned = new TreeSet<>();
-        for (int satellite : satellites.keySet()) {
-            if (holders.getOrDefault(satellite, connectors.getOrDefault(satellite, 0)) == parent) {
-                assigned.add(satellite);
-            }
-        }
+        chooseConnectors();
+        SortedSet<Integer> assigned = new TreeSet<>(satellites.keySet());
+        assigned.removeIf(satellite -> !isAssigned(satellite, parent));
         return assigned;
     }
 
-    private void chooseConnectors() {
-        Map<Integer, Integer> load = load();
+    /** Returns whether a configured satellite is connected to this parent, or this parent is to connect to it. */
+    public boolean isAssigned(int satellite, int parent) {
+        int holder = holder(satellite);
+        return (holder != 0 ? holder : connector(satellite)) == parent && satellites.containsKey(satellite);
+    }
+
+    /** Returns the satellites whose assignment or configuration has changed since the last call. */
+    public SortedSet<Integer> takeChanged() {
+        SortedSet<Integer> taken = changed;
+        changed = new TreeSet<>();
+        return taken;
+    }
+
+    /**
+     * Assigns the free satellites, if the roster is complete. The result depends on the loads, so every parent must call
+     * it after every message.
+     */
+    public void chooseConnectors() {
+        if (!isComplete()) {
+            return;
+        }
         int share = satellites.size() / Math.max(1, parents.size() - draining.size());
         for (int id : orphans) {
             Satellite orphan = satellites.get(id);
             int standby = orphan != null && isFree(id) && !requestedParents.containsKey(id) ? standby(orphan) : 0;
-            if (standby != 0 && load.getOrDefault(standby, 0) < share) {
+            if (standby != 0 && load(standby) < share) {
                 connectors.put(id, standby);
-                load.merge(standby, 1, Integer::sum);
             }
         }
         orphans.clear();
-        for (Satellite satellite : satellites.values()) {
-            if (isFree(satellite.nodeId())) {
-                int connector = next(satellite, load);
-                connectors.put(satellite.nodeId(), connector);
-                load.merge(connector, 1, Integer::sum);
+        for (int id : List.copyOf(unplaced)) {
+            Satellite satellite = satellites.get(id);
+            if (satellite != null && isFree(id)) {
+                connectors.put(id, next(satellite));
             }
         }
+        unplaced.clear();
     }
 
     private boolean isFree(int satellite) {
-        return !holders.containsKey(satellite) && !connectors.containsKey(satellite);
+        return holder(satellite) == 0 && connector(satellite) == 0;
     }
 
     /** Returns the satellites of other parents for which this parent is the standby. */
     public SortedSet<Satellite> standbySatellites(int parent) {
         SortedSet<Satellite> result = new TreeSet<>();
         for (Satellite satellite : satellites.values()) {
-            if (holders.containsKey(satellite.nodeId()) && standby(satellite) == parent) {
+            if (holder(satellite.nodeId()) != 0 && standby(satellite) == parent) {
                 result.add(satellite);
             }
         }
@@ -275,15 +311,12 @@ public final class Roster {
         return standby;
     }
 
-    /** Returns the number of satellites that each parent holds or is to connect to. */
-    private Map<Integer, Integer> load() {
-        Map<Integer, Integer> load = new HashMap<>();
-        holders.values().forEach(holder -> load.merge(holder, 1, Integer::sum));
-        connectors.values().forEach(connector -> load.merge(connector, 1, Integer::sum));
-        return load;
+    /** Returns the number of satellites that a parent holds or is to connect to. */
+    private int load(int parent) {
+        return holders.count(parent) + connectors.count(parent);
     }
 
-    private int next(Satellite satellite, Map<Integer, Integer> load) {
+    private int next(Satellite satellite) {
         Integer chosen = requestedParents.get(satellite.nodeId());
         if (chosen != null) {
             return chosen;
@@ -300,12 +333,11 @@ public final class Roster {
         List<Integer> preferred =
                 candidates.stream().filter(satellite.parents()::contains).toList();
         return (preferred.isEmpty() ? candidates : preferred)
-                .stream().min(byLoad(load)).orElseThrow();
+                .stream().min(byLoad(this::load)).orElseThrow();
     }
 
-    private static Comparator<Integer> byLoad(Map<Integer, Integer> load) {
-        return Comparator.<Integer>comparingInt(parent -> load.getOrDefault(parent, 0))
-                .thenComparingInt(parent -> parent);
+    private static Comparator<Integer> byLoad(ToIntFunction<Integer> load) {
+        return Comparator.comparingInt(load).thenComparingInt(parent -> parent);
     }
 
     /**
@@ -313,31 +345,28 @@ public final class Roster {
      * result maps each satellite to move to its new parent. Satellites with preferred parents are not moved.
      */
     public SortedMap<Integer, Integer> spread() {
-        List<Integer> eligible =
-                parents.stream().filter(parent -> !draining.contains(parent)).toList();
-        TreeMap<Integer, Integer> free = new TreeMap<>(holders);
-        free.values().retainAll(eligible);
-        free.keySet().removeIf(id -> {
-            Satellite satellite = satellites.get(id);
-            return satellite == null || !satellite.parents().isEmpty();
-        });
-        Map<Integer, Integer> load = load();
+        Map<Integer, Integer> load = new HashMap<>();
+        parents.stream().filter(parent -> !draining.contains(parent)).forEach(parent -> load.put(parent, load(parent)));
+        Map<Integer, Deque<Integer>> movable = new HashMap<>();
+        for (Satellite satellite : satellites.values()) {
+            int holder = holder(satellite.nodeId());
+            if (load.containsKey(holder) && satellite.parents().isEmpty()) {
+                movable.computeIfAbsent(holder, unused -> new ArrayDeque<>()).add(satellite.nodeId());
+            }
+        }
+        Comparator<Integer> byLoad = byLoad(parent -> load.getOrDefault(parent, 0));
         SortedMap<Integer, Integer> moves = new TreeMap<>();
-        while (!free.isEmpty()) {
-            int busiest = free.values().stream().max(byLoad(load)).orElseThrow();
-            int idlest = eligible.stream().min(byLoad(load)).orElseThrow();
-            if (load.getOrDefault(busiest, 0) - load.getOrDefault(idlest, 0) <= 1) {
+        while (!movable.isEmpty()) {
+            Map.Entry<Integer, Deque<Integer>> busiest =
+                    Collections.max(movable.entrySet(), Map.Entry.comparingByKey(byLoad));
+            int idlest = Collections.min(load.keySet(), byLoad);
+            if (load.getOrDefault(busiest.getKey(), 0) - load.getOrDefault(idlest, 0) <= 1) {
                 break;
             }
-            int satellite = free.descendingMap().entrySet().stream()
-                    .filter(entry -> entry.getValue() == busiest)
-                    .findFirst()
-                    .orElseThrow()
-                    .getKey();
-            free.remove(satellite);
-            moves.put(satellite, idlest);
-            load.merge(busiest, -1, Integer::sum);
+            moves.put(busiest.getValue().removeLast(), idlest);
+            load.merge(busiest.getKey(), -1, Integer::sum);
             load.merge(idlest, 1, Integer::sum);
+            movable.values().removeIf(Deque::isEmpty);
         }
         return moves;
     }

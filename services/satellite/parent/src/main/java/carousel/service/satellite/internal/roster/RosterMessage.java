@@ -54,12 +54,6 @@ public record RosterMessage(Kind kind, int argument, List<Integer> satellites) {
         return new RosterMessage(kind, argument, List.copyOf(satellites));
     }
 
-    RosterMessage and(int satellite) {
-        List<Integer> more = new ArrayList<>(satellites);
-        more.add(satellite);
-        return of(kind, argument, more);
-    }
-
     public ByteBuffer bytes() {
         ByteBuffer bytes = ByteBuffer.allocate(HEADER + satellites.size() * Integer.BYTES);
         bytes.put((byte) kind.number).putInt(argument);

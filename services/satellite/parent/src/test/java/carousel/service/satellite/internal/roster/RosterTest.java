@@ -69,6 +69,19 @@ class RosterTest {
     }
 
     @Test
+    void reportsOnlyTheSatellitesThatAMessageAffects() {
+        Roster roster = new Roster(satellites(100));
+        meet(roster, 1, 2);
+        connectAll(roster, 1, 2);
+        assertEquals(100, roster.takeChanged().size());
+        roster.released(1, FIRST, 2);
+        roster.chooseConnectors();
+        assertEquals(List.of(FIRST), List.copyOf(roster.takeChanged()));
+        assertTrue(roster.isAssigned(FIRST, 2));
+        assertEquals(49, roster.heldCount(1));
+    }
+
+    @Test
     void assignsNothingUntilAllParentsReportState() {
         Roster roster = new Roster(satellites(2));
         roster.parents(List.of(1, 2), true);
