@@ -84,6 +84,12 @@ public interface GroupRelay {
      */
     boolean multicast(int nodeId, ByteBuffer message);
 
+    /**
+     * Sets whether the listener has fallen behind with forwarding. While it has, {@link #multicast} returns false, and
+     * this node's applications wait before they send to a group that has a member on one of its satellites.
+     */
+    default void setCongested(boolean isCongested) {}
+
     /** Prepares this node to route the datagrams of satellites. Returns false if its transport cannot carry them. */
     default boolean enableDatagrams() {
         return false;

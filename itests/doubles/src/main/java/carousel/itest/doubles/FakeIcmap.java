@@ -74,9 +74,7 @@ public final class FakeIcmap implements Icmap {
 
     @Override
     public NavigableMap<String, CmapValue> entries(String prefix) {
-        TreeMap<String, CmapValue> entries = new TreeMap<>(keys);
-        entries.keySet().removeIf(key -> !key.startsWith(prefix));
-        return entries;
+        return new TreeMap<>(keys.subMap(prefix, prefix + Character.MAX_VALUE));
     }
 
     @Override

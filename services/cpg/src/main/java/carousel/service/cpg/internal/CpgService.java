@@ -415,8 +415,11 @@ final class CpgService implements ClusterService {
         }
     }
 
-    /** Returns whether a session must wait for slow local listeners of its own group. */
+    /** Returns whether a session must wait for slow local listeners of its own group, or for the relay. */
     boolean isPaused(Session sender) {
+        if (relay.pauses(sender)) {
+            return true;
+        }
         if (!backlog.isHigh()) {
             return false;
         }

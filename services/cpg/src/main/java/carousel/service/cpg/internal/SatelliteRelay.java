@@ -75,6 +75,7 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
     private long changes;
 
     private @Nullable RelayListener listener;
+    private boolean isCongested;
     private boolean wasRejected;
     private long lastMarker;
 
@@ -93,6 +94,7 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
     public void removeListener() {
         dismissAll();
         listener = null;
+        setCongested(false);
     }
 
     @Override
@@ -203,7 +205,7 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
             throw SatelliteMessages.invalid("a request to join a process group, although the satellite already has the"
                     + " maximum of " + MAX_PROCESSES + " group memberships");
         }
-        boolean mustWait = satellite.rejoinMarker != 0 || sender.hasPriorityMessages();
+        boolean mustWait = isCongested || satellite.rejoinMarker != 0 || sender.hasPriorityMessages();
         if (mustWait || !ring.isSynchronised() || !ring.multicastAs(nodeId, message, EMPTY)) {
             wasRejected = true;
             return false;
@@ -222,6 +224,20 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
 
     private static CpgMessages.GroupProcess process(int function, ByteBuffer message) {
         return new CpgMessages.GroupProcess(CpgMessages.processId(function, message), CpgMessages.group(message));
+    }
+
+    @Override
+    public void setCongested(boolean congested) {
+        isCongested = congested;
+        if (!congested) {
+            service.wake();
+        }
+    }
+
+    /** Returns whether a local session must wait until this node has forwarded earlier messages to satellites. */
+    boolean pauses(Session session) {
+        Group group = isCongested && !session.isService() ? groups.find(session.name()) : null;
+        return group != null && !group.nodesAmong(admitted(), changes).isEmpty();
     }
 
     @Override

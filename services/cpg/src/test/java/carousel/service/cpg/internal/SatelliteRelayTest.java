@@ -79,6 +79,27 @@ class SatelliteRelayTest {
     }
 
     @Test
+    void congestionPausesOnlyTheSendersWhoseMessagesReachSatellites() {
+        begin();
+        CpgSession local = one.join("g", new RecordingListener());
+        RecordingListener inOther = new RecordingListener();
+        CpgSession other = one.join("other", inOther);
+        ring.run();
+        inRing.lines.clear();
+        one.service.relay().setCongested(true);
+        send(guest(), "from outside");
+        send(local, "from the parent");
+        send(other, "elsewhere");
+        ring.run();
+        assertEquals(List.of(), inRing.lines);
+        assertEquals("message 1 elsewhere", last(inOther));
+
+        one.service.relay().setCongested(false);
+        ring.run();
+        assertEquals(List.of("message 1 from the parent", "message 1001 from outside"), inRing.lines);
+    }
+
+    @Test
     void satelliteKnowsAllGroupsButReceivesOnlyItsOwn() {
         begin();
         CpgSession other = two.join("other", new RecordingListener());

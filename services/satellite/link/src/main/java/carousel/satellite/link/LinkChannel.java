@@ -4,6 +4,7 @@ import carousel.api.totem.Totem;
 import carousel.common.log.Futures;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -17,7 +18,6 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.handler.timeout.IdleState;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
-import io.netty.util.ReferenceCountUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -42,7 +42,12 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         /** Handles a frame. A ring message in it is valid only during the call. */
         void received(LinkChannel channel, Frame frame);
 
-        /** Signals that {@link LinkChannel#isWritable} has become true again. */
+        /** Sends a keepalive, because nothing has been sent for a while. */
+        default void keepaliveDue(LinkChannel channel) {
+            channel.send(new Frame.Ping());
+        }
+
+        /** Signals that {@link LinkChannel#isWritable} has become true again, or that a full socket has drained. */
         default void writable(LinkChannel channel) {
             // only senders that pause need this
         }
@@ -51,11 +56,8 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         void closed(LinkChannel channel, String reason);
     }
 
-    /** The capacity of a TLS record. Larger writes are no more efficient. */
-    public static final int RECORD_BYTES = 16 << 10;
-
-    /** The initial size of the send buffer: enough for a few short messages. */
-    private static final int INITIAL_QUEUE_BYTES = 1024;
+    /** The capacity of a TLS record: 16 KiB, less the JDK's padding. Larger writes are no more efficient. */
+    public static final int RECORD_BYTES = (16 << 10) - 32;
 
     /** The maximum frame size: the ring's longest message plus the frame's fields. */
     private static final int MAX_FRAME_BYTES = Totem.MAX_MESSAGE_BYTES + 1024;
@@ -90,8 +92,9 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     private @Nullable CertificateExpiry peerExpiry;
     private @Nullable Future<?> expiryCheck;
 
-    /** Frames queued until {@link #flush}. Copying them is cheaper than passing each through the pipeline. */
-    private @Nullable ByteBuf queued;
+    private final FrameQueue queued = new FrameQueue();
+    /** Whether the socket has not accepted all of the last record that {@link #flush} wrote. */
+    private boolean isSocketFull;
 
     private IdleStateHandler idleHandler = idleHandler(1);
     /** Whether reading was paused recently, in which case a lack of input is not the peer's fault. */
@@ -175,68 +178,86 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
 
     /** Returns whether the data queued for the peer is below the limit. */
     public boolean isWritable() {
-        return channel.isWritable();
+        return channel.isWritable() && queued.bytes() < channel.bytesBeforeUnwritable();
     }
 
-    /** Sends a frame immediately, after any queued frames. */
+    /** Returns the size of the frames that wait for {@link #flush}. */
+    public long queuedBytes() {
+        return queued.bytes();
+    }
+
+    /** Returns the number of buffers that wait for {@link #flush}. */
+    public int queuedBuffers() {
+        return queued.buffers();
+    }
+
+    /** Returns whether frames are queued and the socket can take more. */
+    public boolean canFlush() {
+        return !queued.isEmpty() && !isSocketFull;
+    }
+
+    /** Sends a frame immediately, unless more than a TLS record is queued before it. */
     public void send(Frame frame) {
-        writeQueued();
-        Futures.ignore(channel.writeAndFlush(FrameCodec.encode(channel.alloc(), frame)));
+        ByteBuf bytes = FrameCodec.encode(channel.alloc(), frame);
+        if (queued.isEmpty()) {
+            Futures.ignore(channel.writeAndFlush(bytes));
+        } else {
+            write(bytes);
+            bytes.release();
+            flush(1);
+        }
     }
 
-    /** Sends a datagram immediately. Drops it if the peer has fallen behind, to leave capacity for other frames. */
+    /** Sends a datagram like {@link #send}. Drops it if the peer has fallen behind, to leave capacity for other frames. */
     public void sendDatagram(ByteBuffer datagram) {
-        long backlogBytes = channel.config().getWriteBufferHighWaterMark() - channel.bytesBeforeUnwritable();
+        long backlogBytes =
+                queued.bytes() + channel.config().getWriteBufferHighWaterMark() - channel.bytesBeforeUnwritable();
         if (reason == null && channel.isWritable() && backlogBytes <= MAX_DATAGRAM_BACKLOG_BYTES) {
             send(new Frame.Datagram(datagram));
         }
     }
 
-    /**
-     * Queues encoded frames without modifying the buffer. They are sent by {@link #flush}, or when they fill a TLS
-     * record.
-     */
+    /** Queues encoded frames until {@link #flush}. Retains the buffer, whose content and indexes must no longer change. */
     public void write(ByteBuf frames) {
-        ByteBuf waiting = queued;
-        if (frames.readableBytes() + (waiting == null ? 0 : waiting.readableBytes()) >= RECORD_BYTES) {
-            writeQueued();
-            Futures.ignore(channel.writeAndFlush(frames.retainedDuplicate()));
-        } else if (channel.isOpen()) {
-            waiting = waiting == null
-                    ? channel.alloc().buffer(Math.max(INITIAL_QUEUE_BYTES, frames.readableBytes()))
-                    : waiting;
-            queued = waiting.writeBytes(frames, frames.readerIndex(), frames.readableBytes());
+        if (channel.isOpen()) {
+            queued.add(frames);
         }
     }
 
-    /** Sends the queued frames. */
-    public void flush() {
-        if (queued != null) {
-            writeQueued();
-            channel.flush();
+    /**
+     * Sends at most this many TLS records of the queued frames. Stops when the socket is full, because an encrypted
+     * backlog would need separate memory for each connection. {@link Listener#writable} then signals when to continue.
+     */
+    public void flush(int maxRecords) {
+        for (int records = 0; records < maxRecords && canFlush(); records++) {
+            ChannelFuture written = channel.writeAndFlush(queued.take(channel.alloc(), RECORD_BYTES));
+            if (!written.isDone()) {
+                isSocketFull = true;
+                Futures.ignore(written.addListener(unused -> {
+                    isSocketFull = false;
+                    listener.writable(this);
+                }));
+            }
         }
     }
 
-    private void writeQueued() {
-        ByteBuf waiting = queued;
-        if (waiting != null) {
-            queued = null;
-            Futures.ignore(channel.write(waiting));
-        }
-    }
-
-    /** Sends an error message to the peer, and closes the connection. */
+    /** Sends an error message to the peer, and closes the connection. A peer with a backlog receives no message. */
     public void reject(String message) {
         recordReason(PeerText.printable(message));
-        writeQueued();
-        Futures.ignore(channel.writeAndFlush(FrameCodec.encode(channel.alloc(), new Frame.Rejection(message)))
-                .addListener(ChannelFutureListener.CLOSE));
+        flush(1);
+        if (queued.isEmpty()) {
+            Futures.ignore(channel.writeAndFlush(FrameCodec.encode(channel.alloc(), new Frame.Rejection(message)))
+                    .addListener(ChannelFutureListener.CLOSE));
+        } else {
+            close(message);
+        }
     }
 
     /** Closes the connection. The listener receives the message as the reason, unless there is an earlier one. */
     public void close(String message) {
         recordReason(message);
-        writeQueued();
+        flush(1);
+        queued.clear();
         Futures.ignore(channel.close());
     }
 
@@ -294,7 +315,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
             if (reason != null) {
                 Futures.ignore(channel.close()); // the peer has not read the rejection frame, so stop waiting
             } else if (idle.state() != IdleState.READER_IDLE) {
-                send(new Frame.Ping());
+                listener.keepaliveDue(this);
             } else if (wasReadingPaused) {
                 wasReadingPaused = !channel.config().isAutoRead();
             } else {
@@ -355,8 +376,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         if (check != null) {
             check.cancel(false);
         }
-        ReferenceCountUtil.release(queued);
-        queued = null;
+        queued.clear();
         listener.closed(this, String.valueOf(reason));
     }
 }

@@ -68,6 +68,8 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     private final ServiceContext node;
     private final GroupRelay relay;
     private final OtherServices services;
+    private final Pacer pacer;
+    private final Congestion congestion;
     private final Roster roster;
     private final ParentGroup parents;
     private final Standbys standbys;
@@ -76,7 +78,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     private final ConnectionLog log;
     private final Rebalancer rebalancer;
     private final SatelliteStatuses list;
-    private final SatelliteKeys keys = new SatelliteKeys();
+    private final SatelliteKeys keys;
     private final ConnectLimit connectLimit = new ConnectLimit();
 
     private final ConnectQueue queue = new ConnectQueue();
@@ -115,8 +117,11 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         this.dialler = dialler;
         this.services = services;
         log = new ConnectionLog(node.loop()::nanoTime, LOG::warn);
+        pacer = new Pacer(node.loop());
+        congestion = new Congestion(relay);
+        keys = new SatelliteKeys(pacer);
         roster = new Roster(settings.satellites());
-        standbys = new Standbys(satellite -> new SatelliteConnection(satellite, relay, this));
+        standbys = new Standbys(this::newConnection, dialler);
         list = new SatelliteStatuses(roster, this::names);
         rebalancer = new Rebalancer(node.nodeId(), roster, standbys, settings.rebalance(), this);
         relay.setListener(new FanOut(node.loop(), connections));
@@ -132,7 +137,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         dialler.close();
         standbys.keepOnly(Set.of());
         List.copyOf(connections.values())
-                .forEach(connection -> connection.close(Reason.NODEDOWN, "the parent is stopping"));
+                .forEach(connection -> connection.closeNow(Reason.NODEDOWN, "the parent is stopping"));
         relay.removeListener();
         parents.close();
         keys.close();
@@ -188,7 +193,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         }
         if (isSpreadWanted) { // rebalance only now that every satellite is assigned to a parent
             isSpreadWanted = false;
-            roster.spread().forEach(this::release);
+            roster.spread().forEach(this::releaseInTurn);
         }
         roster.takeChanged().forEach(this::reconcile);
         scheduleConnects();
@@ -237,7 +242,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     private void scheduleConnects() {
         if (!areConnectsScheduled && !queue.isEmpty()) {
             areConnectsScheduled = true;
-            node.loop().execute(this::startConnects);
+            pacer.add(unused -> startConnects());
         }
     }
 
@@ -257,10 +262,13 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         }
     }
 
+    private SatelliteConnection newConnection(Satellite satellite) {
+        return new SatelliteConnection(satellite, relay, pacer, congestion, this);
+    }
+
     private void connect(int id) {
         connectLimit.started(id, node.loop().nanoTime());
-        SatelliteConnection connection =
-                new SatelliteConnection(Objects.requireNonNull(roster.satellite(id)), relay, this);
+        SatelliteConnection connection = newConnection(Objects.requireNonNull(roster.satellite(id)));
         connections.put(id, connection);
         connecting.add(id);
         dialler.connect(connection);
@@ -285,7 +293,9 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         boolean isBusy = recentJoins >= BUSY_JOINS_PER_POLL || connectLimit.isCongested(connecting.size());
         if (dialler.isReady() && roster.isComplete() && (!isBusy || !wanted.isEmpty())) {
             wanted.addAll(roster.standbySatellites(node.nodeId()));
-            standbys.poll(wanted, dialler);
+            standbys.poll(wanted);
+        } else {
+            standbys.pause();
         }
         recentJoins = 0;
         log.checkExpiry(connections.values(), Instant.now());
@@ -343,7 +353,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
                 if (request.argument() == node.nodeId()) {
                     draining = request.kind() == Kind.DRAIN;
                     if (draining) {
-                        held().forEach(satellite -> release(satellite, 0));
+                        held().forEach(satellite -> releaseInTurn(satellite, 0));
                     }
                 }
             }
@@ -357,13 +367,30 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         SatelliteConnection connection = connections.get(satellite);
         if (connection != null && connection.isMember() && next != node.nodeId()) {
             moves.put(satellite, next);
-            connection.close(Reason.LEAVE, "it is moving to another parent");
+            connection.closeNow(Reason.LEAVE, "it is moving to another parent");
             return true;
         }
         return false;
     }
 
+    /** Releases one of many satellites. A drain ends if the parent is resumed meanwhile. */
+    private void releaseInTurn(int satellite, int next) {
+        SatelliteConnection connection = connections.get(satellite);
+        if (connection != null) {
+            pacer.add(unused -> {
+                if (connection.isMember() && (next != 0 || draining)) {
+                    release(satellite, next);
+                }
+            });
+        }
+    }
+
     // ---- called by Connection
+
+    @Override
+    public void standingBy(SatelliteConnection connection) {
+        standbys.ready(connection);
+    }
 
     @Override
     public Frame.ParentHello hello(int satelliteId) {

@@ -2,7 +2,6 @@ package carousel.service.satellite.internal;
 
 import carousel.api.cpg.RelayListener;
 import carousel.api.loop.EventLoop;
-import carousel.api.loop.LoopTimer;
 import carousel.api.totem.RingId;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.FrameCodec;
@@ -10,27 +9,16 @@ import carousel.satellite.link.LinkChannel;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the ring's messages and changes to satellites. A message is encoded once for all receivers, and the frames of
- * one loop iteration are flushed together. Use it on the event loop only.
+ * one loop iteration are queued together. Use it on the event loop only.
  */
 final class FanOut implements RelayListener {
-    /** The most connections flushed per event loop iteration, so that system calls do not delay the token. */
-    private static final int MAX_FLUSHES_PER_ITERATION = 48;
-
-    /**
-     * After a flush, the next one is delayed by this time for each flushed satellite except the first. Without the
-     * delay, sending a trickle of messages to many satellites would use a whole CPU.
-     */
-    private static final long FLUSH_NANOS = 85_000;
-
     /**
      * Consecutive frames that go to the same satellites. {@code receivers} are the connections of these satellites when
      * the batch began.
@@ -47,16 +35,13 @@ final class FanOut implements RelayListener {
 
     private final EventLoop loop;
     private final Map<Integer, SatelliteConnection> connections;
-    private final Set<SatelliteConnection> unflushed = new LinkedHashSet<>();
-    private final LoopTimer flushDelay;
     private @Nullable Batch batch;
-    private boolean flushScheduled;
+    private boolean isWriteScheduled;
 
     /** @param connections a live view of the connections by satellite id */
     FanOut(EventLoop loop, Map<Integer, SatelliteConnection> connections) {
         this.loop = loop;
         this.connections = connections;
-        flushDelay = loop.newTimer(this::flushIfDue);
     }
 
     @Override
@@ -95,9 +80,12 @@ final class FanOut implements RelayListener {
                     .toList();
             batch = new Batch(satellites, receivers, FrameCodec.encode(ByteBufAllocator.DEFAULT, frame));
         }
-        if (!flushScheduled) {
-            flushScheduled = true;
-            loop.execute(this::flushIfDue);
+        if (!isWriteScheduled) {
+            isWriteScheduled = true;
+            loop.execute(() -> {
+                isWriteScheduled = false;
+                writeBatch();
+            });
         }
     }
 
@@ -105,23 +93,8 @@ final class FanOut implements RelayListener {
         Batch full = batch;
         if (full != null) {
             batch = null;
-            full.receivers.forEach(connection -> connection.write(full.frames));
-            unflushed.addAll(full.receivers);
+            full.receivers.forEach(connection -> connection.write(full.frames, full.receivers.size()));
             full.frames.release();
-        }
-    }
-
-    private void flushIfDue() {
-        flushScheduled = false;
-        writeBatch();
-        if (!flushDelay.isRunning()) {
-            List<SatelliteConnection> longestWaiting =
-                    unflushed.stream().limit(MAX_FLUSHES_PER_ITERATION).toList();
-            longestWaiting.forEach(unflushed::remove);
-            if (longestWaiting.size() > 1) {
-                flushDelay.start((longestWaiting.size() - 1) * FLUSH_NANOS);
-            }
-            longestWaiting.forEach(SatelliteConnection::flush);
         }
     }
 

@@ -27,6 +27,9 @@ final class SatelliteConnection implements LinkChannel.Listener {
     interface Owner {
         Frame.ParentHello hello(int satelliteId);
 
+        /** Signals that a standby connection has completed its handshake. */
+        void standingBy(SatelliteConnection connection);
+
         /** Signals that the satellite has been admitted. */
         void joined(SatelliteConnection connection);
 
@@ -76,12 +79,15 @@ final class SatelliteConnection implements LinkChannel.Listener {
 
     private final Satellite satellite;
     private final GroupRelay relay;
+    private final Pacer pacer;
+    private final Congestion congestion;
     private final Owner owner;
     private volatile State state = State.CONNECTING;
     private int polls;
     private boolean isStandby;
     private boolean isClosedOnPurpose;
     private @Nullable LinkChannel channel;
+    private @Nullable Outbox outbox;
     private @Nullable SatelliteRequestHandler requestHandler;
     private final List<ByteBuffer> joins = new ArrayList<>();
     /** Messages that the ring has not accepted yet. Reading is paused while there are too many. */
@@ -91,9 +97,11 @@ final class SatelliteConnection implements LinkChannel.Listener {
     private boolean acceptsDatagrams;
     private boolean hasSentDatagram;
 
-    SatelliteConnection(Satellite satellite, GroupRelay relay, Owner owner) {
+    SatelliteConnection(Satellite satellite, GroupRelay relay, Pacer pacer, Congestion congestion, Owner owner) {
         this.satellite = satellite;
         this.relay = relay;
+        this.pacer = pacer;
+        this.congestion = congestion;
         this.owner = owner;
     }
 
@@ -109,11 +117,13 @@ final class SatelliteConnection implements LinkChannel.Listener {
     /** Makes this node the satellite's parent, over the standby connection. */
     void takeOver() {
         isStandby = false;
-        LinkChannel present = channel;
-        if (present != null && isStandingBy()) {
-            present.setStandingBy(false);
-            sendHello(present);
-        }
+        pacer.add(unused -> {
+            LinkChannel present = channel;
+            if (present != null && isStandingBy()) {
+                present.setStandingBy(false);
+                sendHello(present);
+            }
+        });
     }
 
     Satellite satellite() {
@@ -153,6 +163,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
     /** Adopts the channel once the TCP connection is established. */
     void opened(LinkChannel newChannel) {
         channel = newChannel;
+        outbox = new Outbox(newChannel, pacer, congestion);
         if (state == State.CLOSED) {
             newChannel.close("the connection is no longer needed");
         }
@@ -163,8 +174,17 @@ final class SatelliteConnection implements LinkChannel.Listener {
         end(Reason.NODEDOWN, reason);
     }
 
-    /** Closes the connection and sends the reason to the satellite. */
+    /** Ends the connection. The satellite receives the reason in a later turn, because many may end together. */
     void close(Reason reason, String message) {
+        isClosedOnPurpose = reason == Reason.LEAVE;
+        if (outbox != null) {
+            outbox.reject(message);
+        }
+        end(reason, message);
+    }
+
+    /** Closes the socket immediately. Until then, the satellite would reject its next parent. */
+    void closeNow(Reason reason, String message) {
         isClosedOnPurpose = reason == Reason.LEAVE;
         if (channel != null) {
             channel.reject(message);
@@ -193,30 +213,21 @@ final class SatelliteConnection implements LinkChannel.Listener {
         owner.lost(this, wasMember, message);
     }
 
-    /** Queues an encoded frame. A satellite that does not read is disconnected, so that the ring never waits for it. */
-    void write(ByteBuf frame) {
-        LinkChannel present = channel;
-        if (present == null || state == State.CLOSED) {
-            return;
-        }
-        if (present.isWritable()) {
-            present.write(frame);
-        } else {
-            present.close("it is not reading its messages fast enough");
+    /** Queues encoded frames, and retains their buffer, which this many receivers share. */
+    void write(ByteBuf frames, int receivers) {
+        if (outbox != null && state != State.CLOSED) {
+            outbox.write(frames, receivers);
         }
     }
 
-    void flush() {
-        if (channel != null) {
-            channel.flush();
-        }
-    }
-
-    /** Sends a frame immediately. Like {@link #write}, it disconnects a satellite that does not read. */
+    /** Queues a frame if the satellite has been admitted. */
     void send(Frame frame) {
-        if (state != State.MEMBER) {
-            return;
+        if (state == State.MEMBER) {
+            enqueue(frame);
         }
+    }
+
+    private void enqueue(Frame frame) {
         ByteBuf bytes = FrameCodec.encode(ByteBufAllocator.DEFAULT, frame);
         try {
             if (frame instanceof Frame.Response response && !LinkChannel.fits(bytes)) {
@@ -227,8 +238,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
                         bytes,
                         new Frame.Response(response.number(), new Result.Failed(CorosyncStatus.TOO_BIG, reason)));
             }
-            write(bytes);
-            flush();
+            write(bytes, 1);
         } finally {
             bytes.release();
         }
@@ -266,6 +276,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
             state = State.STANDING_BY;
             link.setStandingBy(true);
             link.send(new Frame.Standby());
+            owner.standingBy(this);
         } else if (state == State.CONNECTING) {
             sendHello(link);
         }
@@ -352,7 +363,24 @@ final class SatelliteConnection implements LinkChannel.Listener {
     }
 
     @Override
+    public void keepaliveDue(LinkChannel idle) {
+        enqueue(new Frame.Ping());
+    }
+
+    @Override
+    public void writable(LinkChannel drained) {
+        updateOutbox();
+    }
+
+    private void updateOutbox() {
+        if (outbox != null) {
+            outbox.update();
+        }
+    }
+
+    @Override
     public void closed(LinkChannel ended, String reason) {
+        updateOutbox();
         end(Reason.NODEDOWN, reason);
     }
 }

@@ -6,8 +6,13 @@ import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.SatelliteStatus;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,30 +22,44 @@ import org.jspecify.annotations.Nullable;
 final class SatelliteKeys {
     private static final String PREFIX = "runtime.satellites.";
 
+    /** Each satellite has up to seven keys, and each change of a key may notify trackers. */
+    static final int MAX_SATELLITES_PER_TURN = 32;
+
+    private final Pacer pacer;
+    private final Map<Integer, SatelliteStatus> written = new HashMap<>();
+
+    /** The satellites whose keys are out of date, with their new status, or with none if they were removed. */
+    private final NavigableMap<Integer, Optional<SatelliteStatus>> unwritten = new TreeMap<>();
+
     private @Nullable Icmap map;
     private @Nullable SatelliteOverview published;
+    private boolean isScheduled;
 
-    /** Writes the keys that have changed, or all keys if the cmap service was replaced. */
+    SatelliteKeys(Pacer pacer) {
+        this.pacer = pacer;
+    }
+
+    /** Writes the keys that have changed, or all keys if the cmap service was replaced. Many take several turns. */
     void publish(@Nullable Icmap current, SatelliteOverview overview) {
         if (!Objects.equals(current, map)) {
             map = current;
             published = null;
+            written.clear();
         }
-        SatelliteOverview before = published;
-        if (current == null || overview.equals(before)) {
+        if (current == null || overview.equals(published)) {
             return;
         }
         published = overview;
-        Map<Integer, SatelliteStatus> previous = new HashMap<>();
-        if (before != null) {
-            before.satellites().forEach(satellite -> previous.put(satellite.nodeId(), satellite));
-        }
+        unwritten.clear();
+        Set<Integer> removed = new HashSet<>(written.keySet());
         for (SatelliteStatus satellite : overview.satellites()) {
-            if (!satellite.equals(previous.remove(satellite.nodeId()))) {
-                replace(current, PREFIX + satellite.nodeId() + ".", keys(satellite));
+            removed.remove(satellite.nodeId());
+            if (!satellite.equals(written.get(satellite.nodeId()))) {
+                unwritten.put(satellite.nodeId(), Optional.of(satellite));
             }
         }
-        previous.keySet().forEach(id -> current.deleteAll(PREFIX + id + "."));
+        removed.forEach(id -> unwritten.put(id, Optional.empty()));
+        writeSome();
 
         Map<String, CmapValue> parents = new HashMap<>();
         for (SatelliteOverview.Parent parent : overview.parents()) {
@@ -52,6 +71,26 @@ final class SatelliteKeys {
         current.set(
                 PREFIX + "rebalancing",
                 CmapValue.of(overview.rebalancing().state().label()));
+    }
+
+    private void writeSome() {
+        Icmap current = map;
+        if (current == null) {
+            return;
+        }
+        for (int i = 0; i < MAX_SATELLITES_PER_TURN && !unwritten.isEmpty(); i++) {
+            Map.Entry<Integer, Optional<SatelliteStatus>> next = unwritten.pollFirstEntry();
+            SatelliteStatus satellite = next.getValue().orElse(null);
+            written.compute(next.getKey(), (id, before) -> satellite);
+            replace(current, PREFIX + next.getKey() + ".", satellite == null ? Map.of() : keys(satellite));
+        }
+        if (!unwritten.isEmpty() && !isScheduled) {
+            isScheduled = true;
+            pacer.add(unused -> {
+                isScheduled = false;
+                writeSome();
+            });
+        }
     }
 
     private static Map<String, CmapValue> keys(SatelliteStatus satellite) {
@@ -85,6 +124,7 @@ final class SatelliteKeys {
 
     /** Deletes all keys. */
     void close() {
+        unwritten.clear();
         if (map != null) {
             map.deleteAll(PREFIX);
         }

@@ -3,11 +3,13 @@ package carousel.service.satellite.internal;
 import carousel.api.cpg.GroupChange.Reason;
 import carousel.service.satellite.internal.config.RebalanceSettings;
 import carousel.service.satellite.internal.config.Satellite;
+import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -23,47 +25,66 @@ final class Standbys {
     private static final int BACKOFF_POLLS = 10;
 
     private final Function<Satellite, SatelliteConnection> factory;
-    private final Map<Integer, SatelliteConnection> connections = new TreeMap<>();
+    private final Dialler dialler;
+    private final Map<Integer, SatelliteConnection> connections = new HashMap<>();
+
+    /** The satellites in {@link #connections} whose handshake is not complete. */
+    private final Set<Integer> connecting = new HashSet<>();
+
+    /** The satellites that were wanted at the last poll, and for which no attempt has been made since. */
+    private final Queue<Satellite> unopened = new ArrayDeque<>();
 
     /** The remaining backoff of each satellite, in polls. */
     private final Map<Integer, Integer> backoffPolls = new HashMap<>();
 
-    Standbys(Function<Satellite, SatelliteConnection> factory) {
+    Standbys(Function<Satellite, SatelliteConnection> factory, Dialler dialler) {
         this.factory = factory;
+        this.dialler = dialler;
     }
 
-    /** Connects to more of the wanted satellites, in iteration order, and closes the connections to all others. */
-    void poll(Set<Satellite> wanted, Dialler dialler) {
+    /** Connects to the wanted satellites, in iteration order, and closes the connections to all others. */
+    void poll(Set<Satellite> wanted) {
         keepOnly(wanted);
         backoffPolls.replaceAll((id, polls) -> polls - 1);
         backoffPolls.values().removeIf(polls -> polls == 0);
-        int connecting = connections.size() - ready();
         for (Satellite satellite : wanted) {
-            int id = satellite.nodeId();
-            if (connecting < MAX_CONCURRENT_CONNECTS && !connections.containsKey(id) && !backoffPolls.containsKey(id)) {
-                connecting++;
-                SatelliteConnection connection = factory.apply(satellite);
-                connection.standBy();
-                connections.put(id, connection);
-                dialler.connect(connection);
+            if (!connections.containsKey(satellite.nodeId()) && !isBackingOff(satellite.nodeId())) {
+                unopened.add(satellite);
             }
+        }
+        connectMore();
+    }
+
+    /** Starts no handshake before the next {@link #poll}. */
+    void pause() {
+        unopened.clear();
+    }
+
+    /** Starts the next handshake when one has succeeded. After a failure, the next poll does that. */
+    void ready(SatelliteConnection connection) {
+        connecting.remove(connection.satellite().nodeId());
+        connectMore();
+    }
+
+    private void connectMore() {
+        for (int free = MAX_CONCURRENT_CONNECTS - connecting.size(); free > 0 && !unopened.isEmpty(); free--) {
+            Satellite satellite = unopened.remove();
+            SatelliteConnection connection = factory.apply(satellite);
+            connection.standBy();
+            connections.put(satellite.nodeId(), connection);
+            connecting.add(satellite.nodeId());
+            dialler.connect(connection);
         }
     }
 
     void keepOnly(Set<Satellite> wanted) {
+        pause();
         for (SatelliteConnection connection : List.copyOf(connections.values())) {
             if (!wanted.contains(connection.satellite())) {
-                connections.remove(connection.satellite().nodeId());
+                take(connection.satellite().nodeId());
                 connection.close(Reason.LEAVE, "the spare connection is no longer needed");
             }
         }
-    }
-
-    /** Returns the number of connections that have completed their handshake. */
-    int ready() {
-        return (int) connections.values().stream()
-                .filter(SatelliteConnection::isStandingBy)
-                .count();
     }
 
     /** Returns whether the connection to a satellite has completed its handshake. */
@@ -80,12 +101,14 @@ final class Standbys {
     /** Removes the connection to a satellite and passes its ownership to the caller. Returns null if there is none. */
     @Nullable
     SatelliteConnection take(int satellite) {
+        connecting.remove(satellite);
         return connections.remove(satellite);
     }
 
     void lost(SatelliteConnection connection) {
         int id = connection.satellite().nodeId();
         if (connections.remove(id, connection)) {
+            connecting.remove(id);
             backoffPolls.put(id, BACKOFF_POLLS);
         }
     }

@@ -20,9 +20,11 @@ class RebalancerTest implements Rebalancer.Owner {
 
     private final Roster roster = TestRosters.of(3, 4);
     private final List<Integer> released = new ArrayList<>();
-    private final Standbys standbys = new Standbys(satellite -> {
-        throw new AssertionError("the busiest parent takes no satellite");
-    });
+    private final Standbys standbys = new Standbys(
+            satellite -> {
+                throw new AssertionError("the busiest parent takes no satellite");
+            },
+            connection -> {});
     private final Rebalancer rebalancer = new Rebalancer(1, roster, standbys, RebalanceSettings.DEFAULT, this);
 
     @Override

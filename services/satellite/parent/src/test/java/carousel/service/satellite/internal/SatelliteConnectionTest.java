@@ -19,7 +19,10 @@ import carousel.satellite.link.Result;
 import carousel.service.satellite.internal.config.Satellite;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -40,8 +43,10 @@ class SatelliteConnectionTest {
     private final List<String> log = new ArrayList<>();
 
     private boolean ringIsFull;
-    private final SatelliteConnection connection = new SatelliteConnection(
-            new Satellite(ID, "edge", new InetSocketAddress(0), List.of()), new Relay(), new Parent());
+    private final ManualLoop loop = new ManualLoop();
+    private final Pacer pacer = new Pacer(loop);
+    private final Congestion congestion = new Congestion(new Relay());
+    private final SatelliteConnection connection = newConnection(ID);
     private final EmbeddedChannel wire = new EmbeddedChannel();
     private final LinkChannel channel = LinkChannel.of(wire, new ChannelInboundHandlerAdapter(), 1000, connection);
 
@@ -77,6 +82,11 @@ class SatelliteConnectionTest {
         }
 
         @Override
+        public void setCongested(boolean isCongested) {
+            log.add("congested " + isCongested);
+        }
+
+        @Override
         public void routeDatagram(int nodeId, ByteBuffer datagram) {
             log.add("datagram from " + nodeId);
         }
@@ -99,6 +109,9 @@ class SatelliteConnectionTest {
         }
 
         @Override
+        public void standingBy(SatelliteConnection standby) {}
+
+        @Override
         public void joined(SatelliteConnection joined) {
             log.add("joined");
         }
@@ -116,6 +129,11 @@ class SatelliteConnectionTest {
         public void lost(SatelliteConnection lost, boolean wasMember, String reason) {
             log.add((wasMember ? "lost: " : "failed: ") + reason);
         }
+    }
+
+    private SatelliteConnection newConnection(int id) {
+        Satellite satellite = new Satellite(id, "edge", new InetSocketAddress(0), List.of());
+        return new SatelliteConnection(satellite, new Relay(), pacer, congestion, new Parent());
     }
 
     private void greet(int version, String cluster, int nodeId) {
@@ -161,6 +179,7 @@ class SatelliteConnectionTest {
         connection.authenticated(channel);
         assertFalse(sent(wire).contains("cluster"));
         connection.takeOver();
+        loop.run();
         assertTrue(sent(wire).contains("cluster"));
         connection.received(channel, new Frame.SatelliteHello(Frame.VERSION, "cluster", ID, "edge"));
         connection.received(channel, new Frame.Ready());
@@ -263,7 +282,8 @@ class SatelliteConnectionTest {
         sent(wire);
         ByteBuf large = Unpooled.wrappedBuffer(new byte[2000]);
         wire.unsafe().outboundBuffer().setUserDefinedWritability(1, false); // as when the socket takes no more
-        connection.write(large);
+        connection.write(large, 1);
+        loop.run();
         assertEquals(List.of("dismiss 1001 NODEDOWN", "lost: it is not reading its messages fast enough"), log);
     }
 
@@ -272,13 +292,25 @@ class SatelliteConnectionTest {
         begin();
         wire.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
         connection.received(channel, new Frame.Request(1, new Call.Nodes()));
+        loop.run();
         assertEquals(List.of("dismiss 1001 NODEDOWN", "lost: it is not reading its messages fast enough"), log);
+    }
+
+    @Test
+    void disconnectsSatelliteWhoseBacklogRefersToTooManyBuffers() {
+        begin();
+        for (int i = 0; i <= 10; i++) {
+            connection.write(Unpooled.wrappedBuffer(new byte[1]), Outbox.MAX_REFERENCES / 10);
+        }
+        loop.run();
+        assertEquals("lost: it is not reading its messages fast enough", log.get(log.size() - 1));
     }
 
     @Test
     void replacesOversizedResponseWithError() {
         begin();
         connection.send(new Frame.Response(1, new Result.Value(new CmapValue.BinaryValue(new byte[2 << 20]))));
+        loop.run();
         assertTrue(sent(wire).endsWith("too long for a satellite. Use a longer prefix."));
         assertTrue(connection.isMember());
     }
@@ -317,7 +349,6 @@ class SatelliteConnectionTest {
     final class Many {
         private static final int COUNT = 300;
 
-        private final ManualLoop loop = new ManualLoop();
         private final Map<Integer, SatelliteConnection> connections = new HashMap<>();
         private final List<Integer> all = IntStream.range(0, COUNT).boxed().toList();
         private final List<EmbeddedChannel> wires =
@@ -326,9 +357,8 @@ class SatelliteConnectionTest {
 
         private EmbeddedChannel connect(int id) {
             EmbeddedChannel own = new EmbeddedChannel();
-            SatelliteConnection made = new SatelliteConnection(
-                    new Satellite(id, "edge", new InetSocketAddress(0), List.of()), new Relay(), new Parent());
-            made.opened(LinkChannel.of(own, new ChannelInboundHandlerAdapter(), 1 << 20, made));
+            SatelliteConnection made = newConnection(id);
+            made.opened(LinkChannel.of(own, new ChannelInboundHandlerAdapter(), 8 << 20, made));
             connections.put(id, made);
             return own;
         }
@@ -354,7 +384,7 @@ class SatelliteConnectionTest {
             deliver(List.of(7), "c");
             deliver(all, "d");
             loop.run();
-            loop.advanceMillis(25);
+            loop.advanceMillis(30);
             all.forEach(id -> assertEquals(id == 7 ? "abcd" : "abd", letters(wires.get(id))));
             assertEquals(0, loop.runningTimers());
         }
@@ -373,10 +403,59 @@ class SatelliteConnectionTest {
         }
 
         @Test
-        void sendsFullRecordsImmediately() {
-            deliver(all, "a".repeat(LinkChannel.RECORD_BYTES));
+        void longMessageIsWrittenInTurnsOfALimitedSize() {
+            String text = "a".repeat(10 * LinkChannel.RECORD_BYTES);
+            deliver(all, text);
             loop.run();
-            assertEquals(COUNT, reached());
+            int records = wires.stream()
+                    .mapToInt(own -> own.outboundMessages().size())
+                    .sum();
+            assertTrue(records > 0 && records <= Pacer.MAX_RECORDS_PER_TURN, records + " records");
+            loop.advanceMillis(1000);
+            wires.forEach(own -> assertTrue(letters(own).endsWith(text)));
+        }
+
+        @Test
+        void pausesSendersUntilTheParentHasCaughtUp() {
+            deliver(List.of(7, 8), "a".repeat(2 * Outbox.LAG_BYTES + (1 << 20)));
+            loop.run();
+            assertEquals(List.of("congested true"), log);
+            loop.advanceMillis(1000);
+            assertEquals(List.of("congested true", "congested false"), log);
+        }
+
+        @Test
+        void satelliteWithAFullSocketPausesNoSenderAndContinuesLater() {
+            List<ChannelPromise> unfinished = new ArrayList<>();
+            ChannelOutboundHandlerAdapter fullSocket = new ChannelOutboundHandlerAdapter() {
+                @Override
+                public void write(ChannelHandlerContext context, Object bytes, ChannelPromise promise) {
+                    unfinished.add(promise);
+                    var unused = context.write(bytes);
+                }
+            };
+            wires.get(7).pipeline().addFirst(fullSocket);
+            deliver(List.of(7), "a");
+            loop.advanceMillis(1000);
+            String text = "b".repeat(2 * Outbox.LAG_BYTES);
+            deliver(List.of(7), text);
+            loop.advanceMillis(1000);
+            assertEquals("a", letters(wires.get(7)));
+            assertEquals(List.of(), log);
+
+            wires.get(7).pipeline().remove(fullSocket);
+            unfinished.get(0).setSuccess();
+            loop.advanceMillis(1000);
+            assertTrue(letters(wires.get(7)).endsWith(text));
+        }
+
+        @Test
+        void closedConnectionPausesNoSender() {
+            deliver(List.of(7), "a".repeat(3 * Outbox.LAG_BYTES + (1 << 20)));
+            loop.run();
+            assertEquals(List.of("congested true"), log);
+            var unused = wires.get(7).close();
+            assertEquals(List.of("congested true", "congested false", "failed: the connection was closed"), log);
         }
 
         @Test

@@ -12,6 +12,7 @@ import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.SatelliteOverview.Rebalancing;
 import carousel.api.satellite.SatelliteStatus.State;
 import carousel.itest.doubles.FakeIcmap;
+import carousel.itest.doubles.ManualLoop;
 import carousel.service.satellite.internal.roster.Notice;
 import carousel.service.satellite.internal.roster.Roster;
 import carousel.service.satellite.internal.roster.TestRosters;
@@ -84,20 +85,24 @@ class SatelliteStatusesTest {
 
     @Test
     void keepsCmapUpToDate() {
-        SatelliteKeys keys = new SatelliteKeys();
+        ManualLoop loop = new ManualLoop();
+        SatelliteKeys keys = new SatelliteKeys(new Pacer(loop));
         FakeIcmap map = new FakeIcmap();
         list.failed(FIRST, false, "refused");
         keys.publish(map, poll());
+        loop.advanceMillis(1000);
         assertEquals(CmapValue.of("refused"), map.get("runtime.satellites.1001.reason"));
 
         roster.configure(roster.satellites().headMap(FIRST + 999));
         keys.publish(map, connect());
+        loop.advanceMillis(1000);
         assertNull(map.get("runtime.satellites.1001.reason"));
         assertEquals(CmapValue.unsigned32(1), map.get("runtime.satellites.1001.parent"));
         assertEquals(Map.of(), map.entries("runtime.satellites.2000."));
 
         FakeIcmap replacement = new FakeIcmap();
         keys.publish(replacement, poll());
+        loop.advanceMillis(1000);
         assertEquals(map.keys, replacement.keys);
         keys.close();
         assertEquals(Map.of(), replacement.keys);

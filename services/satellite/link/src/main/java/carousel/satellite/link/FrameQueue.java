@@ -1,0 +1,71 @@
+package carousel.satellite.link;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import java.util.ArrayDeque;
+
+/**
+ * The encoded frames that wait for one connection. It refers to buffers that all receivers share, so a broadcast is
+ * stored once until it is encrypted. Not thread-safe.
+ */
+final class FrameQueue {
+    private final ArrayDeque<ByteBuf> buffers = new ArrayDeque<>(2);
+
+    /** The bytes of the first buffer that have been taken. */
+    private int offset;
+
+    private long bytes;
+
+    /** Retains the buffer, whose content and indexes must no longer change. */
+    void add(ByteBuf frames) {
+        buffers.add(frames.retain());
+        bytes += frames.readableBytes();
+    }
+
+    boolean isEmpty() {
+        return buffers.isEmpty();
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    int buffers() {
+        return buffers.size();
+    }
+
+    /** Removes the next bytes, which may end within a frame. The caller must release the result. */
+    ByteBuf take(ByteBufAllocator allocator, int maxBytes) {
+        int length = (int) Math.min(bytes, maxBytes);
+        ByteBuf first = buffers.element();
+        if (length <= first.readableBytes() - offset) {
+            ByteBuf slice = first.retainedSlice(first.readerIndex() + offset, length);
+            advance(length);
+            return slice;
+        }
+        ByteBuf joined = allocator.buffer(length);
+        while (joined.readableBytes() < length) {
+            ByteBuf next = buffers.element();
+            int count = Math.min(length - joined.readableBytes(), next.readableBytes() - offset);
+            joined.writeBytes(next, next.readerIndex() + offset, count);
+            advance(count);
+        }
+        return joined;
+    }
+
+    private void advance(int count) {
+        bytes -= count;
+        offset += count;
+        if (offset == buffers.element().readableBytes()) {
+            offset = 0;
+            buffers.remove().release();
+        }
+    }
+
+    void clear() {
+        buffers.forEach(ByteBuf::release);
+        buffers.clear();
+        offset = 0;
+        bytes = 0;
+    }
+}

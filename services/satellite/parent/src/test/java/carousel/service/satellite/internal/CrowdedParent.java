@@ -1,0 +1,154 @@
+package carousel.service.satellite.internal;
+
+import carousel.api.cmap.Icmap;
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.config.NodeConfiguration;
+import carousel.api.cpg.Cpg;
+import carousel.api.cpg.GroupChange.Reason;
+import carousel.api.cpg.GroupRelay;
+import carousel.api.cpg.RelayListener;
+import carousel.api.quorum.QuorumState;
+import carousel.itest.doubles.FakeIcmap;
+import carousel.itest.doubles.FakeNode;
+import carousel.itest.doubles.KeyOnlyConfiguration;
+import carousel.itest.doubles.ManualLoop;
+import carousel.satellite.link.Frame;
+import carousel.satellite.link.LinkChannel;
+import carousel.service.satellite.internal.config.SatelliteSettings;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** A real parent whose satellites are stand-ins. It counts the operations on their sockets. */
+final class CrowdedParent implements Dialler, GroupRelay, Connections.OtherServices {
+    private static final int PARENT_HELLO = 1;
+
+    final ManualLoop loop = new ManualLoop();
+    final FakeIcmap icmap = new FakeIcmap();
+    final Set<Integer> admitted = new TreeSet<>();
+
+    /** The satellites' responses. The test runs each as a turn of its own. */
+    final Queue<Runnable> inputs = new ArrayDeque<>();
+
+    final Connections connections;
+    boolean isReachable = true;
+    long attempts;
+    long writes;
+    long closes;
+
+    private final ClusterConfiguration configuration;
+    private @Nullable RelayListener listener;
+
+    CrowdedParent(int nodeId, Cpg cpg, int satellites) {
+        configuration = KeyOnlyConfiguration.of(
+                Path.of("corosync.conf"),
+                Map.of(
+                        "satellites.crowd.nodeid", "1001",
+                        "satellites.crowd.address", "10.1.0.1",
+                        "satellites.crowd.count", Integer.toString(satellites)),
+                List.of(new NodeConfiguration(nodeId, "parent", new TreeMap<>())));
+        FakeNode node = new FakeNode(nodeId, configuration, loop);
+        connections = new Connections(node, cpg, this, this, this, SatelliteSettings.of(configuration));
+    }
+
+    /** Forwards a message from the ring to all satellites. */
+    void deliver(int bytes) {
+        Objects.requireNonNull(listener).delivered(List.copyOf(admitted), 1, ByteBuffer.allocate(bytes));
+    }
+
+    @Override
+    public void connect(SatelliteConnection connection) {
+        attempts++;
+        if (isReachable) {
+            inputs.add(() -> new Wire(connection).open());
+        } else {
+            connection.failed("Network is unreachable"); // the kernel reports this immediately
+        }
+    }
+
+    private final class Wire extends EmbeddedChannel {
+        private final SatelliteConnection connection;
+        private final LinkChannel link;
+        private boolean isGreeted;
+
+        Wire(SatelliteConnection connection) {
+            this.connection = connection;
+            freezeTime();
+            link = LinkChannel.of(this, new ChannelInboundHandlerAdapter(), 8 << 20, connection);
+        }
+
+        void open() {
+            connection.opened(link);
+            connection.authenticated(link);
+        }
+
+        @Override
+        protected void handleOutboundMessage(Object message) {
+            ByteBuf bytes = (ByteBuf) message;
+            writes++;
+            if (!isGreeted && bytes.getByte(Integer.BYTES) == PARENT_HELLO) {
+                isGreeted = true;
+                inputs.add(this::respond);
+            }
+            bytes.release();
+        }
+
+        private void respond() {
+            int id = connection.satellite().nodeId();
+            connection.received(link, new Frame.SatelliteHello(Frame.VERSION, configuration.clusterName(), id, "edge"));
+            connection.received(link, new Frame.Ready());
+        }
+
+        @Override
+        protected void doClose() throws Exception {
+            super.doClose();
+            closes++;
+        }
+    }
+
+    @Override
+    public void setListener(RelayListener newListener) {
+        listener = newListener;
+    }
+
+    @Override
+    public void admit(int nodeId, List<ByteBuffer> joins) {
+        admitted.add(nodeId);
+    }
+
+    @Override
+    public boolean multicast(int nodeId, ByteBuffer message) {
+        throw new AssertionError("these satellites send no messages");
+    }
+
+    @Override
+    public void handOver(int nodeId) {
+        admitted.remove(nodeId);
+    }
+
+    @Override
+    public void dismiss(int nodeId, Reason reason) {
+        admitted.remove(nodeId);
+    }
+
+    @Override
+    public QuorumState quorum() {
+        return QuorumState.UNDECIDED;
+    }
+
+    @Override
+    public Icmap icmap() {
+        return icmap;
+    }
+}
