@@ -12,12 +12,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Decides which failed connection attempts and expiring certificates are logged as warnings. Use it on the event loop
- * only.
+ * Logs the course of connections, and decides which failed attempts and expiring certificates deserve a warning. Use it
+ * on the event loop only.
  */
 final class ConnectionLog {
+    private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
+
     /** Connection failures cause a warning only after this time, because a satellite may still be starting. */
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -38,12 +42,15 @@ final class ConnectionLog {
     }
 
     private final LongSupplier nanoTime;
+    private final EventLog events;
     private final Consumer<String> warnings;
     private final Map<Integer, Outage> outages = new HashMap<>();
     private @Nullable Instant lastExpiryWarning;
 
-    ConnectionLog(LongSupplier nanoTime, Consumer<String> warnings) {
+    /** @param warnings receives the warnings about certificates */
+    ConnectionLog(LongSupplier nanoTime, EventLog events, Consumer<String> warnings) {
         this.nanoTime = nanoTime;
+        this.events = events;
         this.warnings = warnings;
     }
 
@@ -57,7 +64,7 @@ final class ConnectionLog {
         long now = nanoTime.getAsLong();
         LogLimiter backoff = outage(satellite, now).authenticationFailures;
         if (backoff.tryAcquire(now)) {
-            warn(satellite, reason + backoff.takeSuffix());
+            warn(EventLog.Kind.AUTHENTICATION_FAILED, satellite, reason + backoff.takeSuffix());
         }
     }
 
@@ -69,7 +76,7 @@ final class ConnectionLog {
                 && !reason.equals(outage.reportedReason)
                 && outage.otherFailures.tryAcquire(now)) {
             outage.reportedReason = reason;
-            warn(satellite, reason);
+            warn(EventLog.Kind.UNREACHABLE, satellite, reason);
         }
     }
 
@@ -83,12 +90,29 @@ final class ConnectionLog {
         return outage;
     }
 
-    private void warn(Satellite satellite, String reason) {
-        warnings.accept("Cannot connect to satellite " + satellite + ": " + reason);
+    private void warn(EventLog.Kind kind, Satellite satellite, String reason) {
+        events.log(kind, "Cannot connect to satellite " + satellite + ": " + reason);
+    }
+
+    /** Logs a failed attempt. Only the first of a series is above the debug level. */
+    void attemptFailed(Satellite satellite, int attempts, String reason) {
+        connectFailed(satellite, reason);
+        if (attempts == 1) {
+            events.log(EventLog.Kind.NOT_CONNECTED_YET, "Satellite " + satellite + " is not connected yet: " + reason);
+        } else {
+            LOG.debug("Satellite {} is not connected yet: {}", satellite, reason);
+        }
     }
 
     void joined(Satellite satellite) {
         outages.remove(satellite.nodeId());
+        events.log(EventLog.Kind.CONNECTED, "Satellite " + satellite + " is here: it has connected to this parent");
+    }
+
+    void disconnected(Satellite satellite, boolean isMoving, String reason) {
+        events.log(
+                isMoving ? EventLog.Kind.RELEASED : EventLog.Kind.DISCONNECTED,
+                "Satellite " + satellite + " disconnected: " + reason);
     }
 
     /** Forgets which warnings were logged, so that problems that persist after a reload are logged again. */

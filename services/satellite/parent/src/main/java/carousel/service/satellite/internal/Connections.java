@@ -38,7 +38,6 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * Connects to the satellites that the roster assigns to this node, and disconnects the others. Use it on the event loop
@@ -75,6 +74,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     private final Standbys standbys;
     private final LoopTimer poll;
     private final Dialler dialler;
+    private final EventLog events;
     private final ConnectionLog log;
     private final Rebalancer rebalancer;
     private final SatelliteStatuses list;
@@ -116,14 +116,16 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         this.relay = relay;
         this.dialler = dialler;
         this.services = services;
-        log = new ConnectionLog(node.loop()::nanoTime, LOG::warn);
+        events = new EventLog(
+                node.loop()::nanoTime, (level, line) -> LOG.atLevel(level).log("{}", line));
+        log = new ConnectionLog(node.loop()::nanoTime, events, LOG::warn);
         pacer = new Pacer(node.loop());
         congestion = new Congestion(relay);
         keys = new SatelliteKeys(pacer);
         roster = new Roster(settings.satellites());
         standbys = new Standbys(this::newConnection, dialler);
         list = new SatelliteStatuses(roster, this::names);
-        rebalancer = new Rebalancer(node.nodeId(), roster, standbys, settings.rebalance(), this);
+        rebalancer = new Rebalancer(node.nodeId(), roster, standbys, settings.rebalance(), events, this);
         relay.setListener(new FanOut(node.loop(), connections));
         poll = node.loop().newTimer(this::poll);
         poll.start(POLL_NANOS);
@@ -141,6 +143,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         relay.removeListener();
         parents.close();
         keys.close();
+        events.close();
     }
 
     void ringFormed(RingId newRing, List<Integer> newMembers) {
@@ -298,6 +301,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
             standbys.pause();
         }
         recentJoins = 0;
+        events.poll();
         log.checkExpiry(connections.values(), Instant.now());
         list.flush(parents::send);
         keys.publish(services.icmap(), overview());
@@ -412,7 +416,6 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         connectLimit.ended(id, node.loop().nanoTime());
         log.joined(connection.satellite());
         recentJoins++;
-        LOG.info("Satellite {} is here: it has connected to this parent", connection.satellite());
         connection.send(new Frame.Quorum(services.quorum()));
         parents.send(Kind.HELD, 0, id);
         reportConnected(connection);
@@ -449,15 +452,12 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         }
         if (wasMember) {
             Integer next = moves.remove(id);
-            LOG.atLevel(next == null ? Level.WARN : Level.INFO)
-                    .log("Satellite {} disconnected: {}", connection.satellite(), reason);
+            log.disconnected(connection.satellite(), next != null, reason);
             parents.send(Kind.RELEASED, next == null ? 0 : next, id);
         } else {
             int attempts = queue.failed(id);
             if (!connection.hasAuthenticationFailed()) {
-                log.connectFailed(connection.satellite(), reason);
-                LOG.atLevel(attempts == 1 ? Level.INFO : Level.DEBUG)
-                        .log("Satellite {} is not connected yet: {}", connection.satellite(), reason);
+                log.attemptFailed(connection.satellite(), attempts, reason);
             }
             if (attempts % MAX_FAILED_ATTEMPTS == 0) {
                 unreached.add(id);

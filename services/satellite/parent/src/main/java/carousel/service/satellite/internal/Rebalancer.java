@@ -15,8 +15,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Gradually takes satellites from other parents until the {@link MovePlanner} finds no improvement. Use it on the event
@@ -40,8 +38,6 @@ final class Rebalancer {
         boolean release(int satellite, int next);
     }
 
-    private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
-
     /** The pause after a change, in which a failover or a manual move can finish and reports can arrive. */
     private static final int SETTLE_SECONDS = 3;
 
@@ -51,6 +47,7 @@ final class Rebalancer {
     private final int nodeId;
     private final Roster roster;
     private final Standbys standbys;
+    private final EventLog events;
     private final Owner owner;
     private final ParentReports reports;
 
@@ -72,11 +69,12 @@ final class Rebalancer {
     private boolean wasToleranceExceeded;
     private long moves;
 
-    Rebalancer(int nodeId, Roster roster, Standbys standbys, RebalanceSettings settings, Owner owner) {
+    Rebalancer(int nodeId, Roster roster, Standbys standbys, RebalanceSettings settings, EventLog events, Owner owner) {
         this.nodeId = nodeId;
         this.roster = roster;
         this.standbys = standbys;
         this.settings = settings;
+        this.events = events;
         this.owner = owner;
         reports = new ParentReports(nodeId, roster);
     }
@@ -141,10 +139,10 @@ final class Rebalancer {
             if (satellite != null && planner.improves(satellite, target)) {
                 planner.assumeMove(id, target);
                 if (owner.release(id, target)) {
-                    LOG.info(
-                            "Rebalancing moves satellite {} to {}",
-                            satellite,
-                            owner.names().describe(target));
+                    events.log(
+                            EventLog.Kind.REBALANCED,
+                            "Rebalancing moves satellite " + satellite + " to "
+                                    + owner.names().describe(target));
                     released.put(id, target);
                     moves++;
                 }
@@ -200,9 +198,10 @@ final class Rebalancer {
             } else if (!standbys.isReady(id) && (standbys.isBackingOff(id) || deadline <= nowSeconds)) {
                 connecting.remove(id);
                 attempts.record(id);
-                LOG.info(
-                        "Rebalancing leaves satellite {} with its parent: this node could not connect to it",
-                        satellite);
+                events.log(
+                        EventLog.Kind.NOT_REBALANCED,
+                        "Rebalancing leaves satellite " + satellite
+                                + " with its parent: this node could not connect to it");
             } else {
                 planner.assumeMove(id, nodeId);
                 if (standbys.isReady(id) && requested.size() < settings.movesPerSecond()) {

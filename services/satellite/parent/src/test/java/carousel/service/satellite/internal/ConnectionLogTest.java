@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.slf4j.event.Level;
 
 class ConnectionLogTest {
     private static final Satellite EDGE = new Satellite(1001, "edge", new InetSocketAddress(0), List.of());
@@ -15,12 +16,18 @@ class ConnectionLogTest {
 
     private final ManualLoop loop = new ManualLoop();
     private final List<String> warnings = new ArrayList<>();
-    private final ConnectionLog log = new ConnectionLog(loop::nanoTime, warnings::add);
+    private final EventLog events = new EventLog(loop::nanoTime, (level, line) -> {
+        if (level == Level.WARN) {
+            warnings.add(line);
+        }
+    });
+    private final ConnectionLog log = new ConnectionLog(loop::nanoTime, events, warnings::add);
 
     private void everySecond(int seconds, Runnable failure) {
         for (int i = 0; i < seconds; i++) {
             failure.run();
             loop.advanceMillis(1000);
+            events.poll();
         }
     }
 

@@ -25,7 +25,8 @@ class RebalancerTest implements Rebalancer.Owner {
                 throw new AssertionError("the busiest parent takes no satellite");
             },
             connection -> {});
-    private final Rebalancer rebalancer = new Rebalancer(1, roster, standbys, RebalanceSettings.DEFAULT, this);
+    private final Rebalancer rebalancer = new Rebalancer(
+            1, roster, standbys, RebalanceSettings.DEFAULT, new EventLog(() -> 0, (level, line) -> {}), this);
 
     @Override
     public NodeNames names() {
