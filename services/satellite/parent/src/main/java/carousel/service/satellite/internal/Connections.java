@@ -143,6 +143,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         relay.removeListener();
         parents.close();
         keys.close();
+        pacer.finish();
         events.close();
     }
 

@@ -49,6 +49,14 @@ final class Pacer {
         }
     }
 
+    /** Runs all remaining tasks now, because the bundle is stopping and cannot load classes afterwards. */
+    void finish() {
+        while (!tasks.isEmpty()) {
+            tasks.remove().run(1);
+        }
+        delay.cancel();
+    }
+
     private void turn() {
         isTurnScheduled = false;
         int count = Math.min(MAX_TASKS_PER_TURN, tasks.size());

@@ -123,6 +123,11 @@ final class CrowdedParent implements Dialler, GroupRelay, Connections.OtherServi
     }
 
     @Override
+    public void removeListener() {
+        listener = null;
+    }
+
+    @Override
     public void admit(int nodeId, List<ByteBuffer> joins) {
         admitted.add(nodeId);
     }

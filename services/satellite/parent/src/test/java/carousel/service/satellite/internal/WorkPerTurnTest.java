@@ -143,6 +143,13 @@ class WorkPerTurnTest {
     }
 
     @Test
+    void stoppedParentLeavesNoSocketOpen() {
+        connectAll();
+        one.connections.close();
+        assertEquals(one.attempts, one.closes);
+    }
+
+    @Test
     void credentialsChange() {
         connectAll();
         inOneTurn(one.connections::credentialsChanged);
