@@ -15,7 +15,6 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.netty.handler.timeout.IdleState;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.net.InetAddress;
@@ -45,6 +44,11 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         /** Sends a keepalive, because nothing has been sent for a while. */
         default void keepaliveDue(LinkChannel channel) {
             channel.send(new Frame.Ping());
+        }
+
+        /** Signals that the peer has sent a keepalive. */
+        default void keepaliveReceived(LinkChannel channel) {
+            // only a satellite responds
         }
 
         /** Signals that {@link LinkChannel#isWritable} has become true again, or that a full socket has drained. */
@@ -96,6 +100,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     /** Whether the socket has not accepted all of the last record that {@link #flush} wrote. */
     private boolean isSocketFull;
 
+    private final KeepaliveTimer keepalive;
     private IdleStateHandler idleHandler = idleHandler(1);
     /** Whether reading was paused recently, in which case a lack of input is not the peer's fault. */
     private boolean wasReadingPaused;
@@ -104,6 +109,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         this.clock = clock;
         this.channel = channel;
         this.listener = listener;
+        keepalive = new KeepaliveTimer(channel.eventLoop(), this::keepaliveDue);
     }
 
     /**
@@ -129,12 +135,14 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         pipeline.addLast(new LengthFieldBasedFrameDecoder(
                 MAX_FRAME_BYTES, 0, FrameCodec.LENGTH_BYTES, 0, FrameCodec.LENGTH_BYTES));
         pipeline.addLast(link);
+        if (channel.isOpen()) {
+            link.keepalive.start(PING_INTERVAL_MILLIS);
+        }
         return link;
     }
 
     private static IdleStateHandler idleHandler(int factor) {
-        return new IdleStateHandler(
-                factor * IDLE_TIMEOUT_MILLIS, factor * PING_INTERVAL_MILLIS, 0, TimeUnit.MILLISECONDS);
+        return new IdleStateHandler(factor * IDLE_TIMEOUT_MILLIS, 0, 0, TimeUnit.MILLISECONDS);
     }
 
     /** Switches between the keepalive intervals of a standby connection and those of an active one. */
@@ -143,6 +151,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
             IdleStateHandler next = idleHandler(standingBy ? STANDBY_FACTOR : 1);
             channel.pipeline().replace(idleHandler, null, next);
             idleHandler = next;
+            keepalive.start((standingBy ? STANDBY_FACTOR : 1) * PING_INTERVAL_MILLIS);
         }
     }
 
@@ -200,6 +209,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     public void send(Frame frame) {
         ByteBuf bytes = FrameCodec.encode(channel.alloc(), frame);
         if (queued.isEmpty()) {
+            keepalive.sent();
             Futures.ignore(channel.writeAndFlush(bytes));
         } else {
             write(bytes);
@@ -230,6 +240,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
      */
     public void flush(int maxRecords) {
         for (int records = 0; records < maxRecords && canFlush(); records++) {
+            keepalive.sent();
             ChannelFuture written = channel.writeAndFlush(queued.take(channel.alloc(), RECORD_BYTES));
             if (!written.isDone()) {
                 isSocketFull = true;
@@ -261,6 +272,11 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         Futures.ignore(channel.close());
     }
 
+    /** Sends the next keepalive now, unless a frame was sent recently. */
+    public void advanceKeepalive() {
+        keepalive.advance();
+    }
+
     /** Pauses or resumes reading. */
     public void setReading(boolean reading) {
         wasReadingPaused |= !reading;
@@ -286,7 +302,9 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
             Frame frame = FrameCodec.decode(bytes);
             if (frame instanceof Frame.Rejection rejection) {
                 close(PeerText.printable(rejection.reason()));
-            } else if (!(frame instanceof Frame.Ping)) {
+            } else if (frame instanceof Frame.Ping) {
+                listener.keepaliveReceived(this);
+            } else {
                 listener.received(this, frame);
             }
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
@@ -311,16 +329,20 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
             } else {
                 fail(handshake.cause());
             }
-        } else if (event instanceof IdleStateEvent idle) {
-            if (reason != null) {
-                Futures.ignore(channel.close()); // the peer has not read the rejection frame, so stop waiting
-            } else if (idle.state() != IdleState.READER_IDLE) {
-                listener.keepaliveDue(this);
-            } else if (wasReadingPaused) {
+        } else if (event instanceof IdleStateEvent) {
+            if (wasReadingPaused) {
                 wasReadingPaused = !channel.config().isAutoRead();
             } else {
                 close("it sent nothing for " + idleHandler.getReaderIdleTimeInMillis() + " ms");
             }
+        }
+    }
+
+    private void keepaliveDue() {
+        if (reason != null) {
+            Futures.ignore(channel.close()); // the peer has not read the rejection frame, so stop waiting
+        } else {
+            listener.keepaliveDue(this);
         }
     }
 
@@ -376,6 +398,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         if (check != null) {
             check.cancel(false);
         }
+        keepalive.stop();
         queued.clear();
         listener.closed(this, String.valueOf(reason));
     }

@@ -244,6 +244,12 @@ final class ParentAcceptor implements LinkChannel.Listener {
                         : hello.quorate());
     }
 
+    /** Responds immediately. That saves TCP's separate acknowledgement, and the parent reads the responses in batches. */
+    @Override
+    public void keepaliveReceived(LinkChannel channel) {
+        channel.advanceKeepalive();
+    }
+
     @Override
     public void writable(LinkChannel channel) {
         if (parent.isCurrent(channel)) {
