@@ -2,7 +2,7 @@ package carousel.service.satellite.internal;
 
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -15,12 +15,15 @@ import org.jspecify.annotations.Nullable;
  * unreachable satellites do not delay the others. Use it on the event loop only.
  */
 final class ConnectQueue {
+    /** Retrying thousands of satellites every second would take a large part of a CPU, although every attempt fails. */
+    static final int MAX_RETRIES_PER_POLL = 200;
+
     /** The failed attempts since each satellite was last connected. It changes only for satellites that do not wait. */
     private final Map<Integer, Integer> failures = new HashMap<>();
 
     private final NavigableSet<Integer> waiting = new TreeSet<>(
             Comparator.<Integer>comparingInt(id -> failures.getOrDefault(id, 0)).thenComparingInt(id -> id));
-    private final Set<Integer> backingOff = new HashSet<>();
+    private final Set<Integer> backingOff = new LinkedHashSet<>();
 
     void add(int satellite) {
         waiting.add(satellite);
@@ -67,10 +70,10 @@ final class ConnectQueue {
         return backingOff.contains(satellite);
     }
 
-    /** Returns the satellites that may be retried now. */
+    /** Returns the satellites that may be retried now, which are those that have waited longest. */
     List<Integer> endBackoffs() {
-        List<Integer> ended = backingOff.stream().sorted().toList();
-        backingOff.clear();
+        List<Integer> ended = backingOff.stream().limit(MAX_RETRIES_PER_POLL).toList();
+        ended.forEach(backingOff::remove);
         return ended;
     }
 }

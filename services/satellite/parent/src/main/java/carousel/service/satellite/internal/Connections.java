@@ -55,7 +55,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
 
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
 
-    /** The poll interval, which is also the maximum delay between two attempts to connect to a satellite. */
+    /** The poll interval. A failed attempt to connect to a satellite is retried at a later poll. */
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The number of failed attempts to connect to a satellite after which another parent may try. */
@@ -288,6 +288,9 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
             unreached.clear();
         }
         changed();
+        if (recentJoins >= BUSY_JOINS_PER_POLL && !queue.isEmpty()) {
+            rebalancer.pause(); // the loads are uneven only because the parents connect at different speeds
+        }
         if (isActive()) {
             queue.endBackoffs().forEach(this::reconcile);
             scheduleConnects();
@@ -298,7 +301,8 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         if (dialler.isReady() && roster.isComplete() && (!isBusy || !wanted.isEmpty())) {
             wanted.addAll(roster.standbySatellites(node.nodeId()));
             standbys.poll(wanted);
-        } else {
+        }
+        if (isBusy) {
             standbys.pause();
         }
         recentJoins = 0;

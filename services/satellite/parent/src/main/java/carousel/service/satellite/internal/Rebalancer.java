@@ -92,7 +92,7 @@ final class Rebalancer {
     }
 
     /** Abandons the planned moves, and allows none for a few seconds. */
-    private void pause() {
+    void pause() {
         connecting.clear();
         settledAtSeconds = nowSeconds + SETTLE_SECONDS;
     }
