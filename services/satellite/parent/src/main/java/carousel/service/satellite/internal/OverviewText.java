@@ -4,12 +4,16 @@ import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.SatelliteStatus;
 import carousel.text.Json.JsonObject;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
 
 /** Formats the output of {@link SatellitesCommand}. */
 record OverviewText(SatelliteOverview overview, Instant now) {
+    /** Certificates that were issued together expire together, and thousands of warnings would bury the status. */
+    private static final int MAX_WARNINGS = 10;
+
     String list() {
         StringJoiner lines = new StringJoiner("\n").setEmptyValue("there are no satellites");
         for (SatelliteStatus satellite : overview.satellites()) {
@@ -46,11 +50,17 @@ record OverviewText(SatelliteOverview overview, Instant now) {
             lines.add((isNear(certificate.expiry()) ? "Warning: the certificate " : "Certificate: ")
                     + certificate.description() + " " + describe(certificate.expiry()));
         }
+        List<String> warnings = new ArrayList<>();
         for (SatelliteStatus satellite : satellites) {
             Instant expiry = satellite.certificateExpiry();
             if (expiry != null && isNear(expiry)) {
-                lines.add("Warning: the certificate of satellite " + name(satellite) + " " + describe(expiry));
+                warnings.add("Warning: the certificate of satellite " + name(satellite) + " " + describe(expiry));
             }
+        }
+        warnings.stream().limit(MAX_WARNINGS).forEach(lines::add);
+        if (warnings.size() > MAX_WARNINGS) {
+            lines.add("Warning: " + warnings.size()
+                    + " certificates of satellites need renewal. \"carousel satellites\" lists all.");
         }
         return lines.toString();
     }
