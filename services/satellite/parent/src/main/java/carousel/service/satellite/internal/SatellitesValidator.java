@@ -20,6 +20,8 @@ import java.util.stream.Stream;
 /** Validates a parent's {@code satellites} section and its key or certificates for {@code carousel check}. */
 public final class SatellitesValidator implements SectionValidator {
     private static final Pattern PARENTS_KEY = Pattern.compile("satellites\\.[^.]+\\.parents");
+    private static final int TESTED_SATELLITES = 5000;
+    private static final int TESTED_SATELLITES_PER_PARENT = 2500;
 
     @Override
     public List<String> validate(ClusterConfiguration configuration) {
@@ -35,7 +37,15 @@ public final class SatellitesValidator implements SectionValidator {
                                 messages.add(key + " refers to the node id " + id + ", which is not in the nodelist"));
             }
         });
-        if (!settings.satellites().isEmpty()) {
+        int count = settings.satellites().size();
+        // After a failure, the remaining parents need the capacity for all satellites.
+        int testedCount = Math.min(TESTED_SATELLITES, TESTED_SATELLITES_PER_PARENT * Math.max(1, members.size() - 1));
+        if (count > testedCount) {
+            messages.add("satellites: " + count + " satellites are more than the tested size, which is "
+                    + TESTED_SATELLITES_PER_PARENT + " with one or two parents and " + TESTED_SATELLITES
+                    + " with three or more");
+        }
+        if (count > 0) {
             try {
                 LinkSecurity.of(configuration, LinkSecurity.Role.PARENT);
             } catch (IOException | GeneralSecurityException e) {

@@ -10,22 +10,31 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SatellitesValidatorTest {
     private static ClusterConfiguration rack(int count, String parents) {
+        return rack(count, parents, 1);
+    }
+
+    private static ClusterConfiguration rack(int count, String parents, int nodes) {
         return KeyOnlyConfiguration.of(
                 Path.of("corosync.conf"),
                 Map.of(
                         "satellites.rack.nodeid",
                         "100",
                         "satellites.rack.address",
-                        "192.0.2.100",
+                        "10.1.0.1",
                         "satellites.rack.count",
                         Integer.toString(count),
                         "satellites.rack.parents",
                         parents),
-                List.of(new NodeConfiguration(1, "a", new TreeMap<>())));
+                IntStream.rangeClosed(1, nodes)
+                        .mapToObj(id -> new NodeConfiguration(id, "node" + id, new TreeMap<>()))
+                        .toList());
     }
 
     @Test
@@ -36,6 +45,13 @@ class SatellitesValidatorTest {
                         .validate(rack(5, "1, 7")).stream()
                                 .filter(message -> message.contains("refers to"))
                                 .toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2500, 1, false", "2501, 2, true", "5000, 3, false", "5001, 3, true", "5001, 9, true"})
+    void warnsAboveTheTestedSize(int count, int nodes, boolean warns) {
+        List<String> messages = new SatellitesValidator().validate(rack(count, "1", nodes));
+        assertEquals(warns, messages.stream().anyMatch(message -> message.contains("more than the tested size")));
     }
 
     @Test
