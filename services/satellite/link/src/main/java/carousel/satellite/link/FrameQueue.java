@@ -43,7 +43,7 @@ final class FrameQueue {
             advance(length);
             return slice;
         }
-        ByteBuf joined = allocator.buffer(length);
+        ByteBuf joined = allocator.heapBuffer(length);
         while (joined.readableBytes() < length) {
             ByteBuf next = buffers.element();
             int count = Math.min(length - joined.readableBytes(), next.readableBytes() - offset);

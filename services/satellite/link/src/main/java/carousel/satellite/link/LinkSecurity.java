@@ -115,6 +115,7 @@ public final class LinkSecurity {
     public SslHandler newHandler(InetSocketAddress satellite) {
         SslHandler handler = handlers.apply(satellite);
         handler.setHandshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);
+        handler.setCumulator(HeapCumulator.INSTANCE);
         return handler;
     }
 }
