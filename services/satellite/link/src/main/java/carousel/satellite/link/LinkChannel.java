@@ -185,6 +185,11 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         return frame.readableBytes() <= MAX_FRAME_BYTES;
     }
 
+    /** Returns false once the socket is closed. The listener is notified a little later. */
+    public boolean isOpen() {
+        return channel.isOpen();
+    }
+
     /** Returns whether the data queued for the peer is below the limit. */
     public boolean isWritable() {
         return channel.isWritable() && queued.bytes() < channel.bytesBeforeUnwritable();

@@ -38,7 +38,7 @@ final class Outbox implements Pacer.Task {
      * @param receivers the number of connections that share the buffer
      */
     void write(ByteBuf frames, int receivers) {
-        if (closing != null) {
+        if (closing != null || !channel.isOpen()) {
             return;
         }
         maxBuffers = MAX_REFERENCES / receivers;
