@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import os
 import re
 import subprocess
 from collections.abc import Callable, Iterable, Iterator
@@ -159,12 +160,26 @@ def _spawn_java(
     return processes.spawn(parents.command(RECEIVERS, *java), stdin=subprocess.PIPE, stdout=subprocess.PIPE)
 
 
+def _event_loop(pid: int) -> int:
+    """Returns the id of a JVM's event loop thread."""
+    threads = Path(f"/proc/{pid}/task").iterdir()
+    return next(int(thread.name) for thread in threads if (thread / "comm").read_text().strip() == "carousel-loop")
+
+
+def _schedule_like_parents(receivers: Receivers, parents: Parents) -> None:
+    """Keeps real-time parents from starving the receivers, which would have machines of their own."""
+    parent = _event_loop(parents.pids([1])[0])
+    os.sched_setscheduler(_event_loop(receivers.pid), os.sched_getscheduler(parent), os.sched_getparam(parent))
+
+
 @contextlib.contextmanager
 def swarm(parents: Parents) -> Iterator[Swarm]:
     """Starts all satellites. The parents connect to them while the block begins."""
     identity = (parents.cluster_name(), "/etc/corosync/authkey", FIRST_ID, FIRST_ADDRESS, PORT, parents.satellites)
     with _spawn_java(parents, "Swarm", *identity) as process:
-        yield Swarm(process, parents)
+        started = Swarm(process, parents)
+        _schedule_like_parents(started, parents)
+        yield started
 
 
 @contextlib.contextmanager
@@ -184,4 +199,6 @@ def nats(parents: Parents, directory: Path, subscribers: int) -> Iterator[tuple[
         await_true("the NATS server is ready", lambda: "Server is ready" in log.read_text())
         arguments = (parents.address(1), NATS_PORT, certificate, subscribers)
         with _spawn_java(parents, "NatsSwarm", *arguments) as process:
-            yield server.pid, Receivers(process)
+            receivers = Receivers(process)
+            _schedule_like_parents(receivers, parents)
+            yield server.pid, receivers

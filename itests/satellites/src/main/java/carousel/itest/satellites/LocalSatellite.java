@@ -19,14 +19,16 @@ final class LocalSatellite implements TestSatellite {
     private final SatelliteHost.Place place;
     private final NettyEventLoop loop;
     private final LinkSecurity security;
+    private final SharedReads reads;
 
     /** Set on the loop, read by any thread. */
     private volatile @Nullable Instance instance;
 
-    LocalSatellite(SatelliteHost.Place place, NettyEventLoop loop, LinkSecurity security) {
+    LocalSatellite(SatelliteHost.Place place, NettyEventLoop loop, LinkSecurity security, SharedReads reads) {
         this.place = place;
         this.loop = loop;
         this.security = security;
+        this.reads = reads;
     }
 
     private void onLoop(Runnable task) {
@@ -75,7 +77,7 @@ final class LocalSatellite implements TestSatellite {
             AssembledCpg cpg = new AssembledCpg(ForkJoinPool.commonPool());
             AssembledSatellite satellite = new AssembledSatellite(place.cluster(), place.nodeId(), loop, cpg.service());
             satellite.start();
-            satellite.listen(loop, place.address(), security);
+            satellite.listen(loop, place.address(), security, reads);
             instance = new Instance(cpg, satellite);
         });
     }

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs any number of satellites on one loop, with the product's classes but without OSGi. */
 public final class LocalSatellites implements SatelliteHost {
     private final NodeEventLoop loop = new NodeEventLoop();
+    private final SharedReads reads = new SharedReads(loop);
     private @Nullable LinkSecurity security;
 
     @Override
@@ -27,7 +28,7 @@ public final class LocalSatellites implements SatelliteHost {
         if (opened == null) {
             throw new IllegalStateException("The satellites have no key yet.");
         }
-        return new LocalSatellite(place, loop, opened);
+        return new LocalSatellite(place, loop, opened, reads);
     }
 
     /** Returns the loop that all satellites share. */

@@ -11,10 +11,8 @@ import carousel.api.totem.TotemListener;
 import carousel.loop.NettyEventLoop;
 import carousel.satellite.link.LinkSecurity;
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelOption;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -25,9 +23,6 @@ public final class AssembledSatellite implements TotemListener, ServiceContext {
 
     /** The synchronisation barrier, whose delivery shows that the ring change is complete. */
     private static final ByteBuffer BARRIER = RequestHeader.message(0, 0, 32);
-
-    private static final int MIN_READ_BYTES = 2 << 10;
-    private static final int MAX_READ_BYTES = 16 << 10;
 
     private final int nodeId;
     private final EventLoop loop;
@@ -54,16 +49,10 @@ public final class AssembledSatellite implements TotemListener, ServiceContext {
         ring.start();
     }
 
-    /**
-     * Lets parents connect. The satellite reads about one TLS record per turn, because it shares its loop. Otherwise a
-     * burst for thousands of satellites would delay their keepalives, which cannot happen on separate machines.
-     */
-    public void listen(NettyEventLoop netty, InetSocketAddress address, LinkSecurity security) {
-        AdaptiveRecvByteBufAllocator reads =
-                new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, MAX_READ_BYTES);
-        reads.maxMessagesPerRead(1);
-        acceptor.open(
-                new ServerBootstrap().childOption(ChannelOption.RECVBUF_ALLOCATOR, reads), netty, address, security);
+    /** Lets parents connect. The listening channel passes each new connection through {@code onAccept}. */
+    public void listen(
+            NettyEventLoop netty, InetSocketAddress address, LinkSecurity security, ChannelHandler onAccept) {
+        acceptor.open(new ServerBootstrap().handler(onAccept), netty, address, security);
     }
 
     /** Accepts an in-memory connection. Call on the loop. */
