@@ -187,6 +187,16 @@ class SatelliteConnectionTest {
     }
 
     @Test
+    void closedSocketIsNotReportedAsASlowReader() {
+        begin();
+        wire.unsafe().closeForcibly(); // Netty notifies the handlers of a closed socket later.
+        connection.send(new Frame.Ping());
+        loop.run();
+        wire.pipeline().fireChannelInactive();
+        assertEquals(List.of("dismiss 1001 NODEDOWN", "lost: the connection was closed"), log);
+    }
+
+    @Test
     void rejectsWrongSatelliteId() {
         greet(Frame.VERSION, "cluster", 7);
         assertTrue(sent(wire).contains("it is satellite 7, not 1001 (edge)"));
