@@ -125,7 +125,7 @@ public final class ClusterLock implements AutoCloseable {
      */
     @Override
     public void close() {
-        if (requests.closeAndWait()) {
+        if (requests.gate().closeAndWait()) {
             state.close();
         }
     }

@@ -9,6 +9,7 @@ import carousel.api.CorosyncStatus;
 import carousel.api.cpg.Cpg;
 import carousel.blocks.admin.Administration;
 import carousel.blocks.internal.callbacks.Callbacks;
+import carousel.blocks.internal.callbacks.GrantGate;
 import carousel.blocks.internal.callbacks.LockUse;
 import carousel.blocks.internal.host.HostedCoordinator;
 import carousel.blocks.internal.host.MemberWatchdog;
@@ -105,7 +106,7 @@ public final class Coordinator implements AutoCloseable {
         private String dataOwner = "";
         private @Nullable Executor executor;
         private Duration operationTimeout = ReplicaSettings.DEFAULT_TIMEOUT;
-        private Duration revocationTimeout = LockRequests.DEFAULT_REVOCATION_TIMEOUT;
+        private Duration revocationTimeout = GrantGate.DEFAULT_REVOCATION_TIMEOUT;
         private long maxStateBytes = Limits.DEFAULT_MAX_STATE_BYTES;
 
         private Builder(Cpg cpg) {
@@ -232,7 +233,7 @@ public final class Coordinator implements AutoCloseable {
                     environment,
                     callbacks,
                     maxStateBytes);
-            objects.locks().setRevocationTimeout(revocationTimeout);
+            objects.locks().gate().setRevocationTimeout(revocationTimeout);
             return new Coordinator(objects, statusTask, group, environment);
         }
     }
@@ -281,7 +282,7 @@ public final class Coordinator implements AutoCloseable {
 
     /** Returns whether this member has the current state and reaches a majority of the voters, as far as it knows. */
     public boolean isAvailable() {
-        return objects.availability().isAvailable() && objects.locks().isLeaseValid();
+        return objects.availability().isAvailable() && objects.locks().gate().isLeaseValid();
     }
 
     /** Returns a future that completes when this member is available, and fails if it leaves its group first. */
@@ -371,7 +372,7 @@ public final class Coordinator implements AutoCloseable {
      */
     @Override
     public void close() {
-        if (objects.locks().closeAndWait()) {
+        if (objects.locks().gate().closeAndWait()) {
             awaitClosed(leaveNow());
         }
     }
@@ -397,7 +398,7 @@ public final class Coordinator implements AutoCloseable {
 
     /** Closes this member without blocking, as a simulation must. */
     CompletableFuture<Void> leave() {
-        return objects.locks().close().thenCompose(revoked -> leaveNow());
+        return objects.locks().gate().close().thenCompose(revoked -> leaveNow());
     }
 
     private CompletableFuture<Void> leaveNow() {
@@ -437,7 +438,7 @@ public final class Coordinator implements AutoCloseable {
         @Override
         public synchronized CompletableFuture<Void> withdraw(String reason) {
             long rejoinsBefore = rejoins;
-            return objects.locks().suspend().thenRun(() -> withdrawUnlessRejoined(rejoinsBefore, reason));
+            return objects.locks().gate().suspend().thenRun(() -> withdrawUnlessRejoined(rejoinsBefore, reason));
         }
 
         private synchronized void withdrawUnlessRejoined(long rejoinsBefore, String reason) {
@@ -450,12 +451,12 @@ public final class Coordinator implements AutoCloseable {
         public synchronized void rejoin() {
             rejoins++;
             objects.replica().rejoin();
-            objects.locks().resume();
+            objects.locks().gate().resume();
         }
 
         @Override
         public LockUse awaitAtClose(String lock) {
-            return objects.locks().awaitAtClose(lock);
+            return objects.locks().gate().awaitAtClose(lock);
         }
 
         @Override
@@ -465,7 +466,7 @@ public final class Coordinator implements AutoCloseable {
 
         @Override
         public boolean isInCallback() {
-            return objects.locks().isInCallback();
+            return objects.locks().gate().isInCallback();
         }
     }
 }

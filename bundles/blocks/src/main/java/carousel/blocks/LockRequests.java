@@ -2,6 +2,7 @@ package carousel.blocks;
 
 import carousel.api.CorosyncStatus;
 import carousel.blocks.internal.callbacks.Callbacks;
+import carousel.blocks.internal.callbacks.GrantGate;
 import carousel.blocks.internal.callbacks.HolderCall;
 import carousel.blocks.internal.callbacks.HolderCalls;
 import carousel.blocks.internal.callbacks.LockUse;
@@ -41,8 +42,6 @@ import org.jspecify.annotations.Nullable;
  * runs no application code.
  */
 final class LockRequests {
-    static final Duration DEFAULT_REVOCATION_TIMEOUT = Duration.ofSeconds(10);
-
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
     /** How long a request may wait after its timeout to learn whether the lock was free. It outlasts an election. */
@@ -63,33 +62,15 @@ final class LockRequests {
     private final Queues queues;
     private final Callbacks callbacks;
     private final Executor serial;
+    private final GrantGate gate;
     private final AtomicLong lastNumber;
     private final AtomicInteger open = new AtomicInteger();
     private final AtomicInteger held = new AtomicInteger();
     private final AtomicLong acquired = new AtomicLong();
     private final AtomicLong lost = new AtomicLong();
 
-    /** Counts the losses of availability. It rises before the serial executor gets to them. */
-    private final AtomicLong interruptions = new AtomicLong();
-
-    /** Counts the calls of {@link #suspend} likewise. They invalidate the handles, but the locks stay exclusive. */
-    private final AtomicLong suspensions = new AtomicLong();
-
-    /** Includes the calls for grants that were lost, because a JVM that exits would cut those short too. */
-    private final HolderCalls allCalls = new HolderCalls();
-
-    private final AtomicBoolean isClosing = new AtomicBoolean();
-    private volatile Duration revocationTimeout = DEFAULT_REVOCATION_TIMEOUT;
-
-    /** Tests the latest period of availability, whose lease can end before the state machine is notified (Z-18). */
-    private volatile BooleanSupplier latestPeriod = () -> false;
-
     // Used only in the serial executor.
     private final Map<Long, Request> requests = new LinkedHashMap<>();
-    private long handledInterruptions;
-    private long handledSuspensions;
-    private BooleanSupplier period = () -> false;
-    private boolean isSuspended;
     private boolean hasBeenAvailable;
     private @Nullable RuntimeException end;
 
@@ -102,10 +83,12 @@ final class LockRequests {
         this.callbacks = callbacks;
         this.lastNumber = new AtomicLong(lastNumber);
         serial = callbacks.newOwnQueue();
+        gate = new GrantGate(callbacks, serial, this::advanceAll);
     }
 
-    void setRevocationTimeout(Duration timeout) {
-        revocationTimeout = timeout;
+    /** Returns the conditions of this member's grants, through which it also leaves its group. */
+    GrantGate gate() {
+        return gate;
     }
 
     /** One attempt to get a lock, and then the possession of it. Its futures run no application code. */
@@ -127,8 +110,8 @@ final class LockRequests {
         private final AtomicBoolean isEnded = new AtomicBoolean();
         private final HolderCalls calls = new HolderCalls();
 
-        /** Tests whether the member has been available, and not suspended, ever since the grant. */
-        private volatile BooleanSupplier isGrantValid = () -> true;
+        /** Null until the grant. */
+        private volatile GrantGate.@Nullable Validity validity;
 
         private volatile boolean isOverLimit;
 
@@ -139,7 +122,6 @@ final class LockRequests {
         private Runnable cancelTimer = () -> {};
         private @Nullable LockHandle handle;
 
-        private long suspensionsAtGrant;
         private boolean isWanted = true;
         private boolean mayBeQueued;
         private boolean isSending;
@@ -176,14 +158,19 @@ final class LockRequests {
         }
 
         boolean isHeld() {
-            return !isEnded.get() && isGrantValid.getAsBoolean();
+            return !isEnded.get() && isGrantValid();
+        }
+
+        private boolean isGrantValid() {
+            GrantGate.Validity granted = validity;
+            return granted == null || granted.isValid();
         }
 
         /** Announces application code that the release waits for. Check {@link #isHeld} afterwards, not before. */
         HolderCall expectCall(String description) {
             HolderCall call = new HolderCall(description, callbacks);
             calls.add(call);
-            allCalls.add(call);
+            gate.awaitAtClose(call);
             return call;
         }
 
@@ -298,75 +285,9 @@ final class LockRequests {
         }
     }
 
-    // ---- Leaving the group
-
-    /**
-     * Revokes all grants, and makes no further ones until {@link #resume}. The member stays available, so the holders'
-     * callbacks can still write.
-     *
-     * @return a future that completes when the holders have finished or timed out, and never fails
-     */
-    CompletableFuture<Void> suspend() {
-        synchronized (suspensions) {
-            suspensions.incrementAndGet();
-        }
-        serial.execute(() -> {
-            handledSuspensions++;
-            isSuspended = true;
-            advanceAll();
-        });
-        return allCalls.allFinished(revocationTimeout);
-    }
-
-    void resume() {
-        serial.execute(() -> {
-            isSuspended = isClosing.get();
-            advanceAll();
-        });
-    }
-
-    /** Suspends permanently. Waiting and later requests fail, so that they cannot block a holder's callback. */
-    CompletableFuture<Void> close() {
-        isClosing.set(true);
-        return suspend();
-    }
-
-    /**
-     * Closes, and waits for the callbacks despite interrupts. A callback that begins the closing counts as returned.
-     *
-     * @return false, without waiting, if the caller is a callback that another caller of this method is waiting for
-     */
-    boolean closeAndWait() {
-        if (isClosing.getAndSet(true) && isInCallback()) {
-            return false;
-        }
-        CompletableFuture<Void> revoked = close();
-        allCalls.finishOnCurrentThread();
-        allCalls.awaitUninterruptibly(revoked);
-        return true;
-    }
-
-    /** Makes a leaving member wait for the current thread's work. */
-    LockUse awaitAtClose(String name) {
-        LockUse use = new LockUse(name, callbacks);
-        use.claim();
-        allCalls.add(use.call());
-        return use;
-    }
-
     /** Returns the present grant of a lock, as the local copy shows it. */
     LockUse.Grant currentGrant(String name) {
         return new LockUse.Grant(name, queue(name).token());
-    }
-
-    /** Returns whether the current thread is inside a callback that a release waits for. */
-    boolean isInCallback() {
-        return allCalls.isOnCurrentThread();
-    }
-
-    /** Returns false as soon as the lease of the latest period of availability has ended. */
-    boolean isLeaseValid() {
-        return latestPeriod.getAsBoolean();
     }
 
     /** Runs a task after it has passed through the timer and the serial executor. */
@@ -378,9 +299,7 @@ final class LockRequests {
 
     /** @param newPeriod see {@link carousel.blocks.internal.replication.Replica#availability} */
     void available(ReplicaMember member, BooleanSupplier newPeriod) {
-        latestPeriod = newPeriod;
-        serial.execute(() -> {
-            period = newPeriod;
+        gate.available(newPeriod, () -> {
             self = member;
             hasBeenAvailable = true;
             advanceAll();
@@ -388,9 +307,7 @@ final class LockRequests {
     }
 
     void unavailable() {
-        interruptions.incrementAndGet();
-        serial.execute(() -> {
-            handledInterruptions++;
+        gate.unavailable(() -> {
             self = null;
             advanceAll();
         });
@@ -460,11 +377,11 @@ final class LockRequests {
         if (!isFirst && (handle != null || request.awaitsCalls)) {
             request.isDisplaced = true;
         }
-        if (handle != null && !(isFirst && queue.token() == handle.token() && request.isGrantValid.getAsBoolean())) {
+        if (handle != null && !(isFirst && queue.token() == handle.token() && request.isGrantValid())) {
             abandon(request, true);
         }
-        if (isSuspended && request.isWanted && (request.onlyIfFree || isClosing.get())) {
-            CorosyncStatus status = isClosing.get() ? CorosyncStatus.BAD_HANDLE : CorosyncStatus.TRY_AGAIN;
+        if (gate.isSuspended() && request.isWanted && (request.onlyIfFree || gate.isClosing())) {
+            CorosyncStatus status = gate.isClosing() ? CorosyncStatus.BAD_HANDLE : CorosyncStatus.TRY_AGAIN;
             request.outcome.completeExceptionally(new NotAppliedException(status, "This member is leaving its group."));
             abandon(request, false);
         }
@@ -482,7 +399,7 @@ final class LockRequests {
         if (handle != null || request.isSending) {
             return;
         }
-        if (isSuspended || request.isYielding) {
+        if (gate.isSuspended() || request.isYielding) {
             // The other members need not wait for this one. Once a release was sent, it may still be applied, so the
             // ticket must not become a grant even if the member resumes.
             request.isYielding |= isFirst;
@@ -509,39 +426,20 @@ final class LockRequests {
     }
 
     private void grant(Request request, long token) {
-        BooleanSupplier periodAtGrant = period;
-        if (!periodAtGrant.getAsBoolean()) {
-            return; // The lease has ended, and the report of that advances the request.
+        GrantGate.Validity validity = gate.tryGrant(request.use);
+        if (validity == null) {
+            return; // The queued suspension or loss of availability advances the request.
         }
-        if (!registerUse(request)) {
-            return; // The queued suspension advances the request.
-        }
-        long interruptionsAtGrant = handledInterruptions;
-        long suspensionsAtGrant = handledSuspensions;
-        BooleanSupplier isExclusive = () -> interruptionsAtGrant == interruptions.get() && periodAtGrant.getAsBoolean();
+        request.calls.add(request.use.call());
         request.use.granted(
-                new LockUse.Grant(request.name, token), () -> !request.isDisplaced && isExclusive.getAsBoolean());
-
-        request.suspensionsAtGrant = suspensionsAtGrant;
+                new LockUse.Grant(request.name, token), () -> !request.isDisplaced && validity.isExclusive());
         LockHandle handle = new LockHandle(request, token, callbacks);
         request.handle = handle;
-        request.isGrantValid = () -> suspensionsAtGrant == suspensions.get() && isExclusive.getAsBoolean();
+        request.validity = validity;
         request.cancelTimer.run();
         held.incrementAndGet();
         acquired.incrementAndGet();
         request.outcome.complete(Optional.of(handle));
-    }
-
-    /** Returns false if a suspension has begun, which would not wait for the holder. */
-    private boolean registerUse(Request request) {
-        synchronized (suspensions) {
-            if (handledSuspensions != suspensions.get()) {
-                return false;
-            }
-            allCalls.add(request.use.call());
-        }
-        request.calls.add(request.use.call());
-        return true;
     }
 
     /** Ends the caller's part of a request. Its ticket may still have to be removed. */
@@ -555,7 +453,7 @@ final class LockRequests {
         }
         request.handle = null;
         held.decrementAndGet();
-        if (request.suspensionsAtGrant == suspensions.get()) {
+        if (!Objects.requireNonNull(request.validity).isRevoked()) {
             request.use.end(); // Only a member that leaves voluntarily can keep the lock for its holder.
         }
         if (isLost) {
@@ -564,7 +462,7 @@ final class LockRequests {
         } else {
             request.loss.cancel(false);
         }
-        CompletableFuture<Void> returned = request.calls.allFinished(revocationTimeout);
+        CompletableFuture<Void> returned = request.calls.allFinished(gate.revocationTimeout());
         request.awaitsCalls = !returned.isDone();
         if (request.awaitsCalls) {
             callbacks.whenDone(

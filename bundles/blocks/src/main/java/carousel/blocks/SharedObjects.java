@@ -232,7 +232,8 @@ final class SharedObjects {
     CoordinatorStatus status() {
         ReplicaStatus status = replica.status();
         // The protocol thread publishes the state, and may be stalled. The lease ends by the clock.
-        boolean lacksLease = status.state() == ReplicaStatus.State.AVAILABLE && !locks.isLeaseValid();
+        boolean lacksLease =
+                status.state() == ReplicaStatus.State.AVAILABLE && !locks.gate().isLeaseValid();
         return new CoordinatorStatus(
                 lacksLease
                         ? CoordinatorStatus.State.JOINING
