@@ -5,7 +5,6 @@ import carousel.api.CorosyncStatus;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.quorum.QuorumState;
-import carousel.api.totem.FailoverTimes.Guarantee;
 import carousel.api.totem.Lease;
 import carousel.api.totem.RingId;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Kind;
@@ -91,20 +90,11 @@ final class Placement {
     private final Actions actions;
     private final FencingTokens tokens;
     private final MaintenanceReplica maintenance;
-    private final Supplier<QuorumState> currentQuorum;
-    private final Supplier<Lease> currentLease;
-    private final TakeoverDelay takeoverDelay;
+    private final ObservedCluster cluster;
     private final LoopTimer diskRecheck;
     private final SortedMap<String, Slot> slots = new TreeMap<>();
-    private final Map<Integer, PlacementReport> reports = new TreeMap<>();
-    private final ReportedResources reportedResources = new ReportedResources();
 
-    private PlacementSettings settings;
-    private QuorumState quorum = QuorumState.UNDECIDED;
-    private Lease lease = Lease.NOT_REQUIRED;
-    private Set<Integer> members = Set.of();
     private Map<String, Resources> resources = Map.of();
-    private Function<RingId, Set<Integer>> statelessNodes = ring -> Set.of();
     private @Nullable PlacementReport sent;
     private long hostId;
     private boolean isLeaving;
@@ -124,27 +114,20 @@ final class Placement {
             FencingTokens tokens,
             MaintenanceReplica maintenance,
             Actions actions) {
-        this.settings = settings;
-        this.currentQuorum = currentQuorum;
-        this.currentLease = currentLease;
         this.tokens = tokens;
         this.maintenance = maintenance;
         this.actions = actions;
         maintenance.onChange(this::update);
         diskRecheck = loop.newTimer(this::update);
-        takeoverDelay = new TakeoverDelay(loop, this::update);
+        cluster = new ObservedCluster(
+                settings, loop, currentQuorum, currentLease, tokens, maintenance, this::viewChanged, this::update);
     }
 
     // ---- events
 
     void configure(PlacementSettings next) {
-        if (!next.equals(settings)) {
-            readQuorum();
-            settings.nodeIds().stream()
-                    .filter(nodeId -> !next.nodeIds().contains(nodeId))
-                    .forEach(maintenance::forgetNode);
-            settings = next;
-            viewChanged();
+        if (!next.equals(cluster.settings())) {
+            cluster.configure(next);
             update();
         }
     }
@@ -156,56 +139,23 @@ final class Placement {
 
     /** Sets the source of the ring members that cannot know any maintenance mode. */
     void setStatelessNodes(Function<RingId, Set<Integer>> source) {
-        statelessNodes = source;
+        cluster.setStatelessNodes(source);
     }
 
     /** Applies a change of the quorum or of the lease, if there is one. */
     void checkQuorum() {
-        if (readQuorum()) {
+        if (cluster.readQuorum()) {
             update();
         }
     }
 
     /** Applies a change of the group. {@code now} lacks this node if it has left. */
     void groupChanged(Set<Integer> now, Set<Integer> joined) {
-        readQuorum();
-        members = now.contains(settings.nodeId()) ? now : Set.of();
-        reports.forEach((nodeId, report) -> {
-            if (!members.contains(nodeId) && report.isHandedOver()) {
-                takeoverDelay.leftCleanly(nodeId);
-            }
-        });
-        reports.keySet().retainAll(members);
-        reports.keySet().removeAll(joined);
-        takeoverDelay.joined(joined);
-        viewChanged();
+        cluster.groupChanged(now, joined);
         update();
     }
 
-    /** Reads the quorum and the lease. Returns whether they have changed, apart from a renewal. */
-    private boolean readQuorum() {
-        QuorumState nextQuorum = currentQuorum.get();
-        Lease nextLease = currentLease.get();
-        boolean isChanged = !nextQuorum.equals(quorum)
-                || !nextLease.times().equals(lease.times())
-                || InstanceLease.hasGap(lease, nextLease);
-        // Without a lease, a node does not notice that the others have had a quorate ring of their own.
-        boolean mayHaveMissedRing =
-                !nextQuorum.ring().equals(quorum.ring()) && !(lease.isRequired() && nextLease.isRequired());
-        if (InstanceLease.hasGap(lease, nextLease) || mayHaveMissedRing) {
-            maintenance.mayHaveMissedChanges();
-        }
-        quorum = nextQuorum;
-        lease = nextLease;
-        if (isChanged) {
-            tokens.observeRing(quorum.ring());
-            viewChanged();
-        }
-        return isChanged;
-    }
-
     private void viewChanged() {
-        takeoverDelay.update(settings.nodeIds(), quorum, lease, members);
         if (!isConnected()) {
             maintenance.mayHaveMissedChanges();
         }
@@ -240,20 +190,14 @@ final class Placement {
     }
 
     void delivered(int nodeId, PlacementReport report) {
-        if (members.contains(nodeId)) {
-            reports.put(nodeId, report);
-            reportedResources.delivered(nodeId, report);
-            takeoverDelay.reported(nodeId, report.hostId());
-            takeoverDelay.setResetTimes(reportedResources.resetTimesMillis());
-            tokens.observe(report.highestToken());
-            maintenance.merge(report.maintenance().modes());
+        if (cluster.delivered(nodeId, report)) {
             update();
         }
     }
 
     /** Handles a message that cannot be decoded. It may contain a claim, so nothing starts until the next report. */
     void unreadable(int nodeId) {
-        reports.remove(nodeId);
+        cluster.forgetReport(nodeId);
         update();
     }
 
@@ -332,9 +276,9 @@ final class Placement {
     // ---- decisions
 
     private void update() {
-        readQuorum();
+        cluster.readQuorum();
         if (isConnected()) {
-            maintenance.catchUp(view(), statelessNodes.apply(quorum.ring()));
+            cluster.catchUpOnModes();
         }
         slots.forEach(this::cancelBlockedMove);
         Map<String, Entry> entries = new TreeMap<>();
@@ -350,11 +294,11 @@ final class Placement {
                 isLeaving,
                 entries,
                 acknowledgements(),
-                maintenance.report(quorum.ring(), takeoverDelay.awaitedNode().isPresent()),
+                maintenance.report(cluster.quorum().ring(), cluster.awaitsAnyNode()),
                 progress,
                 resources,
                 hostId);
-        if (!members.isEmpty() && !report.equals(sent)) {
+        if (!cluster.members().isEmpty() && !report.equals(sent)) {
             sent = report;
             actions.send(report);
         }
@@ -368,18 +312,18 @@ final class Placement {
                 && !isLeaving
                 && !tokens.isExhausted()
                 && !maintenance.modes().forbidsStart(name)
-                && !maintenance.modes().isStandby(settings.nodeId())) {
+                && !maintenance.modes().isStandby(nodeId())) {
             slot.stopTimeoutMillis = Long.MAX_VALUE;
             actions.stay(name, slot.claimToken);
             if (view().move(name).value() != 0) {
-                maintenance.set(new Mode(Kind.PREFERRED, name), settings.nodeId());
+                maintenance.set(new Mode(Kind.PREFERRED, name), nodeId());
             }
         }
     }
 
     private void learn(String name, Slot slot) {
-        if (staysQuorateAlone() && members.size() == 2) {
-            slot.mayStartAlone |= reports.values().stream().anyMatch(PlacementReport::isLeaving);
+        if (cluster.staysQuorateAlone() && cluster.members().size() == 2) {
+            slot.mayStartAlone |= cluster.reports().values().stream().anyMatch(PlacementReport::isLeaving);
         }
         for (Entry other : others(name).values()) {
             if (other.newestToken() > slot.newestToken) {
@@ -406,7 +350,7 @@ final class Placement {
                 // Both sides of a two_node partition can issue one token. No resource can tell such instances apart.
                 stop(name, slot, 0, "another node runs an instance with the same fencing token");
             } else if (view().isReadyForMoves() || maintenance.modes().isOn(Kind.DISABLED, name)) {
-                String reason = view().reasonToStop(name, settings.nodeId(), slot.claimToken);
+                String reason = view().reasonToStop(name, nodeId(), slot.claimToken);
                 if (!reason.isEmpty()) {
                     stop(name, slot, PLANNED_STOP_MILLIS, reason);
                 }
@@ -421,7 +365,7 @@ final class Placement {
             slot.mayStartAlone = true;
             slot.newestToken = slot.claimToken;
             slot.ownedToken = slot.claimToken;
-            actions.start(name, slot.claimToken, lease);
+            actions.start(name, slot.claimToken, cluster.lease());
         }
     }
 
@@ -444,7 +388,9 @@ final class Placement {
         if (!violation.isEmpty()) {
             return "this node cannot issue valid fencing tokens";
         }
-        return members.isEmpty() ? "this node has left the supervisors' process group" : "this node has lost quorum";
+        return cluster.members().isEmpty()
+                ? "this node has left the supervisors' process group"
+                : "this node has lost quorum";
     }
 
     private void stop(String name, Slot slot, long timeoutMillis, String reason) {
@@ -457,21 +403,15 @@ final class Placement {
     /** Returns why no node may start the application now, or an empty string. */
     String obstacle(String name, Slot slot) {
         String reason = lastingObstacle(name, slot, startsFrozen(name, slot));
-        return reason.isEmpty() ? passingObstacle(name) : reason;
+        return reason.isEmpty() ? cluster.passingObstacle(name) : reason;
     }
 
     String lastingObstacle(String name, Slot slot, boolean ignoresFreeze) {
         if (!violation.isEmpty()) {
             return violation;
         }
-        if (!quorum.provided()) {
-            return "No quorum provider is configured. Set quorum.provider to corosync_votequorum.";
-        }
-        if (!quorum.quorate()) {
-            return "This node has no quorum.";
-        }
-        if (members.isEmpty()) {
-            return "This node waits for the bundle carousel.service.cpg.";
+        if (!isConnected()) {
+            return cluster.reasonNotToBeQuorate();
         }
         if (maintenance.modes().forbidsStart(name) && !ignoresFreeze) {
             return view().reasonNotToStart(name);
@@ -481,14 +421,14 @@ final class Placement {
                     + name + "\".";
         }
         if (isAbandoned(name)) {
-            return view().describe(settings.nodeId()) + ABANDONED;
+            return view().describe(nodeId()) + ABANDONED;
         }
         if (slot.local.availability() == Availability.UNCOORDINATED) {
-            return view().describe(settings.nodeId()) + UNCOORDINATED;
+            return view().describe(nodeId()) + UNCOORDINATED;
         }
         for (Map.Entry<Integer, Entry> other : others(name).entrySet()) {
             if (view().hasAbandoned(name, other.getKey())) {
-                if (!view().reserves(name, settings.nodeId())) {
+                if (!view().reserves(name, nodeId())) {
                     return view().describe(other.getKey()) + ABANDONED;
                 }
             } else if (other.getValue().mayBeRunning()) {
@@ -498,34 +438,12 @@ final class Placement {
         return tokens.isExhausted() ? FencingTokens.EXHAUSTED : "";
     }
 
-    /** Returns an obstacle that usually ends without an administrator, or an empty string. */
-    private String passingObstacle(String name) {
-        for (int member : members) {
-            if (!reports.containsKey(member)) {
-                return view().describe(member) + " has not reported its applications.";
-            }
-        }
-        Optional<Integer> otherUser = reportedResources.otherUser(name, reports);
-        if (otherUser.isPresent()) {
-            return view().describe(otherUser.get()) + " runs one of its units under another name.";
-        }
-        return awaitedNode(name)
-                .map(nodeId -> members.contains(nodeId)
-                        ? "An earlier process of " + view().describe(nodeId) + " may still run it."
-                        : view().describe(nodeId) + " is absent, and may still run it.")
-                .orElseGet(() -> maintenance.reasonToWait(name, view()));
-    }
-
     Optional<Integer> awaitedNode(String name) {
-        return awaitedNode(name, settings.nodeId());
-    }
-
-    private Optional<Integer> awaitedNode(String name, int successor) {
-        return takeoverDelay.awaitedNode(reportedResources.resetMillis(name, view().reserves(name, successor)));
+        return cluster.awaitedNode(name, nodeId());
     }
 
     EarlierOwners earlierOwners(String name) {
-        return EarlierOwners.of(name, view(), takeoverDelay.awaitedNode().isPresent());
+        return EarlierOwners.of(name, view(), cluster.awaitsAnyNode());
     }
 
     private boolean isAbandoned(String name) {
@@ -534,16 +452,11 @@ final class Placement {
     }
 
     private boolean isConnected() {
-        return quorum.provided() && quorum.quorate() && !members.isEmpty() && violation.isEmpty();
+        return cluster.reasonNotToBeQuorate().isEmpty() && violation.isEmpty();
     }
 
     private boolean needsConfirmation(Slot slot) {
-        return staysQuorateAlone() && quorum.members().size() == 1 && !slot.mayStartAlone;
-    }
-
-    /** Returns whether both sides of a partition stay quorate. With a quorum provider, that means {@code two_node}. */
-    private boolean staysQuorateAlone() {
-        return lease.times().guarantee() == Guarantee.NONE;
+        return cluster.staysQuorateAlone() && cluster.quorum().members().size() == 1 && !slot.mayStartAlone;
     }
 
     /** Returns whether this node is to start a frozen singleton at an administrator's request. */
@@ -555,19 +468,19 @@ final class Placement {
 
     private boolean isChosen(String name, Slot slot) {
         return slot.local.availability() == Availability.READY
-                && bestCandidate(name, slot).equals(Optional.of(settings.nodeId()));
+                && bestCandidate(name, slot).equals(Optional.of(nodeId()));
     }
 
     Optional<Integer> bestCandidate(String name, Slot slot) {
         if (startsFrozen(name, slot)) {
-            return view().bestCandidate(name, Map.of(settings.nodeId(), entry(name, slot)));
+            return view().bestCandidate(name, Map.of(nodeId(), entry(name, slot)));
         }
         return view().bestCandidate(name, all(name, slot));
     }
 
     private boolean isAcknowledged(String name, Slot slot) {
-        Claim claim = new Claim(settings.nodeId(), slot.claimToken);
-        return reports.values().stream()
+        Claim claim = new Claim(nodeId(), slot.claimToken);
+        return cluster.reports().values().stream()
                         .allMatch(report -> report.acknowledged().contains(claim))
                 && others(name).values().stream().allMatch(other -> other.claimToken() == 0);
     }
@@ -575,16 +488,17 @@ final class Placement {
     private Set<Claim> acknowledgements() {
         Set<Claim> claims = new HashSet<>();
         // The missing acknowledgement also stops a node that has not received the newest modes yet.
-        reports.forEach((nodeId, report) -> report.entries().forEach((name, entry) -> {
-            if (entry.claimToken() != 0
-                    && !entry.isStarted()
-                    && view().allowsClaim(name, nodeId)
-                    && awaitedNode(name, nodeId).isEmpty()
-                    && !isNeededForQuorum
-                    && isDiskFree(name)) {
-                claims.add(new Claim(nodeId, entry.claimToken()));
-            }
-        }));
+        cluster.reports()
+                .forEach((nodeId, report) -> report.entries().forEach((name, entry) -> {
+                    if (entry.claimToken() != 0
+                            && !entry.isStarted()
+                            && view().allowsClaim(name, nodeId)
+                            && cluster.awaitedNode(name, nodeId).isEmpty()
+                            && !isNeededForQuorum
+                            && isDiskFree(name)) {
+                        claims.add(new Claim(nodeId, entry.claimToken()));
+                    }
+                }));
         if (claims.removeIf(claim -> !tokens.isDurable(claim.token())) && !isStoring) {
             isStoring = true;
             actions.store(tokens.highest());
@@ -613,9 +527,9 @@ final class Placement {
         if (availability != Availability.UNCOORDINATED
                 && (isLeaving
                         || givesWay
-                        || settings.isWitness()
+                        || cluster.settings().isWitness()
                         || !isConnected()
-                        || maintenance.modes().isStandby(settings.nodeId()))) {
+                        || maintenance.modes().isStandby(nodeId()))) {
             availability = Availability.UNAVAILABLE;
         }
         return new Entry(
@@ -625,20 +539,24 @@ final class Placement {
     /** Returns the other members' entries for an application, by node id. */
     private Map<Integer, Entry> others(String name) {
         Map<Integer, Entry> entries = view().entries(name);
-        entries.remove(settings.nodeId());
+        entries.remove(nodeId());
         return entries;
     }
 
     Map<Integer, Entry> all(String name, Slot slot) {
         Map<Integer, Entry> entries = others(name);
-        entries.put(settings.nodeId(), entry(name, slot));
+        entries.put(nodeId(), entry(name, slot));
         return entries;
+    }
+
+    private int nodeId() {
+        return cluster.settings().nodeId();
     }
 
     // ---- queries
 
     PlacementView view() {
-        return new PlacementView(settings, quorum, members, reports, maintenance.modes());
+        return cluster.view();
     }
 
     /**
@@ -648,7 +566,7 @@ final class Placement {
     boolean hasStoppedInstances() {
         boolean isAnotherStopping = isNodeStopping
                 && isConnected()
-                && reports.values().stream()
+                && cluster.reports().values().stream()
                         .filter(PlacementReport::isLeaving)
                         .anyMatch(report -> report.entries().values().stream().anyMatch(Entry::isStarted));
         return isLeaving && !isAnotherStopping && slots.values().stream().noneMatch(slot -> slot.isStarted);
@@ -664,7 +582,8 @@ final class Placement {
                         .anyMatch(slot -> obstacle(slot.getKey(), slot.getValue())
                                         .isEmpty()
                                 && bestCandidate(slot.getKey(), slot.getValue()).isPresent());
-        return !isConnected() || (!isStartPending && Objects.equals(sent, reports.get(settings.nodeId())));
+        return !isConnected()
+                || (!isStartPending && Objects.equals(sent, cluster.reports().get(nodeId())));
     }
 
     /** Returns the names of this node's singletons, and of removed ones that still run. */
