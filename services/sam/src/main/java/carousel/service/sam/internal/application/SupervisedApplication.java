@@ -9,7 +9,6 @@ import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.ApplicationStatus.State;
 import carousel.api.sam.Health;
 import carousel.api.sam.Recovery;
-import carousel.api.sam.RestartRules;
 import carousel.api.sam.SingletonStatus;
 import carousel.api.sam.SingletonStatus.Phase;
 import carousel.common.log.Futures;
@@ -24,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -36,23 +36,18 @@ import org.slf4j.LoggerFactory;
 public final class SupervisedApplication implements Instance.Owner {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
-    /** After this many consecutive failures, a singleton moves to another node. */
-    private static final int CRASH_LOOP_FAILURES = 3;
-
     private final Application settings;
     private final SupervisorContext context;
     private final ApplicationPublisher statusPublisher;
     private final GuardManager guards;
     private final SpareProcess spare;
-    private final RestartBackoff failures;
+    private final FailureHistory failures;
     private final Probation probation;
     private final LoopTimer restartTimer;
     private final List<CompletableFuture<Void>> pendingStops = new ArrayList<>();
 
     private ByteBuffer data;
     private int lastNumber;
-    private long restarts;
-    private String lastFailure;
     private @Nullable Instance instance;
 
     /** The state to enter when the stopping instance has exited; null if no stop was requested. */
@@ -66,11 +61,6 @@ public final class SupervisedApplication implements Instance.Owner {
 
     /** Whether the current instance was stopped for a fault of its node, or marked as failed. */
     private boolean isForcedToStop;
-
-    private boolean isCrashLooping;
-
-    /** Whether the latest failure made this node give up, and no start has followed. */
-    private boolean hasGivenUp;
 
     /** Whether an administrator has requested one instance of a frozen singleton. */
     private boolean isFrozenStartRequested;
@@ -86,13 +76,11 @@ public final class SupervisedApplication implements Instance.Owner {
         this.statusPublisher = new ApplicationPublisher(settings, context);
         this.guards = new GuardManager(settings, context, this::guardLost);
         this.spare = new SpareProcess(settings, context.host());
-        this.failures = new RestartBackoff(settings.restarts(), snapshot.failures());
         this.probation = new Probation(settings, context);
+        this.failures = new FailureHistory(settings, probation, snapshot);
         this.restartTimer = context.loop().newTimer(this::relaunch);
         this.data = snapshot.data();
         this.lastNumber = snapshot.number();
-        this.restarts = snapshot.restarts();
-        this.lastFailure = snapshot.lastFailure();
     }
 
     public Application settings() {
@@ -112,8 +100,8 @@ public final class SupervisedApplication implements Instance.Owner {
                 lastNumber,
                 instance == null ? 0 : instance.process().pid(),
                 guards.pid(),
-                restarts,
-                lastFailure,
+                failures.restarts(),
+                failures.last(),
                 settings.user(),
                 settings.isSingleton() ? placement : null);
     }
@@ -183,8 +171,7 @@ public final class SupervisedApplication implements Instance.Owner {
             restartRequested = true;
         } else if (instance == null) {
             restartTimer.cancel();
-            failures.clear();
-            hasGivenUp = false;
+            failures.startRequested();
             launch();
         }
     }
@@ -209,7 +196,7 @@ public final class SupervisedApplication implements Instance.Owner {
     /** Kills the application without a restart. The future completes when all its processes have exited. */
     public CompletableFuture<Void> markFailed() {
         LOG.warn("{} is marked as failed.", settings.name());
-        lastFailure = "was marked as failed";
+        failures.setLast("was marked as failed");
         isForcedToStop = true;
         return terminate(State.FAILED, 0);
     }
@@ -277,7 +264,7 @@ public final class SupervisedApplication implements Instance.Owner {
 
     /** Returns whether the latest failure has ended the restarts on this node, or was one of too many in a row. */
     public boolean hasGivenUp() {
-        return hasGivenUp;
+        return failures.hasGivenUp();
     }
 
     /** Requests one instance although the singleton is frozen, unless one is running, or withdraws that request. */
@@ -294,7 +281,7 @@ public final class SupervisedApplication implements Instance.Owner {
                 .findFirst()
                 .orElse("");
         long restartMillis = settings.stopTimeoutMillis() + settings.startTimeoutMillis() + probation.requiredMillis();
-        String failure = cannotUnmount() ? moveFailure() : lastFailure;
+        String failure = cannotUnmount() ? moveFailure() : failures.last();
         return new Progress(phase(), restartMillis, failure, blocker, pending, isFrozenStartRequested);
     }
 
@@ -322,10 +309,10 @@ public final class SupervisedApplication implements Instance.Owner {
                 if (!settings.isSingleton()) {
                     yield Availability.UNCOORDINATED; // it will start by itself
                 }
-                yield isCrashLooping ? Availability.UNAVAILABLE : Availability.BUSY;
+                yield failures.isCrashLooping() ? Availability.UNAVAILABLE : Availability.BUSY;
             }
         };
-        return new LocalState(availability, isCrashLooping);
+        return new LocalState(availability, failures.isCrashLooping());
     }
 
     /** Starts an instance of a singleton, unless the application is no longer idle. */
@@ -333,8 +320,7 @@ public final class SupervisedApplication implements Instance.Owner {
         if (isStandby() && !next.isExpired()) {
             permit = next;
             isForcedToStop = false;
-            isCrashLooping = false;
-            hasGivenUp = false;
+            failures.ownershipGranted();
             isFrozenStartRequested = false;
             launch();
         }
@@ -368,11 +354,11 @@ public final class SupervisedApplication implements Instance.Owner {
         if (blocked == null || held == null || held.token() != token || held.isExpired() || !cannotUnmount()) {
             return;
         }
-        lastFailure = moveFailure();
+        failures.setLast(moveFailure());
         try {
             Guard guard = guards.getOrStart(held, settings.warningSignal());
             Process process = spare.startInstance(nextNumber(), guard.pid(), held);
-            LOG.warn("Singleton {} {}. It starts again on this node.", settings.name(), lastFailure);
+            LOG.warn("Singleton {} {}. It starts again on this node.", settings.name(), failures.last());
             blocked.detach();
             stateAfter = null;
             restartRequested = false;
@@ -396,7 +382,7 @@ public final class SupervisedApplication implements Instance.Owner {
 
     /** Stops a singleton so that another node can serve it. {@code reason} is a predicate about this node. */
     public void giveWay(String reason) {
-        lastFailure = "gave way, because its node " + reason;
+        failures.setLast("gave way, because its node " + reason);
         isForcedToStop = true;
         stopSingleton(null, settings.stopTimeoutMillis());
     }
@@ -448,9 +434,9 @@ public final class SupervisedApplication implements Instance.Owner {
                 present == null ? null : present.process(),
                 guards.handOver(),
                 present != null && present.isMonitored(),
-                failures.count(),
-                restarts,
-                lastFailure);
+                failures.consecutiveFailures(),
+                failures.restarts(),
+                failures.last());
     }
 
     /** Takes over the processes and the state of the previous supervisor. */
@@ -494,7 +480,7 @@ public final class SupervisedApplication implements Instance.Owner {
     // ---- instances
 
     private void relaunch() {
-        restarts++;
+        failures.restarted();
         launch();
     }
 
@@ -527,8 +513,7 @@ public final class SupervisedApplication implements Instance.Owner {
             String reason = "cannot be started: " + e.getMessage();
             LOG.warn("{} {}.", settings.name(), reason);
             hasStartFailed = true;
-            // An immediate retry would fail for the same reason.
-            failed(reason, 0, false, RestartRules.DEFAULT.delayMillis());
+            recover(failures.startFailed(reason));
         }
     }
 
@@ -589,7 +574,7 @@ public final class SupervisedApplication implements Instance.Owner {
             if (settings.recovery() == Recovery.QUIT && ended.hasStoppedCleanlyWhenWarned()) {
                 statusPublisher.unregister();
             }
-            failed(ended.failure(), ended.healthyMillis(), ended.hasFinalStatus(), 0);
+            recover(failures.instanceFailed(ended.failure(), ended.healthyMillis(), ended.hasFinalStatus()));
         }
         List<CompletableFuture<Void>> awaiting = List.copyOf(pendingStops);
         pendingStops.clear();
@@ -600,21 +585,13 @@ public final class SupervisedApplication implements Instance.Owner {
         }
     }
 
-    private void failed(String reason, long healthyMillis, boolean isFinal, long minDelayMillis) {
-        lastFailure = reason;
-        failures.add(healthyMillis);
-        isCrashLooping = failures.count() >= CRASH_LOOP_FAILURES;
-        boolean isLast = settings.recovery() == Recovery.QUIT || isFinal || failures.isOverLimit();
-        hasGivenUp = isCrashLooping || isLast;
-        if (failures.count() > 1) {
-            probation.failedAgain(healthyMillis);
-        }
-        if (isLast) {
+    private void recover(OptionalLong restartDelayMillis) {
+        if (restartDelayMillis.isEmpty()) {
             becomeIdle(State.FAILED);
             return;
         }
         statusPublisher.setState(State.PAUSING);
-        long delayMillis = Math.max(minDelayMillis, failures.delayMillis());
+        long delayMillis = restartDelayMillis.getAsLong();
         if (delayMillis == 0) {
             relaunch();
         } else {
