@@ -31,18 +31,21 @@ final class HttpExporter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("METRICS");
 
     private static final int MAX_THREADS = 10;
+    private static final int BACKLOG = 16;
 
     static {
         // Without these limits, in seconds, slow clients could hold all threads. The JDK reads them only once.
         System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", "20");
         System.getProperties().putIfAbsent("sun.net.httpserver.maxRspTime", "20");
         System.getProperties().putIfAbsent("jdk.httpserver.maxConnections", "200");
+        // By default, an idle server wakes up every second to check those time limits.
+        System.getProperties().putIfAbsent("sun.net.httpserver.timerMillis", "5000");
     }
 
     private final ExecutorService threads = ThreadPools.upTo(MAX_THREADS, "carousel-metrics", Duration.ofMinutes(2));
 
     private final Supplier<List<MultiCollector>> collectors;
-    private final DormantServer server;
+    private final HttpServer server;
 
     /** Guarded by this. */
     private @Nullable HttpHandler metrics;
@@ -63,13 +66,20 @@ final class HttpExporter implements AutoCloseable {
             List<String> hosts)
             throws IOException {
         this.collectors = collectors;
-        server = new DormantServer(
-                new InetSocketAddress(address, port), http -> setUp(http, readiness, new HostCheck(address, hosts)));
+        server = HttpServer.create();
+        try {
+            setUp(readiness, new HostCheck(address, hosts));
+            server.bind(new InetSocketAddress(address, port), BACKLOG);
+            server.start();
+        } catch (IOException | RuntimeException e) {
+            close(); // the server has started its timer threads
+            throw e;
+        }
         LOG.info("Metrics are served at http://{}:{}/metrics", address, port());
     }
 
-    private void setUp(HttpServer http, ReadinessCheck readiness, HostCheck hostCheck) {
-        http.setExecutor(threads);
+    private void setUp(ReadinessCheck readiness, HostCheck hostCheck) {
+        server.setExecutor(threads);
         Map.<String, HttpHandler>of(
                         "/",
                         new NodePages(readiness),
@@ -77,7 +87,7 @@ final class HttpExporter implements AutoCloseable {
                         this::scrape,
                         "/-/healthy",
                         exchange -> new HealthyHandler().handle(exchange))
-                .forEach((path, handler) -> http.createContext(path, handler).setAuthenticator(hostCheck));
+                .forEach((path, handler) -> server.createContext(path, handler).setAuthenticator(hostCheck));
     }
 
     /**
@@ -158,12 +168,12 @@ final class HttpExporter implements AutoCloseable {
     }
 
     int port() {
-        return server.port();
+        return server.getAddress().getPort();
     }
 
     @Override
     public void close() {
-        server.close();
+        server.stop(0);
         threads.shutdown();
     }
 }

@@ -193,28 +193,6 @@ class HttpExporterTest {
         }
     }
 
-    private static long serverThreads() {
-        return Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> thread.getName().equals("HTTP-Dispatcher"))
-                .count();
-    }
-
-    @Test
-    void startsForTheFirstClientsAndServesThemAll() throws Exception {
-        long before = serverThreads();
-        try (HttpExporter exporter = new HttpExporter(() -> collectors, readiness, "127.0.0.1", 0, List.of())) {
-            assertEquals(before, serverThreads());
-            try (Socket silent = new Socket(InetAddress.getLoopbackAddress(), exporter.port())) {
-                silent.setSoTimeout(60_000);
-                assertTrue(get(exporter, "/metrics").startsWith("200"));
-                assertEquals(before + 1, serverThreads());
-                silent.getOutputStream().write("GET /-/healthy HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
-                assertTrue(new String(silent.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
-                        .startsWith("HTTP/1.1 200"));
-            }
-        }
-    }
-
     @Test
     void portThatIsTakenDoesNotAffectTheOther() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
