@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The scenarios of addresses.pml, which check-model sources. docs/protocol/replication-model.md explains the bounds.
+# The scenarios of addresses.pml, which ./check sources. docs/protocol/replication-model.md explains the bounds.
 # RUNNING is a set with one bit for each node.
 
 compile addresses 'votersHaveAddresses|noLostChange|canUndo'

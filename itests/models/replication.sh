@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The scenarios of replication.pml, which check-model sources. docs/protocol/replication-model.md explains the bounds.
+# The scenarios of replication.pml, which ./check sources. docs/protocol/replication-model.md explains the bounds.
 
 compile replication 'oneLeaderPerTerm|agreement|durability|uniqueTokens|risingTokens'
 

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The scenarios of sessions.pml, which check-model sources. docs/protocol/replication-model.md explains the bounds.
+# The scenarios of sessions.pml, which ./check sources. docs/protocol/replication-model.md explains the bounds.
 
 compile sessions 'oneHolder|writeInSession|conditionHolds'
 

@@ -1,5 +1,5 @@
 /*
- * A model of the quorum lease, section 25 of docs/protocol/totem-protocol.md. cnf/checks/check-model runs it, and
+ * A model of the quorum lease, section 25 of docs/protocol/totem-protocol.md. itests/models/check runs it, and
  * docs/protocol/lease-model.md states what it covers.
  *
  * There is no failure detector: a node may commit any ring that the gate allows, at any time. No step is ever forced,

@@ -1,5 +1,5 @@
 /*
- * A model of the replication protocol in docs/protocol/replication.md. cnf/checks/check-model runs it, and
+ * A model of the replication protocol in docs/protocol/replication.md. itests/models/check runs it, and
  * docs/protocol/replication-model.md states what it covers.
  *
  * Messages are not queued. The log of each term's leader, the acknowledgements and the votes stay available after they

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The scenarios of divergence.pml, which check-model sources. docs/protocol/replication-model.md explains the bounds.
+# The scenarios of divergence.pml, which ./check sources. docs/protocol/replication-model.md explains the bounds.
 
 compile divergence 'detected|noFalseAlarm'
 
