@@ -110,9 +110,6 @@ nav:
       - internals/README.md
       - internals/architecture.md
       - internals/simulator.md
-      - internals/consistency-test.md
-      - internals/keepalived-test.md
-      - internals/kubernetes-test.md
       - internals/dependencies.md
       - scenarios/README.md
   - Protocols:

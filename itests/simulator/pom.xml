@@ -3,7 +3,7 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>carousel</groupId><artifactId>carousel</artifactId><version>0.7.0</version><relativePath>../..</relativePath></parent>
-  <!-- A library and a command (./carousel simulate), not a bundle. Its tests are the scenarios of docs/protocol/totem-checklist.md. -->
+  <!-- A library and a command (./carousel simulate), not a bundle. Its tests are the scenarios in README.md. -->
   <artifactId>carousel.itest.simulator</artifactId>
   <properties>
     <carousel.test.compilers>${carousel.optimising}</carousel.test.compilers>

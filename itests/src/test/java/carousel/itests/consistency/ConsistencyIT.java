@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs the test in docs/internals/consistency-test.md for about two minutes, and the tests of its checker. */
+/** Runs the test in itests/consistency/README.md for about two minutes, and the tests of its checker. */
 class ConsistencyIT {
     private static final int TIMEOUT_SECONDS = 900;
     private static final Path SCRIPTS =

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs the test in docs/internals/kubernetes-test.md with a fixed seed, and the tests of its checks. */
+/** Runs the test in itests/kubernetes/README.md with a fixed seed, and the tests of its checks. */
 @Alone
 class KubernetesIT {
     private static final int TIMEOUT_SECONDS = 840;

@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs the test in docs/internals/keepalived-test.md with fixed seeds. */
+/** Runs the test in itests/deployment/compare-keepalived.md with fixed seeds. */
 class KeepalivedFaultsIT {
     private static final int TIMEOUT_SECONDS = 840;
     private static final Path SCRIPTS =

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests two nodes with the same id that the access list does not separate (checklist 7). The ring has a daemon and two
+ * Tests two nodes with the same id that the access list does not separate (simulator scenario 7). The ring has a daemon and two
  * Carousel nodes, and a second node 3 runs on the host of node 4. Every test restores the ring.
  */
 class DuplicateNodeIdIT {

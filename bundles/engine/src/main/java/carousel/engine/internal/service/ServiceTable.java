@@ -231,7 +231,7 @@ public final class ServiceTable {
         return serviceId >= 0 && serviceId < attached.length ? attached[serviceId] : null;
     }
 
-    /** Counts a malformed message and logs one in every thousand (totem-checklist 62). */
+    /** Counts a malformed message and logs one in every thousand (simulator scenario 62). */
     private void drop(int senderNodeId, ByteBuffer message) {
         if (dropped++ % DROPS_PER_LOG_LINE == 0) {
             LOG.warn(

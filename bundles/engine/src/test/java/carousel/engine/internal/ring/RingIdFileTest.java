@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rule A-1 and scenario 40 of the checklist. */
+/** Rule A-1 and the simulator's scenario 40. */
 class RingIdFileTest {
     @TempDir
     Path directory;

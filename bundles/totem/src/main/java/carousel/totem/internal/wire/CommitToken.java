@@ -32,7 +32,7 @@ public final class CommitToken {
 
     private CommitToken() {}
 
-    /** Validates the fields after the common header, including the address order and the index (totem-checklist 63). */
+    /** Validates the fields after the common header, including the address order and the index (simulator scenario 63). */
     public static ValidationResult validate(ByteBuffer buffer, int at, int length) {
         if (length < ADDR_OFFSET) {
             return ValidationResult.TRUNCATED;

@@ -20,9 +20,9 @@ public enum ValidationResult {
     INCONSISTENT("has inconsistent fields"),
     /** The datagram is addressed to another node (protocol rule N-2). */
     NOT_FOR_US("is for another node"),
-    /** Received from a different node than the sender that it names (totem-checklist 64). */
+    /** Received from a different node than the sender that it names (simulator scenario 64). */
     WRONG_SENDER("claims to be from a different node than the one that sent it"),
-    /** Carries this node's id, although this node did not send it (totem-checklist 7). */
+    /** Carries this node's id, although this node did not send it (simulator scenario 7). */
     OWN_ID("comes from another node that uses this node's id"),
     /** The packing header does not match the packet's contents (totem-wire 10). */
     BAD_PACKET("has a header that does not match the messages packed into it"),

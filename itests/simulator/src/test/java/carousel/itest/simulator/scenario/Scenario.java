@@ -17,7 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 
-/** What the scenarios of the checklist have in common: a simulated cluster with traffic. */
+/** What the scenarios in README.md have in common: a simulated cluster with traffic. */
 class Scenario {
     static final long TOKEN_MILLIS = 1000;
     static final long CONSENSUS_MILLIS = 1200;
