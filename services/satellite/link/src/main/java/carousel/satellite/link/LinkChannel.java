@@ -274,7 +274,9 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         recordReason(message);
         flush(1);
         queued.clear();
-        Futures.ignore(channel.close());
+        // TLS would wait to send its closing message through a full socket, and then log a warning.
+        ChannelHandlerContext tls = isSocketFull ? channel.pipeline().context(SslHandler.class) : null;
+        Futures.ignore(tls == null ? channel.close() : tls.close());
     }
 
     /** Sends the next keepalive now, unless a frame was sent recently. */

@@ -14,6 +14,7 @@ import carousel.satellite.link.LinkSockets;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.SslHandler;
@@ -92,7 +93,7 @@ record NettyDialler(NettyEventLoop loop, LinkCredentials credentials) implements
                 .channel(LinkSockets.client(loop.netty()))
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                 .option(ChannelOption.TCP_NODELAY, true)
-                .handler(new ChannelInboundHandlerAdapter())
+                .handler(new EarlyFailureHandler())
                 .connect(address);
         Futures.ignore(connecting.addListener(connected -> {
             if (connected.isSuccess()) {
@@ -122,6 +123,18 @@ record NettyDialler(NettyEventLoop loop, LinkCredentials credentials) implements
                 }
             });
         });
+    }
+
+    /** Closes a connection that fails before it has its {@link LinkChannel}. Netty would log a stack trace for each. */
+    private static final class EarlyFailureHandler extends ChannelInboundHandlerAdapter {
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            if (context.pipeline().get(LinkChannel.class) == null) {
+                Futures.ignore(context.close());
+            } else {
+                context.fireExceptionCaught(cause);
+            }
+        }
     }
 
     /** Starts the handshake. Returns the reason if that fails, and otherwise null. */
