@@ -15,6 +15,8 @@ final class ConnectLimit {
     /** Longer than the timeout for an unreachable host, and shorter than that of a handshake. */
     private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+    private static final long BRIEF_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private final Map<Integer, Long> startNanos = new HashMap<>();
     private int limit = MIN;
 
@@ -31,11 +33,16 @@ final class ConnectLimit {
         startNanos.put(satelliteId, nowNanos);
     }
 
-    /** Adapts the limit to the duration of an attempt, whether it has succeeded or failed. */
-    void ended(int satelliteId, long nowNanos) {
+    /**
+     * Adapts the limit to the duration of an attempt, whether it has succeeded or failed.
+     *
+     * @return whether the attempt has occupied its place only briefly
+     */
+    boolean ended(int satelliteId, long nowNanos) {
         Long began = startNanos.remove(satelliteId);
         if (began != null) {
             limit = nowNanos - began < SLOW_NANOS ? Math.min(MAX, limit + 1) : Math.max(MIN, limit / 2);
         }
+        return began == null || nowNanos - began < BRIEF_NANOS;
     }
 }

@@ -451,7 +451,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
             return;
         }
         connecting.remove(id);
-        connectLimit.ended(id, node.loop().nanoTime());
+        boolean wasQuick = connectLimit.ended(id, node.loop().nanoTime());
         if (connection.hasFailed()) {
             list.failed(id, connection.hasAuthenticationFailed(), reason);
         }
@@ -460,7 +460,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
             log.disconnected(connection.satellite(), next != null, reason);
             parents.send(Kind.RELEASED, next == null ? 0 : next, id);
         } else {
-            int attempts = queue.failed(id);
+            int attempts = queue.failed(id, wasQuick);
             if (!connection.hasAuthenticationFailed()) {
                 log.attemptFailed(connection.satellite(), attempts, reason);
             }

@@ -11,12 +11,13 @@ class ConnectQueueTest {
     private final ConnectQueue queue = new ConnectQueue();
 
     @Test
-    void satellitesWithFewerFailuresAreFirst() {
-        queue.failed(1);
-        queue.add(1);
-        queue.add(2);
-        assertEquals(2, queue.poll());
-        assertEquals(1, queue.poll());
+    void slowAttemptsAreLastAndTakeTurns() {
+        queue.failed(1, false);
+        queue.failed(2, false);
+        queue.failed(2, false);
+        IntStream.range(0, 100).forEach(attempt -> queue.failed(4, true));
+        List.of(2, 1, 3, 4).forEach(queue::add);
+        assertEquals(List.of(4, 3, 2, 1), List.of(queue.poll(), queue.poll(), queue.poll(), queue.poll()));
         assertNull(queue.poll());
     }
 

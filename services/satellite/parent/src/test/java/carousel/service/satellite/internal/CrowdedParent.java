@@ -28,6 +28,8 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** A real parent whose satellites are stand-ins. It counts the operations on their sockets. */
@@ -43,6 +45,7 @@ final class CrowdedParent implements Dialler, GroupRelay, Connections.OtherServi
 
     final Connections connections;
     boolean isReachable = true;
+    IntPredicate isSilent = satellite -> false;
     long attempts;
     long writes;
     long closes;
@@ -70,7 +73,9 @@ final class CrowdedParent implements Dialler, GroupRelay, Connections.OtherServi
     @Override
     public void connect(SatelliteConnection connection) {
         attempts++;
-        if (isReachable) {
+        if (isSilent.test(connection.satellite().nodeId())) {
+            loop.newTimer(() -> connection.failed("connection timed out")).start(TimeUnit.SECONDS.toNanos(2));
+        } else if (isReachable) {
             inputs.add(() -> new Wire(connection).open());
         } else {
             connection.failed("Network is unreachable"); // the kernel reports this immediately

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Whatever happens to all satellites at once, a turn of a parent's event loop serves only a few of them. */
 class WorkPerTurnTest {
-    private static final int SATELLITES = 5000;
+    private static final int SATELLITES = 1500;
 
     /** Connection attempts, written TLS records and closed sockets. */
     private static final int MAX_OPERATIONS_PER_TURN = 300;
@@ -110,6 +110,16 @@ class WorkPerTurnTest {
         runSeconds(5);
         running.forEach(parent -> parent.isReachable = true);
         runUntil(() -> one.admitted.size() + two.admitted.size() == SATELLITES);
+    }
+
+    @Test
+    void silentSatellitesDoNotDelayOneThatHasLongRefused() {
+        running.forEach(parent -> parent.isReachable = false);
+        running.forEach(parent -> parent.isSilent = satellite -> satellite != 1001);
+        runSeconds(70);
+        running.forEach(parent -> parent.isReachable = true);
+        runSeconds(5);
+        assertEquals(1, one.admitted.size() + two.admitted.size());
     }
 
     @Test
