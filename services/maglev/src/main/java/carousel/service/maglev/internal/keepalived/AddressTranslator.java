@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Collects the addresses of one floating address section, with their interfaces. */
 final class AddressTranslator {
@@ -59,6 +60,11 @@ final class AddressTranslator {
             }
             addresses.computeIfAbsent(names, unused -> new ArrayList<>()).add(address.get());
         }
+    }
+
+    /** Returns an instance's addresses as they are written, in lower case and without their prefix lengths. */
+    static Stream<String> listedAddresses(Statement instance) {
+        return entries(instance).stream().map(entry -> entry.keyword().split("/", 2)[0]);
     }
 
     private static List<Statement> entries(Statement instance) {

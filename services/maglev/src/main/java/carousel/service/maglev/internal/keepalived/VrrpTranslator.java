@@ -3,7 +3,6 @@ package carousel.service.maglev.internal.keepalived;
 import static carousel.service.maglev.internal.keepalived.Translation.MAX_INTERVAL_MILLIS;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,7 +42,7 @@ final class VrrpTranslator {
 
     private final Translation result;
     private final Statement file;
-    private final List<Map<String, Statement>> instancesByNode;
+    private final List<InstanceIndex> instancesByNode;
     private final TrackerTranslator trackers;
     private final NotifyTranslator notifications;
 
@@ -51,7 +50,7 @@ final class VrrpTranslator {
     VrrpTranslator(Translation result, Commands commands, List<Statement> files) {
         this.result = result;
         file = files.get(0);
-        instancesByNode = files.stream().map(VrrpTranslator::instancesByRouter).toList();
+        instancesByNode = files.stream().map(InstanceIndex::new).toList();
         trackers = new TrackerTranslator(result, new CheckTranslator(result, commands), file);
         notifications = new NotifyTranslator(result, commands);
     }
@@ -82,32 +81,10 @@ final class VrrpTranslator {
         trackers.finish();
     }
 
-    private static Map<String, Statement> instancesByRouter(Statement file) {
-        Map<String, Statement> instances = new HashMap<>();
-        for (Statement instance : file.takeAll("vrrp_instance")) {
-            instances.putIfAbsent(instance.word(1), instance);
-            instances.putIfAbsent(routerKey(instance), instance);
-        }
-        return instances;
-    }
-
-    /** Identifies an instance in another server's file, where it may have another name. */
-    private static String routerKey(Statement instance) {
-        return instance.take("virtual_router_id")
-                .map(id -> "router " + id.word(1))
-                .orElse(instance.word(1));
-    }
-
-    /** Returns the instance in the file of each node. As in VRRP, the router id counts more than the name. */
+    /** Returns the instance in the file of each node. */
     private List<Optional<Statement>> counterparts(Statement instance) {
-        String router = routerKey(instance);
         return instancesByNode.stream()
-                .map(ofNode -> {
-                    Optional<Statement> byName = Optional.ofNullable(ofNode.get(instance.word(1)));
-                    return byName.filter(found -> routerKey(found).equals(router))
-                            .or(() -> Optional.ofNullable(ofNode.get(router)))
-                            .or(() -> byName);
-                })
+                .map(index -> index.counterpart(instance, instancesByNode.get(0)))
                 .toList();
     }
 

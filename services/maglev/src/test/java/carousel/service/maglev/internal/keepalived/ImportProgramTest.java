@@ -124,6 +124,25 @@ class ImportProgramTest {
                 keys(result, "check.192_0_2_10-443."));
     }
 
+    private static String instanceOfRouter51(String name, String device, int priority, String address) {
+        return "vrrp_instance " + name + " {\ninterface " + device + "\nvirtual_router_id 51\npriority " + priority
+                + "\nvirtual_ipaddress {\n" + address + "\n}\n}\n";
+    }
+
+    @Test
+    void addressesTellInstancesWithOneRouterIdApart() throws IOException {
+        String first = instanceOfRouter51("A", "eth0", 101, "192.0.2.100")
+                + instanceOfRouter51("B", "eth1", 101, "198.51.100.100");
+        String secondA = instanceOfRouter51("A2", "eth0", 90, "192.0.2.100");
+
+        Translation both = translate(first, secondA + instanceOfRouter51("B2", "eth1", 102, "198.51.100.100/32"));
+        assertEquals("1=101, 2=90", keys(both, "floating.A.priority."));
+        assertEquals("1=101, 2=102", keys(both, "floating.B.priority."));
+        assertEquals("=eth1", keys(both, "floating.B.interface"));
+
+        assertEquals("1=101, 2=0", keys(translate(first, secondA), "floating.B.priority."));
+    }
+
     @Test
     void syncGroupBecomesOneFloatingAddress() throws IOException {
         Translation result = translate("""
