@@ -5,6 +5,7 @@ import json
 import os
 import re
 import subprocess
+import time
 from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
 
@@ -33,6 +34,11 @@ def install(tree: Path, home: Path) -> Path:
     """Installs the parents' distribution from a built source tree."""
     builds.install(builds.built_file(tree, f"{MODULES[0]}/target/node"), home, [builds.load_bundle(tree)])
     return home
+
+
+def age_seconds(log_line: str) -> float:
+    """Returns how long ago a line was logged, which must be less than a minute."""
+    return (time.time() - float(log_line.split()[2].rpartition(":")[2])) % 60
 
 
 class Parents(Cluster):
