@@ -1,6 +1,7 @@
 package carousel.metrics.internal;
 
 import carousel.api.process.ThreadPools;
+import carousel.api.process.ThreadStartException;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
@@ -71,7 +72,7 @@ final class HttpExporter implements AutoCloseable {
             setUp(readiness, new HostCheck(address, hosts));
             server.bind(new InetSocketAddress(address, port), BACKLOG);
             server.start();
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
             close(); // the server has started its timer threads
             throw e;
         }
@@ -147,6 +148,14 @@ final class HttpExporter implements AutoCloseable {
         for (int port : settings.httpPortsOnHost(Path.of("/"))) {
             try {
                 started.add(new HttpExporter(collectors, readiness, address, port, settings.httpHosts()));
+            } catch (OutOfMemoryError e) {
+                if (!ThreadStartException.matches(e)) {
+                    throw e;
+                }
+                LOG.error(
+                        "Cannot serve metrics at {}:{}, because the node is at its task limit. Restart the node.",
+                        address,
+                        port);
             } catch (IOException | RuntimeException e) {
                 if (port == settings.httpPorts().get(0)) {
                     LOG.error(
