@@ -189,7 +189,9 @@ class SatelliteConnectionTest {
     @Test
     void closedSocketIsNotReportedAsASlowReader() {
         begin();
-        wire.unsafe().closeForcibly(); // Netty notifies the handlers of a closed socket later.
+        // A real socket is closed and unwritable for a moment before Netty notifies the handlers.
+        wire.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
+        wire.unsafe().closeForcibly();
         connection.send(new Frame.Ping());
         loop.run();
         wire.pipeline().fireChannelInactive();
