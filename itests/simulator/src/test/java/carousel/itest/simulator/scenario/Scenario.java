@@ -17,7 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 
-/** What the scenarios in README.md have in common: a simulated cluster with traffic. */
+/** Provides a simulated cluster with traffic for the scenarios in itests/simulator/README.md. */
 class Scenario {
     static final long TOKEN_MILLIS = 1000;
     static final long CONSENSUS_MILLIS = 1200;
