@@ -38,7 +38,9 @@ def make_release(root: Path, work: Path, with_previous: bool) -> Path:
             clone.run("gpg --batch --passphrase '' --quick-generate-key 'Throwaway test key' ed25519 sign 2d")
             command = f"./carousel release '{release}' --key 'Throwaway test key' --url {URL}/"
             if with_previous:
-                previous = os.environ.get("TUTORIAL_PREVIOUS_PACKAGE") or build_previous_package(root, work)
+                previous = os.environ.get("TUTORIAL_PREVIOUS_PACKAGE") or build_previous_package(
+                    Path(clone.run("./carousel dist full --deb").splitlines()[-1]), work
+                )
                 command += f" --package '{previous}'"
             clone.run(command)
             expect("already has the release" in clone.attempt(command).stdout, "a release can be overwritten")

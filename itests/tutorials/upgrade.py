@@ -21,13 +21,17 @@ def await_all_votes(shell: Shell) -> None:
     shell.tasks.until(f"{shell.name} counts three votes", lambda: shell.attempt(votes).returncode == 0, 0.2)
 
 
-def form_cluster(machines: Machines, steps: list[Step]) -> None:
+def install_previous_release(machines: Machines, steps: list[Step]) -> None:
     """Follows the first tutorial up to its firewall rules, but with the previous release."""
     install, firewall = (step for step in steps[:2] if isinstance(step, Commands))
     expect(INSTALL in install.script, "the tutorial does not begin with the installation")
     machines.perform(Commands("each machine", SKIP_CACHES))
     machines.perform(replace(install, script=install.script.replace(INSTALL, f"{INSTALL}='{PREVIOUS_VERSION}*'")))
     machines.perform(firewall)
+
+
+def form_cluster(machines: Machines, steps: list[Step]) -> None:
+    install_previous_release(machines, steps)
     first, *others = machines.running()
     tokens = JOIN_TOKEN.findall(first.run("carousel cluster init"))
     for shell, token in zip(others, tokens, strict=True):
