@@ -81,6 +81,13 @@ class ReservationIT {
         run("--lvm", "--file-system=xfs", "--only", "pvmove", "idle-disk-loss", "cache", "power-loss", "grow");
     }
 
+    /** Each fault changes the owner, so each release takes the disk from the other one in both ways. */
+    @Test
+    @Soak.Storage
+    void thisReleaseAndThePreviousOneTakeEachOthersReservation() throws Exception {
+        run("--only", "power-loss", "power-loss", "move", "move", "--mixed");
+    }
+
     private void run(String... options) throws Exception {
         Packages.assumeInstalled(
                 "/usr/bin/systemd-nspawn",
