@@ -35,7 +35,10 @@ public final class Accusers {
      * @param failed the failed nodes that this node already has
      */
     public boolean awaitsNote(int sender, long ringSequence, NodeSet accused, NodeSet failed) {
-        if (sender == context.nodeId || !context.members.contains(sender) || !namesNewerRing(ringSequence)) {
+        // A node of a ring that was committed but not installed can pass on a leave message before that arrives here.
+        boolean isInRing = context.members.contains(sender)
+                || (context.newMembers.contains(sender) && ringSequence == context.ringId.sequence());
+        if (sender == context.nodeId || !isInRing || !namesNewerRing(ringSequence)) {
             return false;
         }
         long nowNanos = context.loop.nanoTime();

@@ -70,9 +70,16 @@ public final class LateMembers {
     /** With fast eviction, all members together decide whether a member has failed. */
     private boolean isOnlyLate(int nodeId) {
         return peers.settings().enabled()
-                && context.members.contains(nodeId)
+                && (context.members.contains(nodeId) || isInMajorityToJoin(nodeId))
                 && !detector.hasLeft(nodeId)
                 && (mode.isFast() || detector.isWithinEvictionTime(nodeId));
+    }
+
+    /** That majority may wait longer for a silent member. An accusation would only keep this node out of its ring. */
+    private boolean isInMajorityToJoin(int nodeId) {
+        return !peers.isMajority(context.members)
+                && peers.isResponsive(nodeId)
+                && peers.note(nodeId).hasMajority();
     }
 
     /** Forgets the missed rounds, because the candidates have agreed. */
