@@ -55,7 +55,10 @@ public record CoordinatorStatus(
         CONFLICT,
         /** The member's configuration contradicts the group's, so it has left. */
         REJECTED,
-        /** The disk, the node or a task failed, so the member has left. It returns by itself only from a full disk. */
+        /**
+         * The disk, the node or a task failed, so the member has left. It returns by itself only from a full or hung
+         * disk.
+         */
         FAILED,
         /** The member was closed. */
         CLOSED

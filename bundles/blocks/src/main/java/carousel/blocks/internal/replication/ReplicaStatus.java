@@ -69,7 +69,7 @@ public record ReplicaStatus(
         REJECTED,
         /**
          * The disk, the state machine or the group session failed, or the member has diverged, so it has left. It returns
-         * by itself only from a full disk.
+         * by itself only from a full or hung disk.
          */
         FAILED,
         CLOSED;

@@ -41,6 +41,14 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
     /** How long a new member may take to send its report before it is reported as silent. */
     private static final int REPORT_TICKS = 5 * TICKS_PER_SECOND;
 
+    /** A shorter stall, such as the switch of a storage path, costs no locks. Operations time out by default then. */
+    private static final int HUNG_DISK_SECONDS = 30;
+
+    private static final ReplicaDiagnosis HUNG_DISK = new ReplicaDiagnosis(
+            State.FAILED,
+            "A write to the data directory has not completed for " + HUNG_DISK_SECONDS + " s, so this member has left"
+                    + " its group. Check the disk. The member rejoins when the write completes.");
+
     private final ReplicaSettings settings;
     private final Consensus consensus;
     private final Roles roles;
@@ -56,9 +64,10 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
 
     private ReplicaDiagnosis diagnosis = ReplicaDiagnosis.STARTING;
 
-    // The member stays out of the process group while either of these is set.
+    // The member stays out of the process group while any of these is set.
     private @Nullable ReplicaDiagnosis withdrawal;
     private @Nullable ReplicaDiagnosis fullDisk;
+    private boolean isDiskHung;
 
     private Restriction restriction = Restriction.NONE;
     private volatile boolean hasStopped;
@@ -92,8 +101,8 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
     void start() {
         ReplicaStore store = settings.store();
         if (store != null) {
-            store.setSpaceListener(problem -> consensus.host.post(() ->
-                    setAbsence(withdrawal, problem == null ? null : new ReplicaDiagnosis(State.FAILED, problem))));
+            store.setSpaceListener(problem -> consensus.host.post(() -> changeAbsence(
+                    () -> fullDisk = problem == null ? null : new ReplicaDiagnosis(State.FAILED, problem))));
         }
         consensus.disk.load(consensus.applier, loaded -> {
             consensus.start(loaded);
@@ -205,18 +214,25 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
 
     /** @param reason null to join the process group again */
     void setWithdrawn(@Nullable String reason) {
-        setAbsence(reason == null ? null : new ReplicaDiagnosis(State.NO_MAJORITY, reason), fullDisk);
+        changeAbsence(() -> withdrawal = reason == null ? null : new ReplicaDiagnosis(State.NO_MAJORITY, reason));
+    }
+
+    /** Returns why the member stays out of the process group, or null. A full disk also leaves its write pending. */
+    private @Nullable ReplicaDiagnosis absence() {
+        if (fullDisk != null) {
+            return fullDisk;
+        }
+        return isDiskHung ? HUNG_DISK : withdrawal;
     }
 
     /**
      * Leaves or joins the process group. Outside it, the member counts toward no majority and its locks pass on, as if it
      * had stopped. It keeps its log and its state, so it only has to catch up when it returns (Z-21).
      */
-    private void setAbsence(@Nullable ReplicaDiagnosis newWithdrawal, @Nullable ReplicaDiagnosis newFullDisk) {
-        boolean wasAbsent = withdrawal != null || fullDisk != null;
-        withdrawal = newWithdrawal;
-        fullDisk = newFullDisk;
-        boolean isAbsent = withdrawal != null || fullDisk != null;
+    private void changeAbsence(Runnable change) {
+        boolean wasAbsent = absence() != null;
+        change.run();
+        boolean isAbsent = absence() != null;
         if (isAbsent && !wasAbsent) {
             leaveGroup();
             membershipChanged(consensus.address, List.of(), List.of());
@@ -446,7 +462,7 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
         if (activation.self() != null) {
             return ReplicaDiagnosis.available(consensus);
         }
-        ReplicaDiagnosis absence = fullDisk != null ? fullDisk : withdrawal;
+        ReplicaDiagnosis absence = absence();
         if (absence != null) {
             return absence;
         }
@@ -493,6 +509,8 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
                         || roles.isWaiting()
                         || barriers.isWaiting()
                         || recovery.isWaiting()
+                        || consensus.disk.isWaiting()
+                        || isDiskHung
                         || !consensus.outbox.isEmpty()
                         || (hasJoined && !roles.hasLeader() && ticksSinceReport <= REPORT_TICKS)
                         || activation.dependsOnLease()
@@ -510,6 +528,7 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
         isTickScheduled = false;
         expireOperations();
         consensus.outbox.tick();
+        checkDisk();
         // Timeouts would only cause elections whose messages cannot be delivered either.
         if (consensus.route.isStalled()) {
             consensus.requestReview();
@@ -534,6 +553,17 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
                 && roles.heartbeats.isRunning();
         if (!isSteady || ticks % TICKS_PER_SECOND == 0) {
             consensus.requestReview();
+        }
+    }
+
+    /** A member that cannot write must not count toward the majority that the others report (Z-21). */
+    private void checkDisk() {
+        boolean isHung = consensus.disk.tick() >= HUNG_DISK_SECONDS * TICKS_PER_SECOND;
+        if (isHung != isDiskHung) {
+            changeAbsence(() -> isDiskHung = isHung);
+            if (HUNG_DISK.equals(absence())) {
+                LOG.error("Group {}: {}", settings.group(), HUNG_DISK.reason());
+            }
         }
     }
 

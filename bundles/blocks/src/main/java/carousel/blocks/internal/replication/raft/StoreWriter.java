@@ -104,6 +104,7 @@ final class StoreWriter {
     private long syncedIndex;
     private boolean isSyncing;
     private int pendingMetadata;
+    private int ticksWithoutProgress;
     private long snapshotIndex;
     private long bytesSinceSnapshot;
     private boolean isCompacting;
@@ -204,6 +205,7 @@ final class StoreWriter {
         pendingMetadata++;
         submit(target -> target.writeMetadata(metadata.encode()), () -> {
             pendingMetadata--;
+            ticksWithoutProgress = 0;
             then.run();
         });
     }
@@ -219,6 +221,16 @@ final class StoreWriter {
 
     boolean isSyncing() {
         return isSyncing;
+    }
+
+    /** Returns whether the protocol waits for a write to become durable. */
+    boolean isWaiting() {
+        return isSyncing || pendingMetadata > 0;
+    }
+
+    /** Counts a tick, and returns for how many ticks the protocol has waited without a completed write. */
+    int tick() {
+        return isWaiting() ? ++ticksWithoutProgress : 0;
     }
 
     /**
@@ -239,6 +251,7 @@ final class StoreWriter {
                 },
                 () -> {
                     isSyncing = false;
+                    ticksWithoutProgress = 0;
                     // The log may have been truncated while the disk was working.
                     syncedIndex = Math.min(index, writtenIndex);
                     then.run();

@@ -344,8 +344,8 @@ final class FaultSimulation {
     }
 
     private boolean hasStopped(int node) {
-        return cluster.state(node).isFinal()
-                && !cluster.replica(node).status().reason().contains("disk is full");
+        String reason = cluster.replica(node).status().reason();
+        return cluster.state(node).isFinal() && !reason.contains("disk is full") && !reason.contains("rejoins when");
     }
 
     private void kill(int node, boolean losesState) {

@@ -8,6 +8,7 @@ import carousel.api.cpg.CpgSession;
 import carousel.blocks.SimulatedDisk;
 import carousel.blocks.internal.replication.CallbackExecutor;
 import carousel.blocks.internal.replication.Replica;
+import carousel.blocks.internal.replication.ReplicaMember;
 import carousel.blocks.internal.replication.ReplicaSettings;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.Voters;
@@ -25,7 +26,14 @@ class IsolationTest {
     private static final Voters THREE = voters(1, 2, 3);
 
     private static SimulatedCluster started() {
+        return started(false);
+    }
+
+    private static SimulatedCluster started(boolean usesRing) {
         SimulatedCluster cluster = new SimulatedCluster(1, 4);
+        if (usesRing) {
+            cluster.disableDatagrams();
+        }
         List.of(1, 2, 3).forEach(cluster::newDisk);
         cluster.start(THREE, 1, 2, 3);
         cluster.expect(State.AVAILABLE, 1, 2, 3);
@@ -56,6 +64,59 @@ class IsolationTest {
                 assertEquals(cluster.commands(other(node)), cluster.commands(node));
             }
         }
+    }
+
+    @Test
+    void memberWithAHungDiskCountsTowardNoMajorityUntilItsWriteCompletes() {
+        for (int node = 1; node <= 3; node++) {
+            SimulatedCluster cluster = started();
+            cluster.run(node).process().block("disk");
+            cluster.write(other(node), 1);
+            cluster.group.advance(31_000);
+            cluster.expect(State.FAILED, node);
+            assertTrue(cluster.replica(node).status().reason().contains("Check the disk"), cluster::describe);
+            cluster.expect(State.AVAILABLE, other(node));
+            assertEquals(
+                    2, cluster.replica(other(node)).status().presentVoters().size());
+
+            cluster.run(node).process().unblockAll();
+            cluster.group.advance(1000);
+            cluster.expect(State.AVAILABLE, 1, 2, 3);
+            cluster.write(node, 1);
+            assertEquals(cluster.commands(other(node)), cluster.commands(node));
+        }
+    }
+
+    @Test
+    void groupWhoseDisksAllHangIsNotAvailableAndLosesNothing() {
+        for (boolean usesRing : List.of(false, true)) {
+            SimulatedCluster cluster = started(usesRing);
+            long acknowledged = cluster.write(1, 1);
+            List.of(1, 2, 3).forEach(node -> cluster.run(node).process().block("disk"));
+            cluster.submit(1, cluster.nextCommand());
+            cluster.group.advance(32_000);
+            cluster.expect(State.FAILED, 1, 2, 3);
+
+            List.of(1, 2, 3).forEach(node -> cluster.run(node).process().unblockAll());
+            cluster.group.advance(1000);
+            cluster.expect(State.AVAILABLE, 1, 2, 3);
+            cluster.write(2, 1);
+            assertTrue(cluster.commands(3).contains(acknowledged));
+        }
+    }
+
+    @Test
+    void repeatedShorterStallsOfADiskKeepItsMembersSession() {
+        SimulatedCluster cluster = started();
+        ReplicaMember session = cluster.replica(1).status().self();
+        for (int stall = 0; stall < 3; stall++) {
+            cluster.run(1).process().block("disk");
+            cluster.write(2, 1);
+            cluster.group.advance(25_000);
+            cluster.run(1).process().unblockAll();
+            cluster.group.settle();
+        }
+        assertEquals(session, cluster.replica(1).status().self());
     }
 
     @Test
