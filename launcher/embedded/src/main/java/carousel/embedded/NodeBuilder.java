@@ -372,8 +372,11 @@ public final class NodeBuilder {
     /**
      * Sets whether the cluster continues without an operator after a majority of the voters has restarted without data.
      * The default is false. A member that still has the state waits until all old leases have ended, and then acts as
-     * {@link carousel.blocks.Coordinator#continueAfterLoss} does. Locks stay exclusive, but completed writes to maps and
-     * counters may be undone, so pass true only if the application uses nothing but locks and elections.
+     * {@link carousel.blocks.Coordinator#continueAfterLoss} does. Completed writes to maps and counters may be
+     * undone, so pass true only if the application uses nothing but locks and elections.
+     *
+     * <p>Locks stay exclusive only if the earlier processes of the restarted voters have stopped. If they still run
+     * in another partition, both sides grant locks, and only the fencing tokens tell them apart.
      */
     public NodeBuilder autoContinueAfterLoss(boolean continues) {
         continuesAfterLoss = continues;
