@@ -5,6 +5,7 @@ The file has no failure_detection, so the previous release has a quorum lease, a
 
 import json
 import os
+import time
 
 from machines import ADDRESSES, SERVICE_ADDRESS, Machines
 from page import Step
@@ -109,14 +110,17 @@ def check_one_owner_at_a_time(machines: Machines) -> None:
     expect(len(owners) > 1 and actions == expected, f"the address must move, and stop before each start: {actions}")
 
 
-def unclean_losses(machines: Machines) -> str:
-    return "".join(shell.attempt(f"journalctl | grep -E -i '{UNCLEAN_LOSS}'").stdout for shell in machines.running())
+def unclean_losses(machines: Machines, since_epoch_seconds: int) -> str:
+    search = f"journalctl --since @{since_epoch_seconds} | grep -E -i '{UNCLEAN_LOSS}'"
+    return "".join(shell.attempt(search).stdout for shell in machines.running())
 
 
 def upgrade_under_pacemaker(machines: Machines, steps: list[Step]) -> None:
     install_previous_release(machines, steps)
     start_cluster(machines)
     await_guarantee(machines, "lease")
+    # While the cluster forms, Pacemaker calls each node unclean that it has not seen yet.
+    formed_epoch_seconds = int(time.time())
 
     # In maintenance mode, the address stays in place while its node is upgraded.
     first = await_owner(machines)
@@ -135,10 +139,11 @@ def upgrade_under_pacemaker(machines: Machines, steps: list[Step]) -> None:
     await_guarantee(machines, "timeouts")
     owner = await_owner(machines)
     check_one_owner_at_a_time(machines)
-    losses = unclean_losses(machines)
+    losses = unclean_losses(machines, formed_epoch_seconds)
     expect(not losses, f"a node has left uncleanly:\n{losses}")
 
     machines.power_off(owner.name)
     await_pacemaker(machines)
     await_owner(machines)
-    expect(bool(unclean_losses(machines)), "the search of the journals has missed the power loss")
+    losses = unclean_losses(machines, formed_epoch_seconds)
+    expect(bool(losses), "the search of the journals has missed the power loss")
