@@ -185,5 +185,6 @@ class Cluster:
         # With -n, some findings of e2fsck leave the status at 0.
         if result.status != 0 or "? no" in result.output:
             raise DataDamaged(f"the file system has errors:\n{result.output}")
-        content = server.run(f"mount -o ro {device} /srv/store; cat /srv/store/records; umount /srv/store")
+        # A server that has not been the owner since its boot has no mount point.
+        content = server.run(f"mount --mkdir -o ro {device} /srv/store; cat /srv/store/records; umount /srv/store")
         self.client.check(len(self.client.records), content)
