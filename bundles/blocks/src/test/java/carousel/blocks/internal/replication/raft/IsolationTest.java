@@ -93,9 +93,10 @@ class IsolationTest {
             SimulatedCluster cluster = started(usesRing);
             long acknowledged = cluster.write(1, 1);
             List.of(1, 2, 3).forEach(node -> cluster.run(node).process().block("disk"));
-            cluster.submit(1, cluster.nextCommand());
+            CompletableFuture<byte[]> write = cluster.submit(1, cluster.nextCommand());
             cluster.group.advance(32_000);
             cluster.expect(State.FAILED, 1, 2, 3);
+            assertEquals("OUTCOME_UNKNOWN", cluster.outcome(write));
 
             List.of(1, 2, 3).forEach(node -> cluster.run(node).process().unblockAll());
             cluster.group.advance(1000);
