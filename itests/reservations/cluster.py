@@ -20,6 +20,7 @@ WATCHDOG_SECONDS = 15
 # A successor with a reservation does not wait for this time. It lets a resumed server reconnect and try its writes.
 RESERVED_WATCHDOG_SECONDS = 60
 START_NODE = "systemctl start corosync"
+EARLIER_OWNERS_FILE = "/run/carousel-sam/units/store.earlier"
 
 NODES = "".join(
     f"node {{\nname: {name}\nnodeid: {number}\nring0_addr: {address}\n"
@@ -174,6 +175,21 @@ class Cluster:
         content = self.servers[record.server].run("dd if=/srv/store/records iflag=direct bs=1M status=none")
         self.client.check(count, content)
         return record
+
+    def await_earlier_owners(self, owner: Record) -> None:
+        """Waits until a stop of this instance would remove its keys, by rule 5 of docs/protocol/reservations.md.
+
+        The nodes wait for the reset of a failed server even after it has booted again, and a pause extends that wait.
+        """
+        server, query = self.servers[owner.server], f"grep -s '^{owner.token} ' {EARLIER_OWNERS_FILE}"
+        self.tasks.until(
+            "all earlier owners count as released",
+            # An instance without a reservation has no such state.
+            lambda: server.attempt(f"! {query} || {query} | grep RELEASED").status == 0,
+            poll_seconds=1,
+            timeout_seconds=5 * RESERVED_WATCHDOG_SECONDS,
+            state=lambda: server.attempt(query).output,
+        )
 
     def check_disk(self) -> None:
         """Stops the singleton, and checks the records and the file system."""

@@ -1,7 +1,7 @@
 """Faults of servers and of the whole disk. Each begins with a healthy cluster, gets its owner's latest record, and
 repairs what it has broken."""
 
-from cluster import ADDRESSES, START_NODE, Cluster
+from cluster import ADDRESSES, EARLIER_OWNERS_FILE, START_NODE, Cluster
 from iscsi import PORTS
 from records import Record
 from tasks import Failed
@@ -38,7 +38,7 @@ def power_loss(cluster: Cluster, owner: Record) -> None:
     """The owner loses its power."""
     cluster.servers[owner.server].power_off()
     successor = cluster.servers[cluster.await_takeover(owner).server]
-    if not cluster.stack.has_volume and "UNKNOWN" not in successor.run("cat /run/carousel-sam/units/store.earlier"):
+    if not cluster.stack.has_volume and "UNKNOWN" not in successor.run(f"cat {EARLIER_OWNERS_FILE}"):
         raise Failed("the successor has waited for the watchdog")
 
 
