@@ -4,6 +4,7 @@ from functools import partial
 
 from database import DEVICE, SERVERS, WATCHDOG_SECONDS, Database, other_server
 from driver import Fault, Kind
+from hosts import despite_probe
 from nodes import DISK_TIMEOUT_SECONDS, STOP_TIMEOUT_SECONDS, Nodes
 from tasks import Failed
 
@@ -85,7 +86,7 @@ class CableFaults:
     def _mount_by_hand(self, fault: Fault) -> None:
         """Mounts the disk next to the owner, without writing. Then forgets the mount of a repair."""
         self._database.disk.readers.add(fault.host)
-        self._hosts.attempt(fault.host, f"mount -t ext4 -o ro,noload {DEVICE} /mnt")
+        self._hosts.attempt(fault.host, despite_probe(f"mount -t ext4 -o ro,noload {DEVICE} /mnt"))
         self._tasks.sleep(fault.seconds)
         if fault.is_alone:
             self._nodes.await_report(other_server(fault.host), "CRITICAL: .*mounted on /mnt")
@@ -95,6 +96,6 @@ class CableFaults:
         if fault.is_alone:
             self._nodes.insist("disable db")
             # The disk's observer notices if the other server starts the singleton.
-            self._hosts.run(fault.host, f"mount {DEVICE} /mnt; ! carousel cluster enable db")
+            self._hosts.run(fault.host, despite_probe(f"mount {DEVICE} /mnt") + "; ! carousel cluster enable db")
             self._nodes.await_report(other_server(fault.host), "CRITICAL: .*mounted on /mnt")
             self._hosts.run(fault.host, "umount /mnt")

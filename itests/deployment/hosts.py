@@ -34,6 +34,11 @@ done
 """
 
 
+def despite_probe(command: str) -> str:
+    """Repeats a command that needs a disk exclusively, because an idle node's probe briefly opens it every 3 s."""
+    return f"{command} || {{ sleep 1; {command}; }}"
+
+
 class CannotBoot(Failed):
     """This machine cannot run the containers."""
 

@@ -3,6 +3,7 @@
 import re
 
 from cluster import START_NODE, Cluster
+from hosts import despite_probe
 from iscsi import PORTS
 from records import Record
 from stacks import VOLUME
@@ -51,7 +52,7 @@ def damage(cluster: Cluster, owner: Record) -> None:
     server.run("for file in /sys/fs/ext4/*/trigger_fs_error; do echo test > $file; done")
     cluster.await_check("is marked as damaged")
     cluster.command("disable store")
-    server.run(f"e2fsck -fy {cluster.stack.device()} || [ $? = 1 ]")
+    server.run(despite_probe(f"e2fsck -fy {cluster.stack.device()} || [ $? = 1 ]"))
     cluster.command("enable store")
 
 

@@ -6,7 +6,7 @@ from functools import partial
 from pathlib import Path
 
 import package
-from hosts import Hosts, Result
+from hosts import Hosts, Result, despite_probe
 from iscsi import MULTIPATH_DEVICE, IscsiServers
 from records import Client, DataDamaged, Record
 from stacks import DEFAULT_STACK, Stack
@@ -202,5 +202,6 @@ class Cluster:
         if result.status != 0 or "? no" in result.output:
             raise DataDamaged(f"the file system has errors:\n{result.output}")
         # A server that has not been the owner since its boot has no mount point.
-        content = server.run(f"mount --mkdir -o ro {device} /srv/store; cat /srv/store/records; umount /srv/store")
+        server.run(despite_probe(f"mount --mkdir -o ro {device} /srv/store"))
+        content = server.run("cat /srv/store/records; umount /srv/store")
         self.client.check(len(self.client.records), content)
