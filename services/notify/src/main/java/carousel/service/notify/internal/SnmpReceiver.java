@@ -139,11 +139,19 @@ final class SnmpReceiver implements NotificationReceiver {
         }
         MessageDispatcherImpl dispatcher = new MessageDispatcherImpl();
         SnmpUser user = settings.user();
-        dispatcher.addMessageProcessingModel(user == null ? new MPv2c() : new MPv3(securityModel(user)));
+        dispatcher.addMessageProcessingModel(user == null ? new MPv2c() : version3(user));
         Snmp opened = new Snmp(dispatcher, new DefaultUdpTransportMapping());
         opened.listen();
         session = opened;
         return opened;
+    }
+
+    private MPv3 version3(SnmpUser user) {
+        MPv3 model = new MPv3(securityModel(user));
+        // SNMP4J puts the low 16 bits of the boot counter into the top of the first message id, which can make the id
+        // negative. RFC 3412 forbids that, and Net-SNMP discards such a message.
+        model.setCurrentMsgID(model.getNextMessageID() & Integer.MAX_VALUE);
+        return model;
     }
 
     private USM securityModel(SnmpUser user) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.service.notify.internal.DeliveryException.Kind;
 import carousel.service.notify.internal.NotifySettings.Manager;
@@ -11,9 +12,12 @@ import carousel.service.notify.internal.NotifySettings.SnmpUser;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +42,8 @@ import org.snmp4j.MessageDispatcherImpl;
 import org.snmp4j.MessageException;
 import org.snmp4j.PDU;
 import org.snmp4j.Snmp;
+import org.snmp4j.asn1.BER;
+import org.snmp4j.asn1.BERInputStream;
 import org.snmp4j.mp.MPv3;
 import org.snmp4j.mp.StatusInformation;
 import org.snmp4j.security.AuthHMAC192SHA256;
@@ -297,6 +303,29 @@ class ReceiversTest {
                 errorStatus.set(PDU.noError);
                 receiver.send(LEFT);
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 0x7fff, 0x8000, 0xffff, 29_982_951, Integer.MAX_VALUE - 1})
+    void messageIdIsNeverNegative(int boots) throws Exception {
+        try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            socket.setSoTimeout(20_000);
+            Manager manager = new Manager(socket.getLocalAddress().getHostAddress(), socket.getLocalPort());
+            NotifySettings.Snmp settings = new NotifySettings.Snmp(List.of(manager), "public", USER, false);
+            try (SnmpReceiver receiver = new SnmpReceiver(LOCAL, manager, settings, () -> boots)) {
+                receiver.send(LEFT);
+            }
+            DatagramPacket packet = new DatagramPacket(new byte[2000], 2000);
+            socket.receive(packet);
+
+            BERInputStream message = new BERInputStream(ByteBuffer.wrap(packet.getData()));
+            BER.MutableByte type = new BER.MutableByte();
+            BER.decodeHeader(message, type);
+            assertEquals(3, BER.decodeInteger(message, type), "version");
+            BER.decodeHeader(message, type);
+            int messageId = BER.decodeInteger(message, type);
+            assertTrue(messageId >= 0, "message id " + messageId);
         }
     }
 
