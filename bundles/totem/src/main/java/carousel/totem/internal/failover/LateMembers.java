@@ -75,7 +75,10 @@ public final class LateMembers {
                 && (mode.isFast() || detector.isWithinEvictionTime(nodeId));
     }
 
-    /** That majority may wait longer for a silent member. An accusation would only keep this node out of its ring. */
+    /**
+     * Returns whether this node lacks a majority, and the other node responds and has one. That majority may still be
+     * waiting for a silent member. Accusing the other node would only keep this node out of the next ring.
+     */
     private boolean isInMajorityToJoin(int nodeId) {
         return !peers.isMajority(context.members)
                 && peers.isResponsive(nodeId)

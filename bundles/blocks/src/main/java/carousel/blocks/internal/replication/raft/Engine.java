@@ -41,7 +41,10 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
     /** How long a new member may take to send its report before it is reported as silent. */
     private static final int REPORT_TICKS = 5 * TICKS_PER_SECOND;
 
-    /** A shorter stall, such as the switch of a storage path, costs no locks. Operations time out by default then. */
+    /**
+     * How long a write may hang before the member leaves its group. This outlasts the switch of a storage path, and
+     * equals the default timeout of an operation.
+     */
     private static final int HUNG_DISK_SECONDS = 30;
 
     private static final ReplicaDiagnosis HUNG_DISK = new ReplicaDiagnosis(
