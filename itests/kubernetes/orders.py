@@ -24,13 +24,12 @@ RECOVERY_SECONDS_PER_POD = 100
 MINORITY_SECONDS = 45
 
 
-def without_volumes(manifests: str, page: str) -> str:
-    """Makes the three edits that the page describes."""
-    (variable,) = re.findall(r"\{name: CAROUSEL_AUTOCONTINUEAFTERLOSS.*", page)
+def without_volumes(manifests: str) -> str:
+    """Makes the three edits that the manual of 0.6.0 described, because users' manifests still contain them."""
     edits = {
         r"  volumeClaimTemplates:\n(    .*\n)+": "",
         r" +- \{name: data, mountPath.*\n": "",
-        r"\{name: CAROUSEL_DATADIRECTORY.*": variable,
+        r"\{name: CAROUSEL_DATADIRECTORY.*": '{name: CAROUSEL_AUTOCONTINUEAFTERLOSS, value: "true"}',
     }
     for pattern, replacement in edits.items():
         manifests, count = re.subn(pattern, replacement, manifests)
@@ -45,8 +44,7 @@ class OrdersScenario:
         self._tasks = tasks
         self._cluster = cluster
         self._allows_losses = allows_losses
-        self._page = page.read_text()
-        self._manifests = "---\n".join(re.findall(r"^```yaml\n(.*?)^```", self._page, re.DOTALL | re.MULTILINE))
+        self._manifests = "---\n".join(re.findall(r"^```yaml\n(.*?)^```", page.read_text(), re.DOTALL | re.MULTILINE))
         self._sizes = dict.fromkeys(NAMESPACES, VOTERS)
         # How often the test has killed the process of each pod, by the pod's unique id.
         self._kills: Counter[str] = Counter()
@@ -65,7 +63,7 @@ class OrdersScenario:
             self._cluster.kubectl("create", "namespace", namespace)
             self._kubectl(namespace, "create", "secret", "generic", "orders-key", f"--from-file={key}")
             is_durable = self.histories[namespace].is_durable
-            manifests = self._manifests if is_durable else without_volumes(self._manifests, self._page)
+            manifests = self._manifests if is_durable else without_volumes(self._manifests)
             self._cluster.kubectl("apply", "--filename=-", text=re.sub(r"\bshop\b", namespace, manifests))
         self.recover()
         for namespace in NAMESPACES:
