@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
  * The SNMP v3 counter {@code snmpEngineBoots}. It is stored in a file, because an SNMP manager discards traps unless
  * the counter rises with each start (RFC 3414, 2.2.2).
  *
- * <p>The counter is at least the number of minutes since 1970. This keeps it rising if the file is lost, and after an
- * upgrade from Carousel 0.2.0, which sent that number.
+ * <p>The counter is at least the number of minutes since 1970. This keeps it rising after an upgrade from Carousel
+ * 0.2.0, which sent that number. It also rises if the file is lost, unless it was ahead of the clock.
  */
 final class EngineBoots implements IntSupplier {
     static final String FILE_NAME = "snmp-engine-boots";

@@ -4,7 +4,6 @@ import carousel.service.notify.internal.DeliveryException.Kind;
 import carousel.service.notify.internal.NotifySettings.SnmpUser;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Map;
@@ -45,14 +44,6 @@ final class SnmpReceiver implements NotificationReceiver {
     private static final Logger LOG = LoggerFactory.getLogger("NOTIFY");
     private static final long RESPONSE_TIMEOUT_MILLIS = 2000;
 
-    /**
-     * The engine id prefix (RFC 3411): the high bit, Corosync's enterprise number, and format 4 (up to 27 bytes of
-     * text).
-     */
-    private static final byte[] ENGINE = {(byte) 0x80, 0x00, (byte) 0x8a, (byte) 0xa0, 4};
-
-    private static final int MAX_TEXT_BYTES = 27;
-
     private static final Map<OID, String> REPORTS = Map.of(
             SnmpConstants.usmStatsUnknownUserNames, "it does not know snmp.user under the manager's engine id",
             SnmpConstants.usmStatsWrongDigests, "snmp.authentication is wrong",
@@ -72,7 +63,7 @@ final class SnmpReceiver implements NotificationReceiver {
             LocalNode local, NotifySettings.Manager manager, NotifySettings.Snmp settings, IntSupplier engineBoots) {
         this.manager = manager;
         this.settings = settings;
-        this.engineId = engineId(local.name());
+        this.engineId = EngineId.of(local.name());
         this.engineBoots = engineBoots;
         // Log this node's engine id only for SNMPv3 traps. Informs use the manager's engine id instead, which is
         // discovered automatically (RFC 3414, 1.5.1 and 4).
@@ -81,15 +72,6 @@ final class SnmpReceiver implements NotificationReceiver {
                     "SNMP version 3: this node's SNMP engine id is 0x{}",
                     HexFormat.of().formatHex(engineId));
         }
-    }
-
-    static byte[] engineId(String name) {
-        byte[] text = name.getBytes(StandardCharsets.UTF_8);
-        int length = Math.min(text.length, MAX_TEXT_BYTES);
-        return ByteBuffer.allocate(ENGINE.length + length)
-                .put(ENGINE)
-                .put(text, 0, length)
-                .array();
     }
 
     @Override

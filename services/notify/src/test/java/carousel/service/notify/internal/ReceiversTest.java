@@ -238,7 +238,7 @@ class ReceiversTest {
     void version3TrapUsesTheConfiguredUser() throws Exception {
         LinkedBlockingQueue<PDU> received = new LinkedBlockingQueue<>();
         SecurityProtocols protocols = new SecurityProtocols(SecurityProtocols.SecurityProtocolSet.maxCompatibility);
-        USM usm = new USM(protocols, new OctetString(SnmpReceiver.engineId("manager")), 1);
+        USM usm = new USM(protocols, new OctetString(EngineId.of("manager")), 1);
         OctetString name = new OctetString("carousel");
         usm.addUser(new UsmUser(
                 name,
@@ -273,7 +273,7 @@ class ReceiversTest {
     void informIsAcknowledgedOnlyByAResponseWithoutError() throws Exception {
         AtomicInteger errorStatus = new AtomicInteger(PDU.genErr);
         SecurityProtocols protocols = new SecurityProtocols(SecurityProtocols.SecurityProtocolSet.maxCompatibility);
-        USM usm = new USM(protocols, new OctetString(SnmpReceiver.engineId("manager")), 1);
+        USM usm = new USM(protocols, new OctetString(EngineId.of("manager")), 1);
         MessageDispatcherImpl dispatcher = new MessageDispatcherImpl();
         dispatcher.addMessageProcessingModel(new MPv3(usm));
         DefaultUdpTransportMapping transport =
