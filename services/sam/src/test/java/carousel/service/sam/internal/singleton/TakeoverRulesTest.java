@@ -247,6 +247,20 @@ class TakeoverRulesTest {
     }
 
     @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void delayOfAReplacedHostCountsFromTheLastReplacement(int replacements) {
+        start(LEASED);
+        delay.reported(3, 7);
+
+        for (int replacement = 1; replacement <= replacements; replacement++) {
+            loop.advanceMillis(5000);
+            rejoin(LEASED, 7L + replacement);
+        }
+
+        assertWaits(AFTER_LEASE_MILLIS);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"same host", "clean leave", "long absence"})
     void idThatReturnsIsNotAwaitedIfItsEarlierProcessHasEnded(String proof) {
         start(LEASED);
