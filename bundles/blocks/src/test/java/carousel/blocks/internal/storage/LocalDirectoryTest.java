@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.itest.doubles.Syncs;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,6 +77,34 @@ class LocalDirectoryTest {
         try (Directory third = new LocalDirectory(directory)) {
             assertTrue(third.tryLock());
         }
+    }
+
+    @Test
+    void lockOfAnotherProcessIsRespected() throws Exception {
+        Process other = startLockingProcess();
+        try (Directory local = new LocalDirectory(directory)) {
+            assertEquals("true", other.inputReader().readLine());
+            assertFalse(local.tryLock());
+        } finally {
+            other.destroyForcibly().waitFor();
+        }
+    }
+
+    /** Starts a process that prints whether it has got the lock, and keeps it until its input ends. */
+    private Process startLockingProcess() throws IOException {
+        Path source = Files.writeString(directory.resolve("Locker.java"), """
+                class Locker {
+                    public static void main(String[] arguments) throws Exception {
+                        try (var file = new java.io.RandomAccessFile(arguments[0], "rw")) {
+                            System.out.println(file.getChannel().tryLock() != null);
+                            System.in.read();
+                        }
+                    }
+                }
+                """);
+        Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+        Path lock = directory.resolve("lock");
+        return new ProcessBuilder(java.toString(), source.toString(), lock.toString()).start();
     }
 
     @Test
