@@ -38,11 +38,17 @@ def freeze(cluster: Cluster, owner: Record) -> None:
         probes.add(server.run("stat --format=%y /run/carousel-sam/units/srv-store.mount.probe.block"))
         return len(probes) > PROBE_COUNT
 
+    # A busy guest can need more than the 3 s of a check for its calls of systemctl, so a timeout is retried. A node
+    # that waits for the frozen file system still fails, because it cannot respond before the thaw.
+    def is_ok() -> bool:
+        check = cluster.attempt("status --check")
+        if check.status != 0 and "did not report its state in time" not in check.output:
+            raise Failed(f"a frozen file system is reported: {check.output}")
+        return check.status == 0
+
     cluster.tasks.until("the owner has probed the disk", has_probed, 1)
-    check = cluster.attempt("status --check")
+    cluster.tasks.until("the check is OK during the freeze", is_ok, 1, state=lambda: cluster.attempt("status").output)
     server.run("fsfreeze --unfreeze /srv/store")
-    if check.status != 0:
-        raise Failed(f"a frozen file system is reported: {check.output}")
     cluster.expect_same_instance(owner)
 
 
