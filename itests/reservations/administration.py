@@ -31,6 +31,9 @@ def shutdown(cluster: Cluster, owner: Record) -> None:
 def freeze(cluster: Cluster, owner: Record) -> None:
     """The file system is frozen for a snapshot, during several probes."""
     server = cluster.servers[owner.server]
+    # A check has 3 s for three calls of systemctl. They are slow in User Mode Linux, and must not also wait for the
+    # other processes on the guest's only CPU. The priority does not help a node that waits for the frozen file system.
+    server.run("systemctl set-property --runtime corosync.service CPUWeight=10000")
     server.run("fsfreeze --freeze /srv/store")
     probes: set[str] = set()
 
@@ -38,17 +41,12 @@ def freeze(cluster: Cluster, owner: Record) -> None:
         probes.add(server.run("stat --format=%y /run/carousel-sam/units/srv-store.mount.probe.block"))
         return len(probes) > PROBE_COUNT
 
-    # A busy guest can need more than the 3 s of a check for its calls of systemctl, so a timeout is retried. A node
-    # that waits for the frozen file system still fails, because it cannot respond before the thaw.
-    def is_ok() -> bool:
-        check = cluster.attempt("status --check")
-        if check.status != 0 and "did not report its state in time" not in check.output:
-            raise Failed(f"a frozen file system is reported: {check.output}")
-        return check.status == 0
-
     cluster.tasks.until("the owner has probed the disk", has_probed, 1)
-    cluster.tasks.until("the check is OK during the freeze", is_ok, 1, state=lambda: cluster.attempt("status").output)
+    check = cluster.attempt("status --check")
     server.run("fsfreeze --unfreeze /srv/store")
+    server.run("systemctl set-property --runtime corosync.service CPUWeight=")
+    if check.status != 0:
+        raise Failed(f"a frozen file system is reported: {check.output}")
     cluster.expect_same_instance(owner)
 
 
