@@ -1,0 +1,51 @@
+package carousel.api.internal;
+
+import carousel.api.diagnosis.Problem;
+import carousel.api.maintenance.MaintenanceState;
+import carousel.api.node.NodeNames;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * What one bundle reports about the services that it provides on this node. Immutable.
+ *
+ * @param own the problems of this node. Their messages do not name it
+ * @param shared the problems of the whole cluster, as this node sees them. The list of all nodes has one problem for
+ *     each kind and subject
+ * @param offers computed by the code that picks the successor, so that a prediction and a failover agree
+ * @param servedAddresses the virtual addresses that this node serves
+ * @param unservedAddresses the virtual addresses that this node should serve but cannot
+ */
+public record ServiceReport(
+        List<Problem> own,
+        List<Problem> shared,
+        List<ServiceOffer> offers,
+        List<String> servedAddresses,
+        List<String> unservedAddresses) {
+    public static final ServiceReport NONE = new ServiceReport(List.of(), List.of(), List.of());
+
+    /** Creates a report without virtual addresses. */
+    public ServiceReport(List<Problem> own, List<Problem> shared, List<ServiceOffer> offers) {
+        this(own, shared, offers, List.of(), List.of());
+    }
+
+    /**
+     * The node's state at the time of a query.
+     *
+     * @param keys the keys of corosync.conf, which specify what should be running
+     * @param needsOffers false for the periodic sample of the problems, which must start no process and may omit offers
+     */
+    public record Query(
+            int localId,
+            NodeNames names,
+            SortedMap<String, String> keys,
+            MaintenanceState maintenance,
+            boolean needsOffers) {}
+
+    /** The OSGi service of a bundle that provides services of the cluster. Thread-safe. */
+    public interface Source {
+        /** Reports without blocking. The engine lists a failure, or a delay of more than 3 s, as a problem. */
+        CompletableFuture<ServiceReport> report(Query query);
+    }
+}
