@@ -386,6 +386,13 @@
                   <oldVersion><file><path>${maven.multiModuleProjectDirectory}/cnf/released/carousel/${project.artifactId}/0.6.0/${project.artifactId}-0.6.0.jar</path></file></oldVersion>
                 </configuration>
               </execution>
+              <execution>
+                <id>baseline-0.7.0</id><goals><goal>cmp</goal></goals>
+                <configuration>
+                  <skip>${japicmp3.skip}</skip>
+                  <oldVersion><file><path>${maven.multiModuleProjectDirectory}/cnf/released/carousel/${project.artifactId}/0.7.0/${project.artifactId}-0.7.0.jar</path></file></oldVersion>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
         </plugins>

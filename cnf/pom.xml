@@ -86,6 +86,7 @@
               <execution><id>baseline-0.4.0</id><goals><goal>baseline</goal></goals><configuration><skip>${baseline2.skip}</skip><base><version>0.4.0</version></base></configuration></execution>
               <execution><id>baseline-0.5.0</id><goals><goal>baseline</goal></goals><configuration><skip>${baseline2.skip}</skip><base><version>0.5.0</version></base></configuration></execution>
               <execution><id>baseline-0.6.0</id><goals><goal>baseline</goal></goals><configuration><skip>${baseline2.skip}</skip><base><version>0.6.0</version></base></configuration></execution>
+              <execution><id>baseline-0.7.0</id><goals><goal>baseline</goal></goals><configuration><skip>${baseline2.skip}</skip><base><version>0.7.0</version></base></configuration></execution>
             </executions>
           </plugin>
         </plugins>

@@ -44,6 +44,7 @@
                   <copy-api release="0.4.0"/>
                   <copy-api release="0.5.0"/>
                   <copy-api release="0.6.0"/>
+                  <copy-api release="0.7.0"/>
                 </target>
               </configuration>
             </execution></executions>
