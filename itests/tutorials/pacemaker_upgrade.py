@@ -1,6 +1,6 @@
 """Upgrades a cluster with a hand-written file under Pacemaker, as docs/operating/upgrading.md describes.
 
-The file has no failure_detection, so the previous release has a quorum lease, and this one has Corosync's timing.
+The file has no failure_detection, so both releases have Corosync's timing.
 """
 
 import json
@@ -82,7 +82,7 @@ def replace_package(machines: Machines, shell: Shell, command: str) -> None:
     traffic = machines.traffic = Traffic(machines.hosts, f"{shell.name}-{'upgrade' if is_upgrade else 'rollback'}")
     traffic.start(machines.running())
     output = shell.run(command)
-    expect((NOTICE in output) == is_upgrade, f"only an upgrade must announce the new failure detection:\n{output}")
+    expect(NOTICE not in output, f"the package announces a change of the failure detection:\n{output}")
     expect((shell.run(RUNNING_VERSION).strip() != PREVIOUS_VERSION) == is_upgrade, f"{shell.name} has not restarted")
     for each in machines.running():
         await_all_votes(each)
@@ -118,7 +118,7 @@ def unclean_losses(machines: Machines, since_epoch_seconds: int) -> str:
 def upgrade_under_pacemaker(machines: Machines, steps: list[Step]) -> None:
     install_previous_release(machines, steps)
     start_cluster(machines)
-    await_guarantee(machines, "lease")
+    await_guarantee(machines, "timeouts")
     # While the cluster forms, Pacemaker calls each node unclean that it has not seen yet.
     formed_epoch_seconds = int(time.time())
 

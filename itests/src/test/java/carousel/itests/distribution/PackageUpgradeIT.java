@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Upgrades hosts from release 0.6.0 with dpkg and rpm. */
+/** Upgrades hosts with dpkg and rpm from release 0.6.0, the last with a lease for every file and without an epoch. */
 @Soak.Packaging
 class PackageUpgradeIT {
     private static final String HOST = "alpha";

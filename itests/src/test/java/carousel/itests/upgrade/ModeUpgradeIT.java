@@ -18,7 +18,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Upgrades a node whose unchanged file gave it a lease in release 0.6.0, while the holder of its promise is cut off. */
+/**
+ * Upgrades a node whose unchanged file gave it a lease in release 0.6.0, while the holder of its promise is cut off.
+ * That is the last release that stored no promises, so only its state directory tells the new process to wait.
+ */
 class ModeUpgradeIT {
     private final Map<Integer, NodeProcess> nodes = new TreeMap<>();
 

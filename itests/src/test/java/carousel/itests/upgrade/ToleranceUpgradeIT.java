@@ -1,6 +1,5 @@
 package carousel.itests.upgrade;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -9,7 +8,6 @@ import carousel.itests.fixture.Doctor;
 import carousel.itests.fixture.EarlierDistribution;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
-import carousel.itests.fixture.RejectingFirewall;
 import carousel.itests.fixture.Soak;
 import carousel.itests.fixture.traffic.LoadPeer;
 import java.io.IOException;
@@ -23,24 +21,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Upgrades three nodes under load from the previous release, and rolls all of them back. Their file has no {@code
- * failure_detection}, so the lease ends with the first upgrade, and returns with the last rollback.
+ * failure_detection}, so all nodes must keep Corosync's behaviour throughout.
  */
 @Soak.Upgrades
 class ToleranceUpgradeIT {
-    private static final long DAEMON_MILLIS = 3650 + 4380;
-
     @TempDir
     Path directory;
 
     private CorosyncCluster network;
     private RollingCluster cluster;
-    private Path quorumPeer;
 
     @BeforeEach
     void startRelease() throws Exception {
-        Optional<String> missing = NamespaceRing.missing(1).or(CorosyncCluster::missingLibraries);
+        Optional<String> missing = NamespaceRing.missing(1);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        quorumPeer = CorosyncCluster.buildQuorumPeer(directory);
         Path earlier = directory.resolve("earlier");
         EarlierDistribution.PREVIOUS.unpack(earlier);
         network = new CorosyncCluster(
@@ -63,28 +57,25 @@ class ToleranceUpgradeIT {
     }
 
     @Test
-    void modeChangesWithAnUpgradeAndARollback() throws Exception {
-        cluster.upgrade(1);
-        assertTrue(Doctor.text(cluster.node(1)).contains("corosync (no quorum lease"));
-        assertTrue(Files.exists(cluster.node(1).state().resolve("cache/stores-promises")));
-        awaitGuarantee("timeouts");
-        cluster.upgrade(2);
-        cluster.upgrade(3);
-        cluster.rollBack(1);
-        assertFalse(Files.exists(cluster.node(1).state().resolve("cache/stores-promises")));
-        cluster.rollBack(2);
-        awaitGuarantee("timeouts");
-        cluster.rollBack(3);
-        Doctor.awaitToleratedPause(cluster.node(2), DAEMON_MILLIS);
-        awaitGuarantee("lease");
-        RejectingFirewall.assertQuorumsDoNotOverlap(network, 2, quorumPeer);
-        cluster.awaitAllMembers();
+    void modeStaysThroughAnUpgradeAndARollback() throws Exception {
+        assertCorosyncMode();
+        for (int id = 1; id <= 3; id++) {
+            cluster.upgrade(id);
+            assertCorosyncMode();
+        }
+        for (int id = 1; id <= 3; id++) {
+            cluster.rollBack(id);
+            assertCorosyncMode();
+        }
         cluster.stopAll();
     }
 
-    private void awaitGuarantee(String guarantee) throws InterruptedException {
+    private void assertCorosyncMode() throws Exception {
         for (NodeProcess node : cluster.nodes()) {
-            Doctor.awaitGuarantee(node, guarantee);
+            Doctor.awaitGuarantee(node, "timeouts");
+            assertTrue(Doctor.text(node).contains("corosync (no quorum lease"));
+            // Without this file, the next start would wait for promises that the node has never made.
+            assertTrue(Files.exists(node.state().resolve("cache/stores-promises")));
         }
     }
 }

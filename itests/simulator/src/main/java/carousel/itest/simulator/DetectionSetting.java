@@ -6,7 +6,7 @@ import java.util.Locale;
 public enum DetectionSetting {
     ADAPTIVE,
     TOLERANT,
-    /** The file asks for nothing. That gives Corosync's behaviour, but tolerant times in release 0.6.0. */
+    /** The file asks for nothing, which gives Corosync's behaviour. */
     DEFAULT;
 
     @Override

@@ -9,7 +9,7 @@ import java.util.SortedMap;
  * @param links the number of links between each two nodes; each link is a network of its own
  * @param daemons the nodes that behave like Corosync daemons: Corosync's timing, and none of Carousel's extensions
  * @param olderNodes the nodes that run the Totem and knet bundles of the previous release
- * @param defaultNodes the other nodes that have {@link DetectionSetting#DEFAULT} at some point of the run
+ * @param defaultNodes the nodes, except daemons, that have {@link DetectionSetting#DEFAULT} at some point of the run
  * @param votes the votes of every node, by node id
  * @param baseTokenMillis {@code totem.token} as it is written in the file, without the coefficient
  * @param times the eviction times that the nodes use

@@ -72,7 +72,7 @@ final class NodeLinks implements KnetListener {
         FailoverSettings times = detection == DetectionSetting.ADAPTIVE
                 ? adaptive
                 : adaptive.tolerant(settings, tokenMillis / (2 * PONG_COUNT), tokenMillis / PONG_COUNT);
-        boolean hasLease = detection != DetectionSetting.DEFAULT || isOlder();
+        boolean hasLease = detection != DetectionSetting.DEFAULT;
         knet.connectivity().configure(new ConnectivitySettings(true, layer.baseTokenMillis(), 0, 0, hasLease));
         totem.setFailover(hasLease ? times : times.onlyEarlyRetransmission());
     }

@@ -86,7 +86,6 @@ final class ScenarioSettings {
                 .filter(change -> change.setting() == DetectionSetting.DEFAULT)
                 .forEach(change -> defaultNodes.add(change.node()));
         defaultNodes.removeAll(daemons);
-        defaultNodes.removeAll(olderNodes);
         TotemSettings totem = of(1, votes.size(), true);
         long token = get("token", DEFAULT_TOKEN_MILLIS);
         long silence = values.containsKey("token_coefficient") ? effectiveTokenMillis(votes.size(), true) : token;

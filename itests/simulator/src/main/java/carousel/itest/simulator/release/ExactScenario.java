@@ -27,7 +27,7 @@ public enum ExactScenario {
     POWER_LOSS_AFTER_CUT("set quarantine_time 120000; seconds 60; at 20 partition 3; at 26 heal; at 30 poweroff 1"),
     SWITCH_OUTAGE("set quarantine_time 60000; at 20 partition 1 | 2 | 3; at 25 heal"),
     CUT_BY_DEFAULT("set failure_detection default; at 20 partition 3"),
-    CUT_DURING_UPGRADE("set failure_detection default; older 1 2; at 20 partition 3"),
+    CUT_DURING_UPGRADE("older 1 2; at 20 partition 3"),
     /** Node 3's lease rests on node 1 alone, which then starts without the lease. */
     UPGRADE_DURING_CUT("set failure_detection tolerant; older 2 3; seconds 55; at 20 partition 2; at 40 heal;"
             + " at 40 partition 3; at 40 pause 3 12000 ms; at 40 crash 1; at 40 detection 1 default; at 40.1 start 1"),
