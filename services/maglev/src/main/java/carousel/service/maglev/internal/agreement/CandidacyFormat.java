@@ -30,6 +30,9 @@ import java.util.TreeMap;
  * </pre>
  */
 final class CandidacyFormat {
+    /** Release 0.7.0 sends this value among its MAC addresses, but does not expect it. */
+    private static final long OBSOLETE_MARK = 1L << 48;
+
     private CandidacyFormat() {}
 
     static void write(Encoder output, OwnerCandidacy candidacy) {
@@ -103,6 +106,7 @@ final class CandidacyFormat {
         for (int left = input.getInt(); left > 0; left--) {
             macAddresses.add(input.getLong());
         }
+        macAddresses.remove(OBSOLETE_MARK);
         Map<InetAddress, InetAddress> nextHops = new HashMap<>();
         for (int left = input.getInt(); left > 0; left--) {
             nextHops.put(address(input), address(input));

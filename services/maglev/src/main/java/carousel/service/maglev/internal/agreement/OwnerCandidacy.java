@@ -1,7 +1,6 @@
 package carousel.service.maglev.internal.agreement;
 
 import java.net.InetAddress;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -47,15 +46,5 @@ public record OwnerCandidacy(int view, boolean endsExchange, SortedMap<String, B
      */
     public record Presence(Set<Long> macAddresses, Map<InetAddress, InetAddress> nextHops) {
         public static final Presence NONE = new Presence(Set.of(), Map.of());
-
-        /** No MAC address has this value. Release 0.6.0 postpones some settings while a member does not send it. */
-        private static final long MARK = 1L << 48;
-
-        /** Returns this presence with the mark that release 0.6.0 expects, or without it. */
-        public Presence withMark(boolean hasMark) {
-            Set<Long> macs = new HashSet<>(macAddresses);
-            var unused = hasMark ? macs.add(MARK) : macs.remove(MARK);
-            return new Presence(Set.copyOf(macs), nextHops);
-        }
     }
 }

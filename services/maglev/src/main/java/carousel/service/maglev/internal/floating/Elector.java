@@ -173,7 +173,7 @@ public final class Elector {
         // A candidacy for an earlier membership may have lost the report that preceded it.
         if (election.isMember(sender) && candidacy.view() == election.view()) {
             reachability.delivered(sender, candidacy);
-            memberMacs.put(sender.nodeId(), candidacy.presence().withMark(false).macAddresses());
+            memberMacs.put(sender.nodeId(), candidacy.presence().macAddresses());
             if (sender.nodeId() != nodeId) {
                 incumbents.delivered(sender.nodeId(), candidacy, loop.nanoTime());
             }
@@ -198,8 +198,7 @@ public final class Elector {
             bids.put(floating.name(), bid(floating, mayOwn(floating, hasQuorum)));
             logOwner(floating, mayOwn(floating, hasQuorum));
         }
-        OwnerCandidacy candidacy = new OwnerCandidacy(
-                election.view(), false, bids, ability.presence().withMark(true));
+        OwnerCandidacy candidacy = new OwnerCandidacy(election.view(), false, bids, ability.presence());
         if (memberIds.isEmpty() || (sent == null && bids.isEmpty())) {
             return;
         }

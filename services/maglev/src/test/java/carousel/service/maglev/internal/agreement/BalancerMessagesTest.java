@@ -63,6 +63,17 @@ class BalancerMessagesTest {
                     + "000000000000000000000001");
 
     @Test
+    void dropsTheMarkThatRelease07SendsAmongItsMacAddresses() {
+        assertEquals(
+                Optional.of(candidacy(Set.of(0x020000000001L))),
+                BalancerMessages.decode(BalancerMessages.encode(candidacy(Set.of(0x020000000001L, 1L << 48)))));
+    }
+
+    private static OwnerCandidacy candidacy(Set<Long> macAddresses) {
+        return new OwnerCandidacy(1, false, new TreeMap<>(), new Presence(macAddresses, Map.of()));
+    }
+
+    @Test
     void writesAndReadsTheBytesOfRelease03() {
         for (int i = 0; i < ALL.size(); i++) {
             ByteBuffer released = ByteBuffer.wrap(HexFormat.of().parseHex(RELEASED.get(i)));

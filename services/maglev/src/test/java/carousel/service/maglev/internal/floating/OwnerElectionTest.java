@@ -125,12 +125,6 @@ class OwnerElectionTest {
     }
 
     @Test
-    void sendsTheMarkThatRelease060Expects() {
-        TestElectors network = three(2, floating("a", Map.of(), NO_PREEMPTION));
-        assertTrue(network.node(1).sentMacAddresses.contains(1L << 48));
-    }
-
-    @Test
     void spreadsAddressesAndRebalancesOnlyWithPreemption() {
         for (int preemptMillis : List.of(NO_PREEMPTION, 0)) {
             TestElectors network = three(

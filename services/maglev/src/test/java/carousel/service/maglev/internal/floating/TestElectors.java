@@ -11,7 +11,6 @@ import carousel.itest.doubles.SimulatedGroup;
 import carousel.service.maglev.internal.agreement.BalancerMessages;
 import carousel.service.maglev.internal.agreement.BalancerMessages.ElectionMessage;
 import carousel.service.maglev.internal.agreement.LinkReport;
-import carousel.service.maglev.internal.agreement.OwnerCandidacy;
 import carousel.service.maglev.internal.agreement.OwnerCandidacy.Presence;
 import carousel.service.maglev.internal.config.ConfigurationParser;
 import carousel.service.maglev.internal.config.FloatingSettings;
@@ -50,8 +49,6 @@ final class TestElectors {
         boolean isQuorate;
         LinkReport links = LinkReport.NONE;
 
-        Set<Long> sentMacAddresses = Set.of();
-
         Node(int id) {
             this.id = id;
             session = group.cpg(id).join(JoinRequest.of(GROUP), this);
@@ -61,9 +58,6 @@ final class TestElectors {
 
         void send(ElectionMessage message) {
             sentCount++;
-            if (message instanceof OwnerCandidacy own) {
-                sentMacAddresses = own.presence().macAddresses();
-            }
             var unused = session.multicast(BalancerMessages.encode(message));
         }
 
