@@ -81,8 +81,6 @@ def check_upgrades(machines: Machines, control: Shell) -> None:
     first = machines.shells["node1"]
     first.run("carousel cluster move web node1; carousel cluster freeze web")
     expect_refusal(control, "upgrade.yml -e carousel_health_timeout_seconds=2", "The singleton is frozen")
-    older_gate = control.run("cat roles/carousel/files/ok_to_stop_0_6.py")
-    expect("is frozen" in first.run("! python3 - 2>&1", older_gate), "the gate for release 0.6.0 ignores a freeze")
     first.run("carousel cluster unfreeze web")
     # The next start of node2 succeeds, but leaves it without its load balancer.
     stop_bundle = "carousel bundle:stop carousel.service.maglev"

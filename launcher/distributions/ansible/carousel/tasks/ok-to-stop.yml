@@ -1,14 +1,6 @@
 ---
-- name: Look for the command ok-to-stop
-  ansible.builtin.command: carousel cluster --help
-  register: carousel_help
-  changed_when: false
-  check_mode: false
-
 - name: Wait until this node may stop
-  ansible.builtin.command:
-    argv: "{{ ['carousel', 'cluster', 'ok-to-stop'] if 'ok-to-stop' in carousel_help.stdout else ['python3', '-'] }}"
-    stdin: "{{ omit if 'ok-to-stop' in carousel_help.stdout else lookup('ansible.builtin.file', 'ok_to_stop_0_6.py') }}"
+  ansible.builtin.command: carousel cluster ok-to-stop
   register: carousel_stop
   until: carousel_stop.rc == 0
   retries: "{{ carousel_retries }}"
