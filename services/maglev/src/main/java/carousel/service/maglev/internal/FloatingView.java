@@ -1,6 +1,7 @@
 package carousel.service.maglev.internal;
 
 import carousel.api.config.AddressText;
+import carousel.api.maglev.BalancerStatus;
 import carousel.service.maglev.internal.floating.FloatingStatus;
 import carousel.text.TextTable;
 import java.net.InetAddress;
@@ -56,6 +57,18 @@ final class FloatingView {
         };
     }
 
+    static BalancerStatus.Floating status(FloatingStatus status) {
+        return new BalancerStatus.Floating(
+                status.name(),
+                addresses(status),
+                status.owner().orElse(0),
+                StateView.text(status.role()),
+                status.addresses().stream()
+                        .filter(status.obstacles()::containsKey)
+                        .map(AddressText::of)
+                        .toList());
+    }
+
     static Map<String, Object> json(FloatingStatus status) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("name", status.name());
@@ -71,7 +84,7 @@ final class FloatingView {
         return Integer.toUnsignedLong(status.owner().orElse(0));
     }
 
-    private static List<String> addresses(FloatingStatus status) {
+    static List<String> addresses(FloatingStatus status) {
         return status.addresses().stream().map(AddressText::of).toList();
     }
 }

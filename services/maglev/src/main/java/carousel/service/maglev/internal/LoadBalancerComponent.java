@@ -1,22 +1,28 @@
 package carousel.service.maglev.internal;
 
+import carousel.api.internal.ServiceReport;
 import carousel.api.maglev.BalancerStatus;
 import carousel.api.maglev.LoadBalancer;
 import carousel.api.process.ThreadPools;
 import carousel.service.maglev.internal.control.BackendChange;
 import carousel.service.maglev.internal.control.MaglevService;
+import carousel.service.maglev.internal.floating.FloatingStatus;
 import carousel.service.maglev.internal.reconcile.Installer;
 import carousel.service.maglev.internal.reconcile.NodeCondition;
+import carousel.service.maglev.internal.reconcile.Problem;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
 
-/** Provides the load balancer's state and backend changes to other bundles, such as the console. */
+/** Provides the load balancer's state and backend changes to other bundles, such as the engine and the console. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE)
-public final class LoadBalancerComponent implements LoadBalancer {
+public final class LoadBalancerComponent implements LoadBalancer, ServiceReport.Source {
     private final Installer installer;
     private final MaglevService service;
 
@@ -38,9 +44,37 @@ public final class LoadBalancerComponent implements LoadBalancer {
 
     private BalancerStatus status(MaglevService.Report report) {
         NodeCondition condition = installer.condition();
-        return condition == null
-                ? new BalancerStatus(StateView.configurationProblem(report).toList(), List.of(), List.of(), List.of())
+        BalancerStatus status = condition == null
+                ? new BalancerStatus(
+                        StateView.problems(null, report).stream()
+                                .map(Problem::toString)
+                                .toList(),
+                        List.of(),
+                        List.of(),
+                        List.of())
                 : new StateView(condition, report, installer.counters()).status();
+        return withExclusions(status);
+    }
+
+    /**
+     * Adds the sections of corosync.conf that exclude this node and that the balancer has not set up. The supervisor
+     * must not mistake such a node for a spare that is still starting.
+     */
+    private BalancerStatus withExclusions(BalancerStatus status) {
+        List<BalancerStatus.Floating> floating = new ArrayList<>(status.floating());
+        Set<String> active =
+                floating.stream().map(BalancerStatus.Floating::name).collect(Collectors.toSet());
+        service.inactiveSections(active)
+                .excluded()
+                .forEach(section -> floating.add(FloatingView.status(FloatingStatus.excluded(section))));
+        return new BalancerStatus(status.problems(), status.services(), status.backends(), List.copyOf(floating));
+    }
+
+    @Override
+    public CompletableFuture<ServiceReport> report(ServiceReport.Query query) {
+        return service.reportWithoutTimeout()
+                .thenApply(report -> new ReportBuilder(query, service.ownerRequirements()::isOrdinary)
+                        .build(installer.condition(), report));
     }
 
     @Override

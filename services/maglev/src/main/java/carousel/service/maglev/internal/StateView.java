@@ -8,10 +8,10 @@ import carousel.api.maglev.PlaneStatus;
 import carousel.api.maglev.Pool;
 import carousel.api.maglev.VirtualAddress;
 import carousel.service.maglev.internal.control.MaglevService.Report;
-import carousel.service.maglev.internal.firewall.Evidence;
 import carousel.service.maglev.internal.reconcile.AddressReadiness;
 import carousel.service.maglev.internal.reconcile.HealthFinding;
 import carousel.service.maglev.internal.reconcile.NodeCondition;
+import carousel.service.maglev.internal.reconcile.Problem;
 import carousel.service.maglev.internal.reconcile.RouteAnnouncer.Announcement;
 import carousel.text.Printable;
 import carousel.text.TextTable;
@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Formats this node's problems and data planes, the virtual addresses and the backends. */
 final class StateView {
@@ -31,6 +32,7 @@ final class StateView {
     private final AddressReadiness readiness;
     private final ForwardingState state;
     private final Report report;
+    private final VirtualServices services;
     private final Map<String, Long> counters;
 
     StateView(NodeCondition condition, Report report, Map<String, Long> counters) {
@@ -39,6 +41,7 @@ final class StateView {
         this.counters = counters;
         readiness = condition.readiness();
         state = readiness.state();
+        services = new VirtualServices(condition, report);
     }
 
     String text() {
@@ -78,24 +81,11 @@ final class StateView {
         return addresses;
     }
 
-    private boolean isFiltered(VirtualAddress service) {
-        return readiness.firewall(service.address()) != Evidence.NONE;
-    }
-
-    /** Returns the readiness of an address, which for a floating one includes what prevents the node from owning it. */
-    private AddressReadiness.Status readinessOf(VirtualAddress service) {
-        AddressReadiness.Status forwarding = readiness.of(service);
-        return FloatingView.obstacle(report.floating(), service.address())
-                .filter(reason -> forwarding.level() == AddressReadiness.Level.READY)
-                .map(AddressReadiness.Status::blocked)
-                .orElse(forwarding);
-    }
-
     private String level(VirtualAddress service) {
         return text(
-                isFiltered(service)
+                services.isFiltered(service)
                         ? readiness.firewall(service.address())
-                        : readinessOf(service).level());
+                        : services.readiness(service).level());
     }
 
     private TextTable backendTable() {
@@ -183,34 +173,29 @@ final class StateView {
         return backend.encapsulation().name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    static Stream<String> configurationProblem(Report report) {
+    private static Stream<Problem> configurationProblem(Report report) {
         return report.problem().isEmpty()
                 ? Stream.empty()
-                : Stream.of("Configuration not applied: " + report.problem());
+                : Stream.of(new Problem("Configuration not applied", report.problem()));
+    }
+
+    /** Returns all problems of the balancer. {@code condition} is null before the first pass. */
+    static List<Problem> problems(@Nullable NodeCondition condition, Report report) {
+        return Stream.concat(configurationProblem(report), hostProblems(condition, report))
+                .toList();
+    }
+
+    private static Stream<Problem> hostProblems(@Nullable NodeCondition condition, Report report) {
+        return condition == null ? Stream.empty() : condition.problems().stream();
     }
 
     BalancerStatus status() {
         return new BalancerStatus(
-                Stream.concat(
-                                configurationProblem(report),
-                                condition.problems().stream().map(Object::toString))
-                        .toList(),
+                problems(condition, report).stream().map(Problem::toString).toList(),
                 state.addresses().stream().map(this::serviceStatus).toList(),
                 new TreeMap<>(state.pools())
                         .values().stream().flatMap(this::memberStatuses).toList(),
-                report.floating().stream()
-                        .map(floating -> new BalancerStatus.Floating(
-                                floating.name(),
-                                floating.addresses().stream()
-                                        .map(AddressText::of)
-                                        .toList(),
-                                floating.owner().orElse(0),
-                                text(floating.role()),
-                                floating.addresses().stream()
-                                        .filter(floating.obstacles()::containsKey)
-                                        .map(AddressText::of)
-                                        .toList()))
-                        .toList());
+                report.floating().stream().map(FloatingView::status).toList());
     }
 
     private BalancerStatus.Service serviceStatus(VirtualAddress address) {
@@ -220,7 +205,7 @@ final class StateView {
                 protocol(address),
                 address.port(),
                 address.pool(),
-                readinessOf(address).level() == AddressReadiness.Level.READY && !isFiltered(address),
+                services.isReady(address),
                 counters.getOrDefault("vip." + address.name() + ".packets", 0L));
     }
 
@@ -258,9 +243,9 @@ final class StateView {
             one.put("proto", protocol(address));
             one.put("port", address.port());
             one.put("pool", address.pool());
-            AddressReadiness.Status status = readinessOf(address);
+            AddressReadiness.Status status = services.readiness(address);
             one.put("readiness", level(address));
-            one.put("reason", isFiltered(address) ? "The host's firewall drops packets." : status.reason());
+            one.put("reason", services.isFiltered(address) ? "The host's firewall drops packets." : status.reason());
             Announcement announcement = condition.announcements().get(address.address());
             one.put("announcement", announcement == null ? "none" : text(announcement));
             addresses.add(one);

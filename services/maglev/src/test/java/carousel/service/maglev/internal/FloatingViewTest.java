@@ -6,12 +6,14 @@ import carousel.service.maglev.internal.floating.FloatingStatus;
 import carousel.service.maglev.internal.floating.FloatingStatus.Role;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
 class FloatingViewTest {
     private static void assertShown(Role role, String forPeople, String inJson) {
-        FloatingStatus status = new FloatingStatus("web", List.of(), OptionalInt.of(1), "one", 100, role, Map.of());
+        FloatingStatus status = new FloatingStatus(
+                "web", List.of(), OptionalInt.of(1), "one", 100, role, Map.of(), "", Optional.empty());
         String table = FloatingView.table(List.of(status)).toString();
 
         assertEquals(forPeople, table.substring(table.indexOf("100") + 3).strip());

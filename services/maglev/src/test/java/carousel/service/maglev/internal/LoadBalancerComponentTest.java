@@ -8,6 +8,7 @@ import carousel.api.maglev.BalancerStatus;
 import carousel.api.maglev.LoadBalancer;
 import carousel.service.maglev.internal.packet.Packets;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +39,21 @@ class LoadBalancerComponentTest {
         assertEquals(
                 List.of(new BalancerStatus.Service("web", "192.0.2.10", "tcp", 80, "web", true, 1)),
                 api.status().get().services());
+    }
+
+    @Test
+    void reportsAnExclusionBeforeTheBalancerHasStarted() throws Exception {
+        try (TestBalancer starting = new TestBalancer(Map.of(
+                "maglev.floating.db.addr", "192.0.2.9",
+                "maglev.floating.db.priority.1", "0",
+                "maglev.floating.www.addr", "192.0.2.8"))) {
+            assertEquals(
+                    List.of(new BalancerStatus.Floating("db", List.of("192.0.2.9"), 0, "excluded")),
+                    new LoadBalancerComponent(starting.installer, starting.service)
+                            .status()
+                            .get()
+                            .floating());
+        }
     }
 
     @Test

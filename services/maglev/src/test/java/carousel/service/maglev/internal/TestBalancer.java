@@ -15,19 +15,28 @@ import java.util.Map;
 
 /** The maglev service of a single node, with a memory plane. */
 final class TestBalancer implements AutoCloseable {
-    final FakeNode node = new FakeNode(1, KeyOnlyConfiguration.of(Path.of("corosync.conf"), Map.of())) {
-        @Override
-        public Path stateDirectory() {
-            return Path.of("/nonexistent"); // the tests set the hash key
-        }
-    };
+    final FakeNode node;
     final FakeIcmap map = new FakeIcmap();
-    final MemoryPlane plane = new MemoryPlane(node.loop::nanoTime);
-    final Installer installer = new Installer(
-            Runnable::run, new RouteAnnouncer(Runnable::run, node.loop::nanoTime, Duration.ofSeconds(10)));
-    final MaglevService service = new MaglevService(installer, Runnable::run);
+    final MemoryPlane plane;
+    final Installer installer;
+    final MaglevService service;
 
     TestBalancer() {
+        this(Map.of());
+    }
+
+    /** {@code fileKeys} are those of corosync.conf. They do not reach the map. */
+    TestBalancer(Map<String, String> fileKeys) {
+        node = new FakeNode(1, KeyOnlyConfiguration.of(Path.of("corosync.conf"), fileKeys)) {
+            @Override
+            public Path stateDirectory() {
+                return Path.of("/nonexistent"); // the tests set the hash key
+            }
+        };
+        plane = new MemoryPlane(node.loop::nanoTime);
+        installer = new Installer(
+                Runnable::run, new RouteAnnouncer(Runnable::run, node.loop::nanoTime, Duration.ofSeconds(10)));
+        service = new MaglevService(installer, Runnable::run);
         installer.add(plane, 0, 1);
         service.attach(node);
         service.bindMap(map);

@@ -89,6 +89,10 @@ public record FloatingSettings(
         public static final Announcements DEFAULT = new Announcements(1, 0, 30_000, 1);
     }
 
+    public List<InetAddress> ipAddresses() {
+        return addresses.stream().map(Address::address).toList();
+    }
+
     public Interfaces interfacesOf(Address address) {
         return Objects.requireNonNull(interfacesByAddress.get(address.address()));
     }

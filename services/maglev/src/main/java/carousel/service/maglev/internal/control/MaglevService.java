@@ -16,6 +16,7 @@ import carousel.api.service.ServiceContext;
 import carousel.api.totem.Lease;
 import carousel.api.totem.LeaseListener;
 import carousel.service.maglev.internal.agreement.AgreedState;
+import carousel.service.maglev.internal.config.InactiveSections;
 import carousel.service.maglev.internal.config.MaglevSettings;
 import carousel.service.maglev.internal.config.MapKeys;
 import carousel.service.maglev.internal.file.LocalSection;
@@ -30,11 +31,14 @@ import carousel.service.maglev.internal.reconcile.Installer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -70,7 +74,7 @@ public final class MaglevService extends AbstractClusterService implements Local
     private volatile @Nullable ServiceContext context;
 
     /** The keys of this node's corosync.conf, which are the only source of programs to run. */
-    private volatile Map<String, String> fileKeys = Map.of();
+    private volatile SortedMap<String, String> fileKeys = Collections.emptySortedMap();
 
     private volatile List<NodeConfiguration> nodelist = List.of();
     private volatile Set<Integer> standbyNodeIds = Set.of();
@@ -260,7 +264,7 @@ public final class MaglevService extends AbstractClusterService implements Local
 
     /** Sets the programs to run. They run as root, so they come from corosync.conf, never from cmap or other nodes. */
     private void usePrograms(Map<String, String> keys) {
-        fileKeys = Map.copyOf(keys);
+        fileKeys = Collections.unmodifiableSortedMap(new TreeMap<>(keys));
         installer.announcer().setHook(fileKey(MapKeys.HOOK));
         keeper.setCommands(fileKeys);
         requirements.configure(fileKeys);
@@ -292,12 +296,23 @@ public final class MaglevService extends AbstractClusterService implements Local
 
     /** Returns the balancer's status. It is empty if no balancer runs or the event loop does not respond within 5 s. */
     public CompletableFuture<Report> report() {
+        return reportWithoutTimeout().completeOnTimeout(Report.EMPTY, REPORT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Returns the status to a caller that has a timeout of its own. The future may complete on the event loop. */
+    public CompletableFuture<Report> reportWithoutTimeout() {
         CompletableFuture<Report> result = new CompletableFuture<>();
         ServiceContext node = context;
         if (node == null || !node.loop().tryExecute(() -> result.complete(current()))) {
             result.complete(Report.EMPTY);
         }
-        return result.completeOnTimeout(Report.EMPTY, REPORT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        return result;
+    }
+
+    /** Returns the floating sections of corosync.conf other than the named ones. It may be called on any thread. */
+    public InactiveSections inactiveSections(Set<String> active) {
+        ServiceContext node = context;
+        return node == null ? InactiveSections.NONE : InactiveSections.of(fileKeys, node.nodeId(), active);
     }
 
     /** Returns how the running keys differ from this node's corosync.conf. It may be called on any thread. */

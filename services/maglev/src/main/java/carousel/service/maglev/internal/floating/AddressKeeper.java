@@ -272,7 +272,9 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
             servedKeys.update(Map.of());
             publish(
                     new Ability(unfit, ability.presence()),
-                    List.of(new Problem("floating", "This node cannot serve floating addresses: " + e)));
+                    wanted.isEmpty()
+                            ? List.of()
+                            : List.of(new Problem("floating", "This node cannot serve floating addresses: " + e)));
             return IDLE_INTERVAL_MILLIS;
         }
     }

@@ -1,5 +1,6 @@
 package carousel.service.maglev.internal.floating;
 
+import carousel.api.diagnosis.Problem.Severity;
 import carousel.service.maglev.internal.config.FloatingSettings;
 import carousel.service.maglev.internal.config.MaglevValidator;
 import carousel.service.maglev.internal.plane.NonlocalBind;
@@ -56,8 +57,9 @@ public final class BindPermission implements ReconcileStep {
         if (agreed.stream().allMatch(floating -> floating.priority(nodeId) == 0)) {
             return List.of();
         }
+        // Most services do not need this setting, and a service that does is reported as down.
         return errors.stream()
-                .map(message -> new Problem("ip_nonlocal_bind", message))
+                .map(message -> new Problem(Severity.NOTE, "ip_nonlocal_bind", message))
                 .toList();
     }
 

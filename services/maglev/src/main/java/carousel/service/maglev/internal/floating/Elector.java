@@ -1,6 +1,9 @@
 package carousel.service.maglev.internal.floating;
 
+import carousel.api.config.AddressText;
 import carousel.api.cpg.GroupMember;
+import carousel.api.internal.ServiceId;
+import carousel.api.internal.ServiceOffer;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.service.maglev.internal.agreement.BalancerMessages.Claimed;
@@ -19,6 +22,7 @@ import carousel.service.maglev.internal.floating.FloatingStatus.Role;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -361,25 +365,67 @@ public final class Elector {
     }
 
     private FloatingStatus status(FloatingSettings floating, boolean mayOwn) {
-        List<InetAddress> addresses = floating.addresses().stream()
-                .map(FloatingSettings.Address::address)
-                .toList();
-        Map<InetAddress, String> obstacles = new HashMap<>();
-        for (InetAddress address : addresses) {
+        Map<InetAddress, String> obstacles = obstacles(floating, mayOwn);
+        OptionalInt owner = owner(floating, mayOwn);
+        Role role = role(floating, mayOwn);
+        return new FloatingStatus(
+                floating.name(),
+                floating.ipAddresses(),
+                owner,
+                owner.isPresent() ? host.nodeNames().name(owner.getAsInt()) : "",
+                priority(floating),
+                role,
+                obstacles,
+                floating.application(),
+                role == Role.EXCLUDED ? Optional.empty() : Optional.of(offer(floating, mayOwn, role)));
+    }
+
+    private Map<InetAddress, String> obstacles(FloatingSettings floating, boolean mayOwn) {
+        Map<InetAddress, String> obstacles = new LinkedHashMap<>();
+        for (InetAddress address : floating.ipAddresses()) {
             String reason = mayOwn ? ability.obstacles().get(address) : "This node has no quorum.";
             if (reason != null) {
                 obstacles.put(address, reason);
             }
         }
-        OptionalInt owner = owner(floating, mayOwn);
-        return new FloatingStatus(
-                floating.name(),
-                addresses,
-                owner,
-                owner.isPresent() ? host.nodeNames().name(owner.getAsInt()) : "",
-                priority(floating),
-                role(floating, mayOwn),
-                obstacles);
+        return obstacles;
+    }
+
+    /**
+     * Returns this node's offer. A usable offer implies a bid for every address, which wins against any smaller bid. A
+     * node with an unusable offer may still bid, because a doubtful owner is better than none.
+     */
+    private ServiceOffer offer(FloatingSettings floating, boolean mayOwn, Role role) {
+        ServiceId service = new ServiceId(ServiceId.Kind.FLOATING_ADDRESS, floating.name());
+        int ownerId = owner(floating, mayOwn).orElse(0);
+        Map<InetAddress, String> obstacles = obstacles(floating, mayOwn);
+        String reason;
+        if (role == Role.MAINTENANCE) {
+            reason = "It is in standby.";
+        } else if (!mayOwn) {
+            reason = "It has no quorum.";
+        } else if (!obstacles.isEmpty()) {
+            reason = "It cannot serve "
+                    + obstacles.keySet().stream().map(AddressText::of).collect(Collectors.joining(", ")) + ".";
+        } else if (usable(floating) < floating.size()) {
+            reason = role == Role.PENDING
+                    ? "Its first checks are running."
+                    : "It cannot serve " + (usable(floating) == 0 ? "the" : "every")
+                            + " address. \"carousel maglev\" there shows why.";
+        } else if (memberIds.isEmpty()) {
+            reason = "It does not take part in the election yet.";
+        } else if (isSeparatedFromOwner(floating)) {
+            reason = "It does not reach the owner on the network of the address.";
+        } else {
+            return ServiceOffer.usable(service, ownerId, floating.needsQuorum());
+        }
+        return ServiceOffer.unusable(service, ownerId, floating.needsQuorum(), reason);
+    }
+
+    private boolean isSeparatedFromOwner(FloatingSettings floating) {
+        return election.owner(floating.name())
+                .filter(owner -> reachability.isSeparatedFrom(owner, floating, ability.links()))
+                .isPresent();
     }
 
     private Role role(FloatingSettings floating, boolean mayOwn) {

@@ -1,8 +1,11 @@
 package carousel.service.maglev.internal.floating;
 
+import carousel.api.internal.ServiceOffer;
+import carousel.service.maglev.internal.config.FloatingSettings;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
@@ -12,6 +15,8 @@ import java.util.OptionalInt;
  * @param ownerName the owner's name; empty if there is no owner
  * @param priority this node's priority, including the weights of its checks
  * @param obstacles for each address that this node knows it cannot serve, the reason
+ * @param application the application that the addresses follow; empty for none
+ * @param offer whether this node serves all addresses, or could take them over; empty if its priority is 0
  */
 public record FloatingStatus(
         String name,
@@ -20,7 +25,23 @@ public record FloatingStatus(
         String ownerName,
         int priority,
         Role role,
-        Map<InetAddress, String> obstacles) {
+        Map<InetAddress, String> obstacles,
+        String application,
+        Optional<ServiceOffer> offer) {
+    /** Returns the status on a node that has the priority 0 and does not know the owner. */
+    public static FloatingStatus excluded(FloatingSettings floating) {
+        return new FloatingStatus(
+                floating.name(),
+                floating.ipAddresses(),
+                OptionalInt.empty(),
+                "",
+                0,
+                Role.EXCLUDED,
+                Map.of(),
+                floating.application(),
+                Optional.empty());
+    }
+
     /** This node's part in serving the addresses. */
     public enum Role {
         OWNER,

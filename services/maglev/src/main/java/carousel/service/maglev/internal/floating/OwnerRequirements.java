@@ -264,6 +264,13 @@ public final class OwnerRequirements {
                 && singleton.phase() == SingletonStatus.Phase.RUNNING;
     }
 
+    /** Returns whether an application is known to run on each node, and is therefore no singleton. */
+    public boolean isOrdinary(String name) {
+        List<ApplicationStatus> known = applications;
+        return known != null
+                && known.stream().anyMatch(status -> status.name().equals(name) && status.singleton() == null);
+    }
+
     boolean isSingleton(String name) {
         List<ApplicationStatus> known = applications;
         return known != null

@@ -162,6 +162,27 @@ final class Reachability {
         return nowNanos - unprovenSinceNanos.computeIfAbsent(floating.name(), name -> nowNanos) >= VERDICT_NANOS;
     }
 
+    /**
+     * Returns whether a working member and this node do not reach each other, and nothing shows that the clients are on
+     * this node's side. Both must report the silence, so a member that has crashed does not count.
+     */
+    boolean isSeparatedFrom(GroupMember member, FloatingSettings floating, LinkReport own) {
+        LinkReport other = reports.getOrDefault(member, LinkReport.NONE);
+        for (InetAddress address : floating.ipAddresses()) {
+            Link here = own.linkOf(address).orElse(null);
+            Link there = other.linkOf(address).orElse(null);
+            if (here != null
+                    && there != null
+                    && here.silentNodeIds().contains(member.nodeId())
+                    && there.silentNodeIds().contains(nodeId)
+                    && here.reach() != Reach.GATEWAY
+                    && here.reach().compareTo(there.reach()) <= 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     LinkState state() {
         Map<Integer, LinkReport> byNodeId = new HashMap<>();
         reports.forEach((member, report) -> byNodeId.put(member.nodeId(), report));

@@ -18,6 +18,7 @@ import carousel.service.maglev.internal.config.InvalidConfigurationException;
 import carousel.service.maglev.internal.floating.FloatingHost.Ability;
 import carousel.service.maglev.internal.floating.FloatingHost.Assignment;
 import carousel.service.maglev.internal.floating.FloatingHost.Fitness;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -48,6 +49,7 @@ final class TestElectors {
         int sentCount;
         boolean isQuorate;
         LinkReport links = LinkReport.NONE;
+        Map<InetAddress, String> obstacles = Map.of();
 
         Node(int id) {
             this.id = id;
@@ -92,7 +94,16 @@ final class TestElectors {
 
         void report() {
             Presence presence = new Presence(Set.of((long) id), Map.of());
-            elector.abilityChanged(new Ability(Map.copyOf(fitness), presence, links, Map.of()));
+            elector.abilityChanged(new Ability(Map.copyOf(fitness), presence, links, obstacles));
+        }
+
+        /** Returns the status of the first section. */
+        FloatingStatus status() {
+            return elector.statuses().get(0);
+        }
+
+        boolean isUsable() {
+            return status().offer().orElseThrow().isUsable();
         }
 
         void setFit() {
