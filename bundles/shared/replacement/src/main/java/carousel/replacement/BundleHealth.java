@@ -64,7 +64,7 @@ final class BundleHealth {
     private static Optional<String> cause(Bundle bundle, ComponentConfigurationDTO component) {
         if (component.state == ComponentConfigurationDTO.FAILED_ACTIVATION) {
             return String.valueOf(component.failure)
-                    .replaceFirst("(?s).*\nCaused by: ", "")
+                    .replaceFirst("(?s)^.*\nCaused by: ", "")
                     .lines()
                     .findFirst();
         }
