@@ -2,7 +2,9 @@ package carousel.deployment.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.diagnosis.Problem;
@@ -12,9 +14,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.function.UnaryOperator;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
@@ -27,47 +31,57 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
 import org.osgi.framework.launch.Framework;
 import org.osgi.framework.launch.FrameworkFactory;
+import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.wiring.BundleRevision;
 import org.osgi.framework.wiring.BundleWiring;
 
 /** Deploys files in a real framework. */
 class DeployedFilesTest {
     private static final String FAILS = "Bundle-Activator: no.Such";
+    private static final String SERVICE = "Service-Component: a.xml";
+    private static final String PROVIDER = "carousel.transport.own";
+    private static final String FAILED_BEFORE = "it has failed before";
 
     @TempDir
     Path directory;
 
+    private final Map<String, String> properties = new HashMap<>();
+    private UnaryOperator<String> signatures = file -> "";
     private Framework framework;
     private UndeployedJars undeployed;
     private DeployedFiles files;
 
     @BeforeEach
     void start() throws BundleException {
+        properties.put(Constants.FRAMEWORK_STORAGE, directory.resolve("cache").toString());
+        properties.put(Constants.FRAMEWORK_STORAGE_CLEAN, Constants.FRAMEWORK_STORAGE_CLEAN_ONFIRSTINIT);
+        properties.put("felix.log.level", "0");
         framework = ServiceLoader.load(FrameworkFactory.class)
                 .findFirst()
                 .orElseThrow()
-                .newFramework(Map.of(
-                        Constants.FRAMEWORK_STORAGE,
-                        directory.resolve("cache").toString(),
-                        Constants.FRAMEWORK_STORAGE_CLEAN,
-                        Constants.FRAMEWORK_STORAGE_CLEAN_ONFIRSTINIT,
-                        "felix.log.level",
-                        "0"));
+                .newFramework(properties);
         framework.start();
         undeployed = new UndeployedJars();
         files = new DeployedFiles(
-                framework.getBundleContext(), file -> "", new WorkingJars(directory.resolve("kept")), undeployed);
+                framework.getBundleContext(),
+                file -> signatures.apply(file),
+                new WorkingJars(directory.resolve("kept")),
+                undeployed);
     }
 
     @AfterEach
     void stop() throws Exception {
+        String[] copies =
+                framework.getBundleContext().getDataFile("replacement").list();
         framework.stop();
         framework.waitForStop(0);
+        assertTrue(copies == null || copies.length == 0, "the private copies of the jars must be deleted");
     }
 
     private void restart(File... found) throws Exception {
@@ -96,8 +110,16 @@ class DeployedFilesTest {
         return file;
     }
 
+    private File damage(File file) throws IOException {
+        return Files.writeString(file.toPath(), "no jar").toFile();
+    }
+
     private Bundle ship(String name, String header) throws Exception {
-        Path jar = Files.move(write(name, 1, header).toPath(), directory.resolve("shipped.jar"));
+        return ship(name, 1, header);
+    }
+
+    private Bundle ship(String name, int version, String header) throws Exception {
+        Path jar = Files.move(write(name, version, header).toPath(), directory.resolve(name + "-shipped.jar"));
         Bundle bundle = framework.getBundleContext().installBundle("reference:" + jar.toUri());
         bundle.start();
         return bundle;
@@ -236,5 +258,187 @@ class DeployedFilesTest {
         assertState("", "its bundle was uninstalled");
         assertTrue(file.setLastModified(1000));
         assertState("", "");
+    }
+
+    @Test
+    void bundleIsUpdatedIfItsFileIsTouchedOrHasOtherContent() throws Exception {
+        File file = deploy("a", 1, "");
+        BundleWiring wiring = bundle(file).adapt(BundleWiring.class);
+        assertTrue(file.setLastModified(bundle(file).getLastModified()));
+        files.changed(file);
+        assertTrue(wiring.isCurrent());
+        assertTrue(file.setLastModified(bundle(file).getLastModified() + 1000));
+        files.changed(file);
+        assertFalse(wiring.isCurrent());
+        assertTrue(write("a", 2, "").setLastModified(1000));
+        files.changed(file);
+        assertState("a2", "");
+    }
+
+    @Test
+    void startTriesAFailedUpdateAgainOnlyAfterItsFileIsTouched() throws Exception {
+        deploy("a", 1, "");
+        File file = deploy("a", 2, FAILS);
+        restart(file);
+        assertState("a1", FAILED_BEFORE);
+        assertTrue(file.setLastModified(1000));
+        restart(file);
+        assertState("a1", "it failed to start");
+    }
+
+    @Test
+    void updateThatLackedALibraryRunsAfterARestartWithIt() throws Exception {
+        deploy("a", 1, "");
+        File file = deploy("a", 2, "Import-Package: p");
+        restart(file, write("library", 1, "Export-Package: p"));
+        assertState("a2 library1", "");
+    }
+
+    @Test
+    void versionThatGaveWayAtTheStartRunsWhenItsLibraryArrives() throws Exception {
+        deploy("a", 1, "");
+        restart(write("a", 2, "Import-Package: p"));
+        assertState("a1", "it does not resolve");
+        deploy("library", 1, "Export-Package: p");
+        assertState("a2 library1", "");
+    }
+
+    @Test
+    void startFallsBackToTheLastVersionThatRan() throws Exception {
+        deploy("a", 1, "");
+        deploy("a", 2, "Import-Package: p");
+        File library = deploy("library", 1, "Export-Package: p");
+        files.deleted(library);
+        File file = deploy("a", 3, "Import-Package: absent");
+        assertState("a3?", "");
+        restart(file, library);
+        assertState("a2 library1", "it does not resolve");
+    }
+
+    @Test
+    void updateThatNeverGotToRunHasNotFailed() throws Exception {
+        deploy("a", 1, "Import-Package: absent");
+        File file = deploy("a", 2, "Import-Package: p");
+        restart(file, write("library", 1, "Export-Package: p"));
+        assertState("a2 library1", "");
+    }
+
+    @Test
+    void workingVersionThatLacksItsLibraryIsNoRejectedFile() throws Exception {
+        deploy("library", 1, "Export-Package: p");
+        restart(deploy("a", 1, "Import-Package: p"));
+        assertState("a1?", "");
+    }
+
+    @Test
+    void versionsThatWereUpdatedTogetherAreTheWorkingOnes() throws Exception {
+        deploy("library", 1, "Export-Package: p");
+        deploy("a", 1, "Import-Package: p");
+        deploy("unrelated", 1, "");
+        deploy("unrelated", 2, FAILS);
+        File user = deploy("a", 2, "Import-Package: q");
+        File library = deploy("library", 2, "Export-Package: q");
+        assertState("a2 library2 unrelated1", "unrelated file.jar is not deployed");
+        restart(damage(user), damage(library));
+        assertState("a2 library2", "it is not a jar");
+    }
+
+    @Test
+    void deletionForgetsTheRejectionAndTheWorkingVersion() throws Exception {
+        deploy("a", 1, "");
+        File file = deploy("a", 2, "Import-Package: p");
+        files.deleted(file);
+        deploy("library", 1, "Export-Package: p");
+        assertState("library1", "");
+        restart(damage(file));
+        assertState("", "it is not a jar");
+    }
+
+    @Test
+    void duplicateIsDeployedWhenTheOtherFileIsDeleted() throws Exception {
+        File first = Files.move(write("a", 1, "").toPath(), directory.resolve("first.jar"))
+                .toFile();
+        files.changed(first);
+        deploy("a", 1, "");
+        assertState("a1", "needs another version");
+        files.deleted(first);
+        assertState("a1", "");
+    }
+
+    @Test
+    void fragmentHasAWorkingVersionAlthoughItNeverStarts() throws Exception {
+        restart(damage(deploy("part", 1, "Fragment-Host: host")));
+        assertState("part1?", "it is not a jar");
+    }
+
+    @Test
+    void failedProviderGivesWayToTheDistributionsEvenAfterARestart() throws Exception {
+        ship(PROVIDER, SERVICE);
+        File file = deploy(PROVIDER, 2, FAILS);
+        assertState(PROVIDER + "1", "it failed to start");
+        restart(file);
+        assertState("", FAILED_BEFORE);
+    }
+
+    @Test
+    void providerWaitsForItsLibraryNextToTheDistributions() throws Exception {
+        ship(PROVIDER, SERVICE);
+        deploy(PROVIDER, 2, SERVICE + "\nImport-Package: p");
+        assertState(PROVIDER + "1 " + PROVIDER + "2?", "");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, a2", "2, a2", "3, a2 a3"})
+    void distributionsVersionIsReplacedUnlessItIsNewer(int shippedVersion, String bundles) throws Exception {
+        ship("a", shippedVersion, SERVICE);
+        deploy("a", 2, SERVICE);
+        assertState(bundles, "");
+    }
+
+    @Test
+    void distributionsBundleIsNotReplacedWhileAnotherUsesItsPackages() throws Exception {
+        ship("a", SERVICE + "\nExport-Package: p");
+        ship("engine", "Import-Package: p");
+        deploy("a", 2, SERVICE);
+        assertState("a1 a2 engine1", "");
+    }
+
+    @Test
+    void startResolvesAClusterWideBundleWhoseLibraryIsAFile() throws Exception {
+        for (String scheme : List.of("cluster", "other")) {
+            File jar = write(scheme, 1, "Import-Package: p");
+            Bundle bundle =
+                    framework.getBundleContext().installBundle(scheme + ":jar", Files.newInputStream(jar.toPath()));
+            assertThrows(BundleException.class, bundle::start);
+        }
+        files.foundAtStart(List.of(write("library", 1, "Export-Package: p")));
+        assertState("cluster1 library1 other1?", "");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void signatureOfBothTheFileAndItsPrivateCopyMustBeValid(boolean isFileRejected) throws Exception {
+        File file = deploy("a", 1, "");
+        signatures = path -> path.equals(file.toString()) == isFileRejected ? "it is not signed" : "";
+        deploy("a", 2, "");
+        assertState("a1", "it is not signed");
+    }
+
+    @Test
+    void followsTheSettingsOfFileInstall() throws Exception {
+        assertEquals(
+                Bundle.STARTING,
+                bundle(deploy("a", 1, "Bundle-ActivationPolicy: lazy")).getState());
+        properties.put("felix.fileinstall.bundles.startActivationPolicy", "false");
+        restart(write("a", 1, "Bundle-ActivationPolicy: lazy"));
+        assertState("a1", "");
+
+        properties.put("felix.fileinstall.bundles.new.start", "false");
+        properties.put("felix.fileinstall.start.level", "40");
+        File file = write("b", 1, "");
+        restart(file);
+        BundleStartLevel level = bundle(file).adapt(BundleStartLevel.class);
+        assertEquals(40, level.getStartLevel());
+        assertFalse(level.isPersistentlyStarted());
     }
 }
