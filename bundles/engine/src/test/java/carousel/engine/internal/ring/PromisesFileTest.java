@@ -51,6 +51,17 @@ class PromisesFileTest {
     }
 
     @Test
+    void stopWithoutOpenPromisesIsNoCrash() {
+        PromisesFile file = new PromisesFile(state.resolve("promises_1"));
+        OpenPromises none = new OpenPromises(0, Map.of());
+        Uptime now = new Uptime(new UUID(0, 5), new UUID(7, 1), 0, 50_000);
+
+        file.write(14, none, now);
+
+        assertEquals(Optional.of(none), file.take(14, now));
+    }
+
+    @Test
     void ringOfAReleaseThatIgnoresTheFileMakesItVoid() throws IOException {
         try (RingIdFile earlierRelease = new RingIdFile(state, 1, 60, 60_000, RingIdFile.newWriter())) {
             earlierRelease.store(earlierRelease.load() + 5);
