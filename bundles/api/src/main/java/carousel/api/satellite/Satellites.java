@@ -21,14 +21,18 @@ public interface Satellites {
 
     /**
      * Moves a satellite to a parent and pins it there, so that automatic rebalancing does not move it away. The pin
-     * lasts until {@link #unpin}, {@link #spread}, another move, or a restart of that parent.
+     * lasts until {@link #unpin}, {@link #spread}, another move, or a restart of that parent. Fails with
+     * INVALID_PARAM, and disconnects nothing, if that parent is drained or is known to be unable to connect.
      */
     CompletableFuture<Void> move(int satelliteId, int parentId);
 
     /** Lets automatic rebalancing move a satellite again. */
     CompletableFuture<Void> unpin(int satelliteId);
 
-    /** Moves all satellites off a parent, which accepts no more until {@link #resume} or its restart. */
+    /**
+     * Moves all satellites off a parent, which accepts no more until {@link #resume} or its restart. A satellite stays
+     * while all other parents are known to be unable to connect to it.
+     */
     CompletableFuture<Void> drain(int parentId);
 
     /** Lets a drained parent accept satellites again. */

@@ -9,6 +9,7 @@ import carousel.service.satellite.internal.config.SatelliteSettings;
 import carousel.service.satellite.internal.roster.Notice;
 import carousel.service.satellite.internal.roster.NoticeCodec;
 import carousel.service.satellite.internal.roster.ParentGroup;
+import carousel.service.satellite.internal.roster.Reach;
 import carousel.service.satellite.internal.roster.Roster;
 import carousel.service.satellite.internal.roster.RosterMessage;
 import carousel.service.satellite.internal.roster.RosterMessage.Kind;
@@ -106,6 +107,7 @@ public final class RosterTarget {
                 new Notice.Report(true, true, Map.of(1, 2), Set.of(1003)),
                 new Notice.Take(List.of(1002)),
                 new Notice.Unpin(1003),
+                new Notice.Reaches(true, Map.of(1002, Reach.UNREACHABLE)),
                 new Notice.Outcomes(
                         Map.of(1001, new Notice.Outcome(SatelliteStatus.State.UNREACHABLE, "refused", null))));
         return Stream.concat(

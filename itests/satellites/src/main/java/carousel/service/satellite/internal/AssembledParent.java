@@ -1,7 +1,9 @@
 package carousel.service.satellite.internal;
 
+import carousel.api.CorosyncException;
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.GroupRelay;
+import carousel.api.internal.ServiceReport;
 import carousel.api.quorum.QuorumState;
 import carousel.api.satellite.SatelliteOverview;
 import carousel.api.service.ClusterService;
@@ -75,12 +77,23 @@ public final class AssembledParent {
         return parents;
     }
 
-    /** Requests a move, as the shell command does. Does nothing if the parent is unknown. Call on the loop. */
-    public void move(int satellite, int parent) {
+    /** Requests a move, as the shell command does. Returns false if it is rejected. Call on the loop. */
+    public boolean move(int satellite, int parent) {
         Connections connections = service.connections();
-        if (connections != null && connections.isParent(parent)) {
-            connections.submit(RosterMessage.of(Kind.MOVE, parent, List.of(satellite)));
+        if (connections == null) {
+            return false;
         }
+        try {
+            connections.submit(RosterMessage.of(Kind.MOVE, parent, List.of(satellite)));
+            return true;
+        } catch (CorosyncException e) {
+            return false;
+        }
+    }
+
+    /** Returns the parent's problems and its offer. Call on the loop. */
+    public ServiceReport report() {
+        return service.report();
     }
 
     /** Returns the satellites as this running parent sees them. Call on the loop. */

@@ -76,10 +76,13 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     private static final int MAX_DATAGRAM_BACKLOG_BYTES = 512 << 10;
 
     /**
-     * The keepalive interval and the idle timeout are this many times longer on a standby connection, which a node
-     * keeps open so that it can take over as the satellite's parent.
+     * The keepalive interval of a standby connection, which a node keeps open so that it can take over as the
+     * satellite's parent.
      */
-    private static final int STANDBY_FACTOR = 15;
+    private static final long STANDBY_PING_INTERVAL_MILLIS = 15_000;
+
+    /** A standby connection is closed at its first missing keepalive, because it is the evidence for "may stop". */
+    private static final long STANDBY_IDLE_TIMEOUT_MILLIS = STANDBY_PING_INTERVAL_MILLIS + IDLE_TIMEOUT_MILLIS;
 
     /** Certificate expiry is rechecked at least this often, because the wall clock can jump. */
     private static final long MAX_EXPIRY_CHECK_INTERVAL_MILLIS = 60_000;
@@ -101,7 +104,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     private boolean isSocketFull;
 
     private final KeepaliveTimer keepalive;
-    private IdleStateHandler idleHandler = idleHandler(1);
+    private IdleStateHandler idleHandler = idleHandler(IDLE_TIMEOUT_MILLIS);
     /** Whether reading was paused recently, in which case a lack of input is not the peer's fault. */
     private boolean wasReadingPaused;
 
@@ -141,17 +144,17 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         return link;
     }
 
-    private static IdleStateHandler idleHandler(int factor) {
-        return new IdleStateHandler(factor * IDLE_TIMEOUT_MILLIS, 0, 0, TimeUnit.MILLISECONDS);
+    private static IdleStateHandler idleHandler(long timeoutMillis) {
+        return new IdleStateHandler(timeoutMillis, 0, 0, TimeUnit.MILLISECONDS);
     }
 
     /** Switches between the keepalive intervals of a standby connection and those of an active one. */
     public void setStandingBy(boolean standingBy) {
         if (channel.isOpen()) {
-            IdleStateHandler next = idleHandler(standingBy ? STANDBY_FACTOR : 1);
+            IdleStateHandler next = idleHandler(standingBy ? STANDBY_IDLE_TIMEOUT_MILLIS : IDLE_TIMEOUT_MILLIS);
             channel.pipeline().replace(idleHandler, null, next);
             idleHandler = next;
-            keepalive.start((standingBy ? STANDBY_FACTOR : 1) * PING_INTERVAL_MILLIS);
+            keepalive.start(standingBy ? STANDBY_PING_INTERVAL_MILLIS : PING_INTERVAL_MILLIS);
         }
     }
 

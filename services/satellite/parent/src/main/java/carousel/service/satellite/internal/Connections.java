@@ -7,6 +7,7 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupRelay;
+import carousel.api.internal.ServiceReport;
 import carousel.api.loop.LoopTimer;
 import carousel.api.node.NodeNames;
 import carousel.api.quorum.QuorumState;
@@ -18,6 +19,11 @@ import carousel.satellite.link.CertificateExpiry;
 import carousel.satellite.link.Frame;
 import carousel.service.satellite.internal.config.Satellite;
 import carousel.service.satellite.internal.config.SatelliteSettings;
+import carousel.service.satellite.internal.reach.Handovers;
+import carousel.service.satellite.internal.reach.ParentHealth;
+import carousel.service.satellite.internal.reach.ReachTable;
+import carousel.service.satellite.internal.reach.SpareResults;
+import carousel.service.satellite.internal.reach.Successors;
 import carousel.service.satellite.internal.roster.Notice;
 import carousel.service.satellite.internal.roster.ParentGroup;
 import carousel.service.satellite.internal.roster.Roster;
@@ -33,7 +39,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -72,6 +77,10 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     private final Roster roster;
     private final ParentGroup parents;
     private final Standbys standbys;
+    private final ReachTable reaches;
+    private final SpareResults spareResults;
+    private final Successors successors;
+    private final Handovers handovers;
     private final LoopTimer poll;
     private final Dialler dialler;
     private final EventLog events;
@@ -86,8 +95,6 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     private final Map<Integer, SatelliteConnection> connections = new HashMap<>();
     /** The satellites in {@link #connections} that have not been admitted yet. */
     private final Set<Integer> connecting = new HashSet<>();
-    /** The satellites that the next poll reports to the other parents as unreachable. */
-    private final Set<Integer> unreached = new TreeSet<>();
     /** The requested new parent of each satellite that is being moved. */
     private final Map<Integer, Integer> moves = new HashMap<>();
 
@@ -123,7 +130,11 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         congestion = new Congestion(relay);
         keys = new SatelliteKeys(pacer);
         roster = new Roster(settings.satellites());
-        standbys = new Standbys(this::newConnection, dialler);
+        reaches = new ReachTable(node.nodeId(), roster);
+        spareResults = new SpareResults(node.nodeId(), roster, reaches);
+        successors = new Successors(node.nodeId(), roster, reaches);
+        handovers = new Handovers(successors);
+        standbys = new Standbys(this::newConnection, dialler, spareResults);
         list = new SatelliteStatuses(roster, this::names);
         rebalancer = new Rebalancer(node.nodeId(), roster, standbys, settings.rebalance(), events, this);
         relay.setListener(new FanOut(node.loop(), connections));
@@ -156,7 +167,11 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     void configure(SatelliteSettings settings) {
         SortedMap<Integer, Satellite> satellites = settings.satellites();
         log.reset();
-        standbys.keepOnly(Set.of()); // reconnect: addresses and rights may have changed
+        Set<Satellite> configuredNow = Set.copyOf(satellites.values());
+        standbys.keepOnly(configuredNow); // reconnect where the address or the rights have changed
+        roster.satellites().values().stream()
+                .filter(satellite -> !configuredNow.contains(satellite))
+                .forEach(satellite -> spareResults.forget(satellite.nodeId()));
         for (SatelliteConnection connection : List.copyOf(connections.values())) {
             Satellite configured = satellites.get(connection.satellite().nodeId());
             if (configured == null) {
@@ -181,6 +196,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     void credentialsChanged() {
         overview = null;
         standbys.keepOnly(Set.of());
+        roster.satellites().keySet().forEach(spareResults::forget);
         List.copyOf(connections.values())
                 .forEach(connection -> connection.close(Reason.LEAVE, "the parent's key or certificates changed"));
         log.reset();
@@ -197,7 +213,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         }
         if (isSpreadWanted) { // rebalance only now that every satellite is assigned to a parent
             isSpreadWanted = false;
-            roster.spread().forEach(this::releaseInTurn);
+            roster.spread().forEach((id, next) -> inTurn(id, () -> releaseIfUsable(id, next)));
         }
         roster.takeChanged().forEach(this::reconcile);
         scheduleConnects();
@@ -225,7 +241,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
             }
             queue.reset(id); // closing on purpose does not count as a failed attempt
         }
-        if (isAssigned && !queue.isBackingOff(id) && !takeOver(id)) {
+        if (isAssigned && !queue.isBackingOff(id) && !handovers.decline(id, parents) && !takeOver(id)) {
             queue.add(id);
         } else {
             queue.remove(id);
@@ -283,23 +299,23 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         connecting.stream().map(connections::get).filter(Objects::nonNull).toList().stream()
                 .filter(SatelliteConnection::isOverdue)
                 .forEach(connection -> connection.close(Reason.NODEDOWN, "the connection setup timed out"));
-        if (!unreached.isEmpty()) {
-            unreached.forEach(satellite -> parents.send(Kind.UNABLE, 0, satellite));
-            unreached.clear();
-        }
+        standbys.updateResults();
+        handovers.flush(parents);
         changed();
         if (recentJoins >= BUSY_JOINS_PER_POLL && !queue.isEmpty()) {
             rebalancer.pause(); // the loads are uneven only because the parents connect at different speeds
         }
         if (isActive()) {
+            handovers.takeDeclined().forEach(this::reconcile);
             queue.endBackoffs().forEach(this::reconcile);
+            releaseDrained(handovers.continueDrain());
             scheduleConnects();
         }
         rebalancer.poll(services.quorum().quorate());
         Set<Satellite> wanted = new LinkedHashSet<>(rebalancer.incoming());
         boolean isBusy = recentJoins >= BUSY_JOINS_PER_POLL || connectLimit.isCongested(connecting.size());
         if (dialler.isReady() && roster.isComplete() && (!isBusy || !wanted.isEmpty())) {
-            wanted.addAll(roster.standbySatellites(node.nodeId()));
+            wanted.addAll(successors.wantedSpares(standbys::isOpen));
             standbys.poll(wanted);
         }
         if (isBusy) {
@@ -309,6 +325,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         events.poll();
         log.checkExpiry(connections.values(), Instant.now());
         list.flush(parents::send);
+        reaches.flush(parents::send);
         keys.publish(services.icmap(), overview());
     }
 
@@ -320,6 +337,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     @Override
     public void parentsChanged(Collection<Integer> left) {
         overview = null;
+        reaches.parentsChanged(left);
         rebalancer.parentsChanged(left);
     }
 
@@ -328,6 +346,8 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         overview = null;
         if (notice instanceof Notice.Outcomes outcomes) {
             list.received(sender, outcomes);
+        } else if (notice instanceof Notice.Reaches results) {
+            reaches.received(sender, results);
         } else {
             rebalancer.received(sender, notice);
         }
@@ -356,14 +376,12 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
                 connections.values().stream()
                         .filter(SatelliteConnection::isMember)
                         .forEach(this::reportConnected);
-            case MOVE -> request.satellites().forEach(satellite -> release(satellite, request.argument()));
+            case MOVE -> request.satellites().forEach(satellite -> releaseIfUsable(satellite, request.argument()));
             case SPREAD -> isSpreadWanted = true;
             case DRAIN, RESUME -> {
                 if (request.argument() == node.nodeId()) {
                     draining = request.kind() == Kind.DRAIN;
-                    if (draining) {
-                        held().forEach(satellite -> releaseInTurn(satellite, 0));
-                    }
+                    releaseDrained(handovers.startDrain(draining ? held() : List.of()));
                 }
             }
             default -> {}
@@ -382,13 +400,28 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         return false;
     }
 
-    /** Releases one of many satellites. A drain ends if the parent is resumed meanwhile. */
-    private void releaseInTurn(int satellite, int next) {
+    private void releaseIfUsable(int satellite, int next) {
+        if (successors.allowsMove(satellite, next)) {
+            release(satellite, next);
+        }
+    }
+
+    /** Releases satellites to their next parents. The drain ends if the parent is resumed meanwhile. */
+    private void releaseDrained(Map<Integer, Integer> nextParents) {
+        nextParents.forEach((satellite, next) -> inTurn(satellite, () -> {
+            if (draining) {
+                release(satellite, successors.accepts(next) ? next : 0);
+            }
+        }));
+    }
+
+    /** Runs the release of one of many satellites later, unless its connection has ended by then. */
+    private void inTurn(int satellite, Runnable release) {
         SatelliteConnection connection = connections.get(satellite);
         if (connection != null) {
             pacer.add(unused -> {
-                if (connection.isMember() && (next != 0 || draining)) {
-                    release(satellite, next);
+                if (connection.isMember()) {
+                    release.run();
                 }
             });
         }
@@ -417,6 +450,8 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     public void joined(SatelliteConnection connection) {
         int id = connection.satellite().nodeId();
         queue.reset(id);
+        handovers.joined(id);
+        spareResults.forget(id);
         connecting.remove(id);
         connectLimit.ended(id, node.loop().nanoTime());
         log.joined(connection.satellite());
@@ -443,7 +478,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     @Override
     public void lost(SatelliteConnection connection, boolean wasMember, String reason) {
         int id = connection.satellite().nodeId();
-        standbys.lost(connection);
+        standbys.lost(connection, reason);
         if (!wasMember && connection.hasAuthenticationFailed()) {
             log.authenticationFailed(connection.satellite(), reason); // logged even for a standby connection
         }
@@ -455,8 +490,12 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         if (connection.hasFailed()) {
             list.failed(id, connection.hasAuthenticationFailed(), reason);
         }
+        spareResults.lost(id);
         if (wasMember) {
             Integer next = moves.remove(id);
+            if (next != null) {
+                spareResults.released(id);
+            }
             log.disconnected(connection.satellite(), next != null, reason);
             parents.send(Kind.RELEASED, next == null ? 0 : next, id);
         } else {
@@ -465,7 +504,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
                 log.attemptFailed(connection.satellite(), attempts, reason);
             }
             if (attempts % MAX_FAILED_ATTEMPTS == 0) {
-                unreached.add(id);
+                handovers.giveUp(id);
             }
         }
         queue.backOff(id);
@@ -495,8 +534,8 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         return roster.satellite(nodeId);
     }
 
-    boolean isParent(int nodeId) {
-        return roster.isParent(nodeId);
+    ServiceReport report(boolean isWitness) {
+        return new ParentHealth(node.nodeId(), roster, successors, spareResults).report(dialler.isReady(), isWitness);
     }
 
     SatelliteOverview overview() {
@@ -514,15 +553,25 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     /**
      * Sends an administrator's request to all parents.
      *
-     * @throws CorosyncException with a message for the user if the request names an unknown satellite or parent
+     * @throws CorosyncException with a message for the user if the request names an unknown satellite or parent, or
+     *     moves a satellite to a parent that cannot take it
      */
     void submit(RosterMessage request) {
         request.satellites().forEach(this::requireSatellite);
-        if (request.kind() != Kind.SPREAD && !isParent(request.argument())) {
+        if (request.kind() != Kind.SPREAD && !roster.isParent(request.argument())) {
             throw new CorosyncException(
                     CorosyncStatus.INVALID_PARAM,
                     names().describe(request.argument()) + " is not a parent. The parents are "
                             + names().list(roster.parents()) + ".");
+        }
+        int target = request.argument();
+        for (int satellite : request.satellites()) {
+            if (!successors.allowsMove(satellite, target)) {
+                throw new CorosyncException(
+                        CorosyncStatus.INVALID_PARAM,
+                        "The satellite stays with its parent, because " + names().describe(target) + " "
+                                + successors.obstacle(satellite, target) + ".");
+            }
         }
         parents.send(request);
     }

@@ -48,7 +48,11 @@ final class MovePlanner {
 
     private int parentOf(int satellite) {
         int holder = roster.holder(satellite);
-        return holder != 0 ? holder : roster.requestedParent(satellite);
+        if (holder != 0) {
+            return holder;
+        }
+        int requested = roster.requestedParent(satellite);
+        return roster.isUnable(requested, satellite) ? 0 : requested;
     }
 
     /** Counts a move that is planned or in progress as if it were complete. */

@@ -85,6 +85,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
     private volatile State state = State.CONNECTING;
     private int polls;
     private boolean isStandby;
+    private boolean hasReceivedKeepalive;
     private boolean isClosedOnPurpose;
     private @Nullable LinkChannel channel;
     private @Nullable Outbox outbox;
@@ -112,6 +113,11 @@ final class SatelliteConnection implements LinkChannel.Listener {
 
     boolean isStandingBy() {
         return state == State.STANDING_BY;
+    }
+
+    /** Returns whether the satellite has sent a keepalive, which proves that it has accepted this node's credentials. */
+    boolean hasReceivedKeepalive() {
+        return hasReceivedKeepalive;
     }
 
     /** Makes this node the satellite's parent, over the standby connection. */
@@ -365,6 +371,11 @@ final class SatelliteConnection implements LinkChannel.Listener {
     @Override
     public void keepaliveDue(LinkChannel idle) {
         enqueue(new Frame.Ping());
+    }
+
+    @Override
+    public void keepaliveReceived(LinkChannel from) {
+        hasReceivedKeepalive = true;
     }
 
     @Override

@@ -4,6 +4,7 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.GroupRelay;
+import carousel.api.internal.ServiceReport;
 import carousel.api.service.AbstractClusterService;
 import carousel.api.service.LocalService;
 import carousel.api.service.ServiceContext;
@@ -12,6 +13,7 @@ import carousel.satellite.link.Frame;
 import carousel.satellite.link.LinkCredentials;
 import carousel.satellite.link.LinkSecurity;
 import carousel.service.satellite.internal.config.SatelliteSettings;
+import carousel.service.satellite.internal.reach.ParentHealth;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,9 @@ final class SatelliteService extends AbstractClusterService implements LocalServ
     /** The connections to satellites, or null while this node is not a parent. */
     private @Nullable Connections connections;
 
+    private boolean hasSatellites;
+    private boolean isWitness;
+
     private List<Integer> members = List.of();
     private RingId ring = RingId.NONE;
 
@@ -50,6 +55,14 @@ final class SatelliteService extends AbstractClusterService implements LocalServ
         return connections;
     }
 
+    /** Returns this node's problems and its offer as a parent. The report is empty without configured satellites. */
+    ServiceReport report() {
+        if (connections != null) {
+            return connections.report(isWitness);
+        }
+        return node != null && hasSatellites ? ParentHealth.withoutCredentials(isWitness) : ServiceReport.NONE;
+    }
+
     @Override
     public void attach(ServiceContext context) {
         node = context;
@@ -60,8 +73,10 @@ final class SatelliteService extends AbstractClusterService implements LocalServ
     private void configure(ServiceContext present, ClusterConfiguration configuration) {
         SatelliteSettings settings = SatelliteSettings.of(configuration);
         settings.problems().forEach(problem -> LOG.error("Ignoring an invalid part of corosync.conf: {}", problem));
+        hasSatellites = !settings.satellites().isEmpty();
+        isWitness = configuration.isWitness();
         Connections parent = connections;
-        if (parent == null && settings.satellites().isEmpty()) {
+        if (parent == null && !hasSatellites) {
             return;
         }
         if (parent == null) {

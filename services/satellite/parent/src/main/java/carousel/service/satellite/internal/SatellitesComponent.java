@@ -2,6 +2,7 @@ package carousel.service.satellite.internal;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
+import carousel.api.internal.ServiceReport;
 import carousel.api.process.ThreadPools;
 import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.Satellites;
@@ -12,14 +13,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
 
-/** Provides the service {@link Satellites} by passing each call to the event loop. */
-@Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = Satellites.class)
-public final class SatellitesComponent implements Satellites {
+/** Provides the service {@link Satellites} and the node's report as a parent, by passing each call to the event loop. */
+@Component(
+        configurationPolicy = ConfigurationPolicy.IGNORE,
+        service = {Satellites.class, ServiceReport.Source.class})
+public final class SatellitesComponent implements Satellites, ServiceReport.Source {
     private final ParentComponent parent;
 
     @Activate
@@ -30,6 +34,11 @@ public final class SatellitesComponent implements Satellites {
     @Override
     public CompletableFuture<SatelliteOverview> overview() {
         return query(Connections::overview);
+    }
+
+    @Override
+    public CompletableFuture<ServiceReport> report(ServiceReport.Query query) {
+        return onLoop(parent.service()::report);
     }
 
     CompletableFuture<Connections.StandbyCount> standbyCount() {
@@ -74,9 +83,13 @@ public final class SatellitesComponent implements Satellites {
     }
 
     private <T> CompletableFuture<T> query(Function<Connections, T> query) {
+        return onLoop(() -> query.apply(connections()));
+    }
+
+    private <T> CompletableFuture<T> onLoop(Supplier<T> query) {
         try {
             // The second stage keeps the caller's callbacks off the event loop.
-            return CompletableFuture.supplyAsync(() -> query.apply(connections()), parent.loop())
+            return CompletableFuture.supplyAsync(query, parent.loop())
                     .whenCompleteAsync((result, failure) -> {}, ThreadPools.shared());
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(

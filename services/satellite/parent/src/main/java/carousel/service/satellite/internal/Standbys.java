@@ -3,7 +3,9 @@ package carousel.service.satellite.internal;
 import carousel.api.cpg.GroupChange.Reason;
 import carousel.service.satellite.internal.config.RebalanceSettings;
 import carousel.service.satellite.internal.config.Satellite;
+import carousel.service.satellite.internal.reach.SpareResults;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -15,17 +17,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps standby connections to the satellites that this node would take over if their parent failed. Hundreds of TLS
- * handshakes take seconds, so they are done in advance. Use it on the event loop only.
+ * handshakes take seconds, so they are done in advance. Their results show whether this node could take over. Use it on
+ * the event loop only.
  */
 final class Standbys {
     /** The maximum number of handshakes that may be in progress at the same time. */
     private static final int MAX_CONCURRENT_CONNECTS = RebalanceSettings.MAX_MOVES_PER_SECOND;
 
-    /** The number of polls to wait before reconnecting to a satellite whose connection ended. */
-    private static final int BACKOFF_POLLS = 10;
+    /**
+     * In TLS 1.3, this end completes its handshake before the satellite checks this end's certificate. A connection
+     * therefore counts only when it has lasted for this many polls, which is at least one second.
+     */
+    private static final int CONFIRMATION_POLLS = 2;
 
     private final Function<Satellite, SatelliteConnection> factory;
     private final Dialler dialler;
+    private final SpareResults results;
     private final Map<Integer, SatelliteConnection> connections = new HashMap<>();
 
     /** The satellites in {@link #connections} whose handshake is not complete. */
@@ -34,24 +41,41 @@ final class Standbys {
     /** The satellites that were wanted at the last poll, and for which no attempt has been made since. */
     private final Queue<Satellite> unopened = new ArrayDeque<>();
 
-    /** The remaining backoff of each satellite, in polls. */
-    private final Map<Integer, Integer> backoffPolls = new HashMap<>();
+    /** The polls since the handshake of each connection that the satellite may still reject. */
+    private final Map<Integer, Integer> unconfirmed = new HashMap<>();
 
-    Standbys(Function<Satellite, SatelliteConnection> factory, Dialler dialler) {
+    Standbys(Function<Satellite, SatelliteConnection> factory, Dialler dialler, SpareResults results) {
         this.factory = factory;
         this.dialler = dialler;
+        this.results = results;
     }
 
-    /** Connects to the wanted satellites, in iteration order, and closes the connections to all others. */
-    void poll(Set<Satellite> wanted) {
-        keepOnly(wanted);
-        backoffPolls.replaceAll((id, polls) -> polls - 1);
-        backoffPolls.values().removeIf(polls -> polls == 0);
-        for (Satellite satellite : wanted) {
-            if (!connections.containsKey(satellite.nodeId()) && !isBackingOff(satellite.nodeId())) {
-                unopened.add(satellite);
+    /** Advances the time by one second, and confirms the connections that their satellites have accepted. */
+    void updateResults() {
+        results.poll();
+        for (int id : List.copyOf(unconfirmed.keySet())) {
+            int polls = unconfirmed.merge(id, 1, Integer::sum);
+            SatelliteConnection connection = connections.get(id);
+            // After one late rejection, only input from the satellite is proof, however slowly the satellite responds.
+            if ((polls >= CONFIRMATION_POLLS && !results.wasRejectedLate(id))
+                    || (connection != null && connection.hasReceivedKeepalive())) {
+                unconfirmed.remove(id);
+                results.confirmed(id);
             }
         }
+    }
+
+    /**
+     * Connects to the wanted satellites, in iteration order, and closes the connections to all others. Retries come last,
+     * and take turns, so that silent hosts cannot keep any satellite from being tested.
+     */
+    void poll(Set<Satellite> wanted) {
+        keepOnly(wanted);
+        wanted.stream()
+                .filter(satellite -> !connections.containsKey(satellite.nodeId()) && !isBackingOff(satellite.nodeId()))
+                .sorted(Comparator.<Satellite, Boolean>comparing(satellite -> results.hasFailed(satellite.nodeId()))
+                        .thenComparingLong(satellite -> results.retryDelaySeconds(satellite.nodeId())))
+                .forEachOrdered(unopened::add);
         connectMore();
     }
 
@@ -63,6 +87,7 @@ final class Standbys {
     /** Starts the next handshake when one has succeeded. After a failure, the next poll does that. */
     void ready(SatelliteConnection connection) {
         connecting.remove(connection.satellite().nodeId());
+        unconfirmed.put(connection.satellite().nodeId(), 0);
         connectMore();
     }
 
@@ -82,34 +107,47 @@ final class Standbys {
         for (SatelliteConnection connection : List.copyOf(connections.values())) {
             if (!wanted.contains(connection.satellite())) {
                 take(connection.satellite().nodeId());
+                results.closed(connection.satellite().nodeId());
                 connection.close(Reason.LEAVE, "the spare connection is no longer needed");
             }
         }
     }
 
-    /** Returns whether the connection to a satellite has completed its handshake. */
+    /** Returns whether the connection to a satellite has completed its handshake, and no earlier failure still counts. */
     boolean isReady(int satellite) {
+        return isOpen(satellite) && !results.hasFailed(satellite);
+    }
+
+    /** Returns whether the connection to a satellite has completed its handshake. */
+    boolean isOpen(int satellite) {
         SatelliteConnection connection = connections.get(satellite);
         return connection != null && connection.isStandingBy();
     }
 
     /** Returns whether the connection to a satellite has recently failed. */
     boolean isBackingOff(int satellite) {
-        return backoffPolls.containsKey(satellite);
+        return results.retryDelaySeconds(satellite) > 0;
     }
 
     /** Removes the connection to a satellite and passes its ownership to the caller. Returns null if there is none. */
     @Nullable
     SatelliteConnection take(int satellite) {
         connecting.remove(satellite);
+        unconfirmed.remove(satellite);
         return connections.remove(satellite);
     }
 
-    void lost(SatelliteConnection connection) {
+    void lost(SatelliteConnection connection, String reason) {
         int id = connection.satellite().nodeId();
-        if (connections.remove(id, connection)) {
-            connecting.remove(id);
-            backoffPolls.put(id, BACKOFF_POLLS);
+        if (!connections.remove(id, connection)) {
+            return;
+        }
+        boolean wasConnecting = connecting.remove(id);
+        boolean wasUnconfirmed = unconfirmed.remove(id) != null;
+        if (wasConnecting || wasUnconfirmed) {
+            results.failed(id, connection.hasAuthenticationFailed(), wasUnconfirmed, reason);
+        } else {
+            results.lost(id);
         }
     }
 }

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.node.NodeNames;
 import carousel.service.satellite.internal.config.RebalanceSettings;
+import carousel.service.satellite.internal.reach.ReachTable;
+import carousel.service.satellite.internal.reach.SpareResults;
 import carousel.service.satellite.internal.roster.Notice;
 import carousel.service.satellite.internal.roster.Roster;
 import carousel.service.satellite.internal.roster.TestRosters;
@@ -24,7 +26,8 @@ class RebalancerTest implements Rebalancer.Owner {
             satellite -> {
                 throw new AssertionError("the busiest parent takes no satellite");
             },
-            connection -> {});
+            connection -> {},
+            new SpareResults(1, roster, new ReachTable(1, roster)));
     private final Rebalancer rebalancer = new Rebalancer(
             1, roster, standbys, RebalanceSettings.DEFAULT, new EventLog(() -> 0, (level, line) -> {}), this);
 

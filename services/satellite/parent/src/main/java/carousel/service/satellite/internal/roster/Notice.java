@@ -30,6 +30,13 @@ public sealed interface Notice {
     /** Removes the pin of a satellite. */
     record Unpin(int satellite) implements Notice {}
 
+    /**
+     * The results of the sender's spare connections, by satellite.
+     *
+     * @param isComplete whether they replace all earlier results of the sender
+     */
+    record Reaches(boolean isComplete, Map<Integer, Reach> bySatellite) implements Notice {}
+
     /** The results of the sender's connection attempts, by satellite. */
     record Outcomes(Map<Integer, Outcome> bySatellite) implements Notice {}
 

@@ -30,9 +30,14 @@ public final class NoticeCodec {
     private static final int TAKE = 1;
     private static final int UNPIN = 2;
     private static final int OUTCOMES = 3;
+    private static final int REACHES = 4;
 
     /** A state is encoded as its index in this list. */
     private static final List<State> STATES = List.of(State.CONNECTED, State.UNREACHABLE, State.AUTHENTICATION_FAILED);
+
+    /** A reach is encoded as its index in this list. */
+    private static final List<Reach> SENT_REACHES =
+            List.of(Reach.CONFIRMED, Reach.UNTESTED, Reach.UNREACHABLE, Reach.AUTHENTICATION_FAILED);
 
     private static final int MAX_ENTRIES = 65_535;
 
@@ -75,6 +80,13 @@ public final class NoticeCodec {
                 out.putUtf(outcome.reason());
                 out.putLong(expiry == null ? 0 : expiry.toEpochMilli());
             }
+        } else if (notice instanceof Notice.Reaches reaches) {
+            out.putByte(REACHES);
+            out.putBoolean(reaches.isComplete());
+            writeIds(out, reaches.bySatellite().keySet());
+            for (Reach reach : reaches.bySatellite().values()) {
+                out.putByte(SENT_REACHES.indexOf(reach));
+            }
         }
     }
 
@@ -100,6 +112,7 @@ public final class NoticeCodec {
                 case TAKE -> new Notice.Take(readIds(in));
                 case UNPIN -> new Notice.Unpin(in.getInt());
                 case OUTCOMES -> readOutcomes(in);
+                case REACHES -> readReaches(in);
                 default -> null;
             };
         } catch (BufferUnderflowException e) {
@@ -130,6 +143,19 @@ public final class NoticeCodec {
             outcomes.put(satellite, new Notice.Outcome(STATES.get(state), reason, expiry));
         }
         return new Notice.Outcomes(outcomes);
+    }
+
+    private static Notice readReaches(Decoder in) {
+        boolean isComplete = in.getBoolean();
+        Map<Integer, Reach> reaches = new TreeMap<>();
+        for (int satellite : readIds(in)) {
+            int reach = in.getUnsignedByte();
+            if (reach >= SENT_REACHES.size()) {
+                throw new IllegalArgumentException("unknown result of a spare connection " + reach);
+            }
+            reaches.put(satellite, SENT_REACHES.get(reach));
+        }
+        return new Notice.Reaches(isComplete, reaches);
     }
 
     private static List<Integer> readIds(Decoder in) {

@@ -181,6 +181,11 @@ public final class Roster {
         }
     }
 
+    /** Returns whether a parent has given up a satellite since that was last connected. */
+    public boolean isUnable(int parent, int satellite) {
+        return unable.getOrDefault(satellite, Set.of()).contains(parent);
+    }
+
     public SortedSet<Integer> parents() {
         return new TreeSet<>(parents);
     }

@@ -19,6 +19,13 @@ class NoticeCodecTest {
             new Notice.Report(true, false, Map.of(2, 1, -3, 4), Set.of(1001, 1002)),
             new Notice.Take(List.of(1003, 1001)),
             new Notice.Unpin(1001),
+            new Notice.Reaches(
+                    true,
+                    Map.of(
+                            1001, Reach.CONFIRMED,
+                            1002, Reach.UNTESTED,
+                            1003, Reach.UNREACHABLE,
+                            1004, Reach.AUTHENTICATION_FAILED)),
             new Notice.Outcomes(Map.of(
                     1001, new Notice.Outcome(State.CONNECTED, "", Instant.ofEpochSecond(2_000_000_000)),
                     1002, new Notice.Outcome(State.UNREACHABLE, "Connexion refusée", null))));
@@ -42,6 +49,13 @@ class NoticeCodecTest {
                 "0600000000010300000001000003ea0100087265667573c3a965000001d1a94a2000000000",
                 new Notice.Outcomes(Map.of(
                         1002, new Notice.Outcome(State.UNREACHABLE, "refusée", Instant.ofEpochSecond(2_000_000_000)))));
+    }
+
+    @Test
+    void keepsTheFormatOfRelease080() {
+        assertFormat(
+                "060000000001040000000001000003e903",
+                new Notice.Reaches(false, Map.of(1001, Reach.AUTHENTICATION_FAILED)));
     }
 
     private static void assertFormat(String hex, Notice notice) {

@@ -1,0 +1,140 @@
+package carousel.service.satellite.internal.reach;
+
+import static carousel.api.diagnosis.Problem.Severity.CRITICAL;
+import static carousel.api.diagnosis.Problem.Severity.WARNING;
+
+import carousel.api.diagnosis.Problem;
+import carousel.api.internal.ServiceId;
+import carousel.api.internal.ServiceOffer;
+import carousel.api.internal.ServiceReport;
+import carousel.service.satellite.internal.config.Satellite;
+import carousel.service.satellite.internal.roster.Roster;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Creates a parent's problems and its offer to take over satellites. Use it on the event loop only. */
+public final class ParentHealth {
+    private static final String UNREACHABLE_KIND = "satellites_unreachable";
+    private static final int MAX_NAMED_SATELLITES = 5;
+
+    /** A parent serves its satellites without quorum too. They are then not quorate, like its own clients. */
+    private static final boolean NEEDS_QUORUM = false;
+
+    private final int nodeId;
+    private final Roster roster;
+    private final Successors successors;
+    private final SpareResults results;
+
+    public ParentHealth(int nodeId, Roster roster, Successors successors, SpareResults results) {
+        this.nodeId = nodeId;
+        this.roster = roster;
+        this.successors = successors;
+        this.results = results;
+    }
+
+    /**
+     * Returns the report of a node that cannot be a parent. It has no offer, because the node does not know the other
+     * parents. If no member has an offer, the engine reports that the satellites are lost.
+     */
+    public static ServiceReport withoutCredentials(boolean isWitness) {
+        Problem problem = new Problem(
+                WARNING,
+                UNREACHABLE_KIND,
+                "",
+                "The node is not a parent of the satellites, because it could not load its key, join secret or"
+                        + " certificates.",
+                "The node's log names the file. Correct it, and reload the configuration.");
+        return isWitness ? ServiceReport.NONE : new ServiceReport(List.of(problem), List.of(), List.of());
+    }
+
+    /**
+     * Returns the report of a parent. A witness is not installed to serve satellites, so its failures cause no warning.
+     *
+     * @param hasCredentials false while the node is still reading them
+     */
+    public ServiceReport report(boolean hasCredentials, boolean isWitness) {
+        if (roster.satellites().isEmpty()) {
+            return ServiceReport.NONE;
+        }
+        if (!hasCredentials || !successors.accepts(nodeId)) {
+            String reason = roster.isDraining(nodeId) ? "It is drained." : "It is not a parent yet.";
+            ServiceOffer offer = ServiceOffer.unusable(ServiceId.SATELLITES, 0, NEEDS_QUORUM, reason);
+            return new ServiceReport(List.of(), lost(), List.of(offer));
+        }
+        List<Satellite> missing = successors.unconfirmed();
+        return new ServiceReport(isWitness ? List.of() : unreachable(missing), lost(), List.of(offer(missing)));
+    }
+
+    private ServiceOffer offer(List<Satellite> missing) {
+        Set<Integer> ids = missing.stream().map(Satellite::nodeId).collect(Collectors.toSet());
+        List<Satellite> failed = missing.stream()
+                .filter(satellite -> results.hasFailed(satellite.nodeId()))
+                .toList();
+        String reason = "";
+        if (!failed.isEmpty()) {
+            reason = "It " + describeFailures(failed);
+        } else if (!missing.isEmpty()) {
+            reason = "It has no spare connection to " + countAndNames(missing) + ".";
+        }
+        return new ServiceOffer(ServiceId.SATELLITES, 0, NEEDS_QUORUM, true, ids, reason);
+    }
+
+    /** Returns one warning for all satellites that are meant for this parent, but to which it cannot connect. */
+    private List<Problem> unreachable(List<Satellite> missing) {
+        List<Satellite> failed = missing.stream()
+                .filter(satellite -> results.hasLastingFailure(satellite.nodeId()))
+                .filter(satellite ->
+                        satellite.parents().isEmpty() || satellite.parents().contains(nodeId))
+                .toList();
+        if (failed.isEmpty()) {
+            return List.of();
+        }
+        return List.of(new Problem(
+                WARNING,
+                UNREACHABLE_KIND,
+                "",
+                "The node " + describeFailures(failed),
+                "Correct this before the next failover. Check the node's credentials for satellites, its name"
+                        + " resolution and the firewalls."));
+    }
+
+    private String describeFailures(List<Satellite> failed) {
+        Satellite first = failed.get(0);
+        return "cannot connect to " + countAndNames(failed) + ". The last attempt"
+                + (failed.size() == 1 ? "" : " for " + first.name()) + " failed: " + results.reason(first.nodeId())
+                + ".";
+    }
+
+    /** Returns one problem for all satellites without a parent. */
+    private List<Problem> lost() {
+        int total = roster.satellites().size();
+        List<Satellite> lost = roster.satellites().values().stream()
+                .filter(satellite -> roster.holder(satellite.nodeId()) == 0)
+                .toList();
+        if (lost.isEmpty()) {
+            return List.of();
+        }
+        return List.of(new Problem(
+                lost.size() == total ? CRITICAL : WARNING,
+                "satellites_lost",
+                "",
+                lost.size() + " of " + total + " satellites " + (lost.size() == 1 ? "has" : "have") + " no parent: "
+                        + names(lost) + ".",
+                "\"carousel satellites\" shows the reasons."));
+    }
+
+    private static String countAndNames(List<Satellite> satellites) {
+        return satellites.size() == 1
+                ? "satellite " + names(satellites)
+                : satellites.size() + " satellites: " + names(satellites);
+    }
+
+    private static String names(List<Satellite> satellites) {
+        String first = satellites.stream()
+                .limit(MAX_NAMED_SATELLITES)
+                .map(Satellite::name)
+                .collect(Collectors.joining(", "));
+        return satellites.size() > MAX_NAMED_SATELLITES ? first + " and others" : first;
+    }
+}
