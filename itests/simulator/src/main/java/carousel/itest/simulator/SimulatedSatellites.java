@@ -25,7 +25,8 @@ import java.util.function.Consumer;
 
 /**
  * Runs the real satellite and parent code over connections that fail. Satellites crash, restart and are moved by
- * command. They also lose their parents when the ring's nodes fail. All satellites and nodes join one group.
+ * command. They also lose their parents when the ring's nodes fail, and a firewall blocks one parent at a time. All
+ * satellites and nodes join one group.
  */
 public final class SimulatedSatellites {
     static final String CLUSTER = "simulated";
@@ -57,6 +58,9 @@ public final class SimulatedSatellites {
     private boolean faulty = true;
     private long messages;
     private BiPredicate<Integer, Integer> isBlocked = (parent, satellite) -> false;
+    /** The parent whose new connections a random fault refuses, or 0. */
+    private int firewalledParent;
+
     private long connectDelayNanos;
     private int pendingConnects;
 
@@ -99,7 +103,7 @@ public final class SimulatedSatellites {
     private void fault() {
         int id = FIRST_ID + random.nextInt(count);
         SimulatedSatellite satellite = satellites.get(id);
-        int choice = random.nextInt(6);
+        int choice = random.nextInt(7);
         if (satellite == null) {
             simulation.note(id, "starts");
             satellites.put(id, new SimulatedSatellite(id, new SimulatedLoop(time), this));
@@ -113,6 +117,8 @@ public final class SimulatedSatellites {
             time.at(time.nowNanos() + LEAVE_NANOS, satellite.loop::kill);
         } else if (choice == 2) {
             move(id);
+        } else if (choice == 3) {
+            blockOneParent();
         } else {
             breakOne();
         }
@@ -143,6 +149,14 @@ public final class SimulatedSatellites {
             simulation.note(id, "is to be moved to " + next);
             coordinator.loop.execute(() -> coordinator.parent.move(id, next));
         }
+    }
+
+    /** Refuses one parent's new connections until the next fault of this kind, which may also pick no parent. */
+    private void blockOneParent() {
+        List<Integer> running = List.copyOf(parents.keySet());
+        int index = random.nextInt(running.size() + 1);
+        firewalledParent = index < running.size() ? running.get(index) : 0;
+        simulation.note(firewalledParent, "is the only parent that cannot open connections");
     }
 
     private void breakOne() {
@@ -238,7 +252,7 @@ public final class SimulatedSatellites {
         from.loop.at(time.nowNanos() + connectDelayNanos + 1 + random.nextInt(2_000_000), () -> {
             pendingConnects--;
             SimulatedSatellite to = satellites.get(id);
-            if (to == null || isBlocked.test(from.nodeId(), id)) {
+            if (to == null || from.nodeId() == firewalledParent || isBlocked.test(from.nodeId(), id)) {
                 answer.failed("connection refused");
                 return;
             }
@@ -268,6 +282,7 @@ public final class SimulatedSatellites {
     /** No more faults; who does not run is started. */
     public void stopFaults() {
         faulty = false;
+        firewalledParent = 0;
         startAll();
     }
 

@@ -1,8 +1,10 @@
 package carousel.itest.simulator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.internal.ServiceOffer;
 import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.SatelliteOverview.Rebalancing;
 import carousel.api.satellite.SatelliteStatus;
@@ -10,6 +12,7 @@ import carousel.api.totem.TotemSettings;
 import carousel.totem.internal.TotemComponent;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -146,6 +149,27 @@ class RebalancingTest {
         assertEquals(0, satellites.automaticMoves());
         satellites.block((parent, satellite) -> false);
         assertLoadsAfter(150, 10, 10, 10);
+    }
+
+    @Test
+    void failoverSkipsAParentThatCannotReachTheSatellites() {
+        satellites.block((parent, satellite) -> parent == 2);
+        coldStart();
+        run(60);
+        ServiceOffer broken = satellites.parent(2).report().offers().get(0);
+        assertEquals(COUNT, broken.missingParts().size());
+        assertEquals(Set.of(), satellites.parent(3).report().offers().get(0).missingParts());
+        assertFalse(satellites.parent(3).move(FIRST, 2));
+
+        simulation.node(1).crash();
+        simulation.runUntil(
+                "node 1 has left", 30_000, () -> overview(3).parents().size() == 2);
+        run(1);
+        assertEquals(
+                List.of(0, COUNT),
+                overview(3).parents().stream()
+                        .map(SatelliteOverview.Parent::satelliteCount)
+                        .toList());
     }
 
     @Test
