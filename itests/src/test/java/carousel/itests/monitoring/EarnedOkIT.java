@@ -121,9 +121,9 @@ class EarnedOkIT {
         awaitCheck(3, 1, "node2.*Singleton db could not start there.*not executable");
         await(3, "ok-to-stop node1", 2, "node1 must not stop. The cluster would lose singleton db");
         await(2, "ok-to-stop", 0, "node2 may stop");
-        assertTrue(program.setExecutable(true));
+        Files.setPosixFilePermissions(program.toPath(), PosixFilePermissions.fromString("rwx------"));
         awaitCheck(3, 1, "The user nobody may not execute");
-        assertTrue(program.setExecutable(true, false));
+        Files.setPosixFilePermissions(program.toPath(), PosixFilePermissions.fromString("rwxr-xr-x"));
         String script = Files.readString(program.toPath());
         Files.writeString(program.toPath(), script.replace("/bin/sh", "/bin/absent"));
         awaitCheck(3, 1, "There is no interpreter /bin/absent");

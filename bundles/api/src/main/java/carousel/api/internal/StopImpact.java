@@ -3,18 +3,16 @@ package carousel.api.internal;
 import java.util.List;
 
 /**
- * What stops if one node stops.
+ * What stops if nodes stop providing their services.
  *
  * @param isSafe whether all services are known to continue or to move
- * @param stopped the services that would stay down, such as "singleton db"
+ * @param stopped the services that would stay down
  * @param moved the services that another node would take over
- * @param withoutSuccessor the services that no other node can take over, whatever the quorum
- * @param message the result and its reasons, in full sentences
+ * @param message the result and its reasons, in full sentences; empty if nothing is affected
  */
-public record StopImpact(
-        boolean isSafe, List<String> stopped, List<String> moved, List<String> withoutSuccessor, String message) {
+public record StopImpact(boolean isSafe, List<ServiceId> stopped, List<ServiceId> moved, String message) {
     /** Returns the impact of a stop that cannot be predicted, and so is not safe. */
     public static StopImpact unknown(String message) {
-        return new StopImpact(false, List.of(), List.of(), List.of(), message);
+        return new StopImpact(false, List.of(), List.of(), message);
     }
 }

@@ -1,6 +1,7 @@
 package carousel.cluster.internal.command;
 
 import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.ServiceId;
 import carousel.api.internal.StopImpact;
 import carousel.api.node.NodeNames;
 import carousel.cluster.internal.ClusterComponent;
@@ -62,7 +63,7 @@ public final class ClusterCommand {
                 case "status" -> status.run(line, output);
                 case "ok-to-stop" -> okToStop(line, output);
                 case "standby", "unstandby", "move", "disable", "enable", "freeze", "unfreeze" ->
-                    output.accept(maintenance.run(line));
+                    output.accept(maintenance.run(line, text -> terminal.error(ClusterSyntax.printable(text))));
                 case "token" -> token(line, output);
                 case "adopt" -> adopt(line, context.caller().user(), output);
                 case "history" -> new HistoryCommands(context).history();
@@ -88,14 +89,18 @@ public final class ClusterCommand {
                         ? new JsonObject()
                                 .withNode("id", nodeId)
                                 .with("ok_to_stop", impact.isSafe())
-                                .with("stopped", impact.stopped())
-                                .with("moved", impact.moved())
+                                .with("stopped", labels(impact.stopped()))
+                                .with("moved", labels(impact.moved()))
                                 .with("message", message)
                                 .text()
                         : message);
         if (!impact.isSafe()) {
             throw new CommandFailure(NOT_OK_TO_STOP, "");
         }
+    }
+
+    private static List<String> labels(List<ServiceId> services) {
+        return services.stream().map(ServiceId::toString).toList();
     }
 
     private void token(CommandLine line, Consumer<String> output) throws ClusterException, CommandFailure {

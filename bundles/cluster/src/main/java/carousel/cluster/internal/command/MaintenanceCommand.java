@@ -1,6 +1,8 @@
 package carousel.cluster.internal.command;
 
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.StopImpact;
 import carousel.api.maintenance.Maintenance;
 import carousel.api.maintenance.MaintenanceRequest;
 import carousel.api.maintenance.MaintenanceRequest.Action;
@@ -20,12 +22,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +41,8 @@ public final class MaintenanceCommand {
 
     private static final Duration NODE_TIMEOUT = Duration.ofSeconds(90);
 
+    private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(10);
+
     /** Longer than any timeout of the service, which depends on the singleton's settings and has a better message. */
     private static final Duration CHANGE_TIMEOUT = Duration.ofDays(30);
 
@@ -45,27 +52,54 @@ public final class MaintenanceCommand {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
     volatile @Nullable Maintenance maintenance;
 
-    /** Runs a subcommand that is named after an {@link Action}, and returns its output. */
-    String run(CommandLine line) throws CommandFailure {
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    volatile ClusterAssessment.@Nullable Source health;
+
+    /**
+     * Runs a subcommand that is named after an {@link Action}, and returns its output.
+     *
+     * @param warnings receives the lines for standard error, before anything is changed
+     */
+    String run(CommandLine line, Consumer<String> warnings) throws CommandFailure {
         Node running = node;
         if (running == null) {
             throw new CommandFailure("The node is starting or stopping. Try again.");
         }
         ClusterConfiguration configuration = await(running.configuration(), NODE_TIMEOUT);
-        return run(line, configuration.totem().nodeId(), NodeNames.of(configuration));
+        return run(line, configuration.totem().nodeId(), NodeNames.of(configuration), warnings);
     }
 
-    String run(CommandLine line, int localId, NodeNames names) throws CommandFailure {
+    String run(CommandLine line, int localId, NodeNames names, Consumer<String> warnings) throws CommandFailure {
         MaintenanceRequest request = parse(line, localId, names);
         Maintenance service = maintenance;
         if (service == null) {
             throw new CommandFailure("Maintenance modes are not available. Start the bundle carousel.service.sam.");
+        }
+        if (request.action() == Action.STANDBY) {
+            StopImpact impact = impactOfStandby(request.nodeId());
+            if (!impact.isSafe()) {
+                warnings.accept("Warning: " + impact.message());
+            }
         }
         LOG.info(
                 "Running \"cluster {}\"",
                 Printable.of((line.subcommand() + " " + String.join(" ", line.operands())).strip()));
         Map<String, SingletonStatus> singletons = await(service.change(request), CHANGE_TIMEOUT);
         return line.isJson() ? json(request, singletons, names) : text(request, singletons, names);
+    }
+
+    private StopImpact impactOfStandby(int nodeId) throws CommandFailure {
+        ClusterAssessment.Source source = health;
+        Optional<ClusterAssessment> assessment;
+        try {
+            assessment = source == null ? Optional.empty() : Futures.tryAwait(source.assess(), HEALTH_TIMEOUT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailure("The command was interrupted. Nothing was changed.");
+        }
+        return assessment
+                .map(known -> known.prediction().of(ClusterAssessment.Operation.STANDBY, Set.of(nodeId)))
+                .orElse(StopImpact.unknown("The impact cannot be predicted. The services have not reported."));
     }
 
     private static MaintenanceRequest parse(CommandLine line, int localId, NodeNames names) throws CommandFailure {

@@ -1,6 +1,7 @@
 package carousel.cluster.internal.status;
 
 import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.ServiceId;
 import carousel.api.knet.LinkStatus;
 import carousel.api.maglev.BalancerStatus;
 import carousel.api.maintenance.MaintenanceState;
@@ -195,7 +196,9 @@ final class StatusText {
             lines.add("Maintenance: " + String.join("; ", modes) + ".");
         }
         for (Overview.NodeRow node : overview.nodes()) {
-            List<String> stopped = overview.impactOf(node.id()).stopped();
+            List<String> stopped = overview.impactOf(node.id()).stopped().stream()
+                    .map(ServiceId::toString)
+                    .toList();
             if (!stopped.isEmpty()) {
                 lines.add("Without " + names.name(node.id()) + ", the cluster would lose " + String.join(", ", stopped)
                         + ".");

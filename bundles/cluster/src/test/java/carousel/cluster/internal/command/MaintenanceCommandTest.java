@@ -6,12 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
+import carousel.api.diagnosis.Diagnosis;
+import carousel.api.diagnosis.HealthReport;
+import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.StopImpact;
+import carousel.api.knet.ConnectivityView;
 import carousel.api.maintenance.Maintenance;
 import carousel.api.maintenance.MaintenanceRequest;
 import carousel.api.maintenance.MaintenanceRequest.Action;
 import carousel.api.maintenance.MaintenanceState;
 import carousel.api.node.NodeNames;
 import carousel.api.sam.SingletonStatus;
+import carousel.api.totem.FailoverStatus;
 import carousel.text.command.CommandFailure;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +34,10 @@ class MaintenanceCommandTest {
 
     private final MaintenanceCommand command = new MaintenanceCommand();
     private final List<MaintenanceRequest> requests = new ArrayList<>();
+
+    /** Each warning, after the number of requests that had been made before it. */
+    private final List<String> warnings = new ArrayList<>();
+
     private CompletableFuture<SortedMap<String, SingletonStatus>> result =
             CompletableFuture.completedFuture(new TreeMap<>(
                     Map.of("db", new SingletonStatus(0, 0, "It is frozen."), "web", new SingletonStatus(3, 9, ""))));
@@ -54,7 +64,11 @@ class MaintenanceCommandTest {
     }
 
     private String run(String line) throws CommandFailure {
-        return command.run(ClusterSyntax.parse(line.split(" ", -1)), 1, NAMES);
+        return command.run(
+                ClusterSyntax.parse(line.split(" ", -1)),
+                1,
+                NAMES,
+                warning -> warnings.add(requests.size() + " " + warning));
     }
 
     private String failure(String line) {
@@ -89,6 +103,31 @@ class MaintenanceCommandTest {
             assertTrue(json.contains("\"action\": \"" + line.split(" ", -1)[0] + "\""), json);
             assertTrue(json.contains("{\"name\": \"web\", \"owner\": 3, \"owner_name\": \"gamma\""), json);
         }
+    }
+
+    @Test
+    void standbyWarnsBeforeItStopsTheLastServerAndStillSucceeds() throws CommandFailure {
+        HealthReport report = HealthReport.of(
+                new Diagnosis(1, NAMES.byId(), List.of(1, 2, 3), ConnectivityView.NONE, FailoverStatus.OFF), List.of());
+        command.health = () -> CompletableFuture.completedFuture(new ClusterAssessment(
+                report,
+                (operation, nodeIds) -> new StopImpact(
+                        operation != ClusterAssessment.Operation.STANDBY || !nodeIds.contains(1),
+                        List.of(),
+                        List.of(),
+                        "The cluster would lose singleton db."),
+                Map.of(),
+                0));
+        assertTrue(run("standby alpha --json").startsWith("{"));
+        run("standby gamma");
+        command.health = () -> CompletableFuture.failedFuture(new IllegalStateException());
+        run("standby gamma");
+        assertEquals(
+                List.of(
+                        "0 Warning: The cluster would lose singleton db.",
+                        "2 Warning: The impact cannot be predicted. The services have not reported."),
+                warnings);
+        assertEquals(3, requests.size());
     }
 
     @Test

@@ -8,6 +8,7 @@ import carousel.api.diagnosis.HealthReport;
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.Problem.Severity;
 import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.ServiceId;
 import carousel.api.internal.StopImpact;
 import carousel.api.knet.ConnectivityView;
 import carousel.api.maglev.BalancerStatus;
@@ -59,7 +60,11 @@ class StatusTest {
                 List.of(),
                 new ClusterAssessment(
                         health,
-                        Map.of(2, new StopImpact(false, List.of("singleton web"), List.of(), List.of(), "")),
+                        (operation, nodeIds) -> nodeIds.contains(2)
+                                ? new StopImpact(
+                                        false, List.of(new ServiceId(ServiceId.Kind.SINGLETON, "web")), List.of(), "")
+                                : StopImpact.unknown(""),
+                        Map.of(),
                         0),
                 null);
     }

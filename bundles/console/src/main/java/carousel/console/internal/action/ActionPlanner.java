@@ -13,9 +13,7 @@ import carousel.api.config.InterfaceConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.crypto.CryptoSettings;
 import carousel.api.internal.ClusterAssessment;
-import carousel.api.internal.StopImpact;
 import carousel.api.knet.LinkStatus;
-import carousel.api.maglev.LoadBalancer;
 import carousel.api.maintenance.Maintenance;
 import carousel.api.node.NodeNames;
 import carousel.api.node.NodeStatus;
@@ -96,7 +94,11 @@ public final class ActionPlanner {
             case DRAIN_BACKEND -> new BackendPlanner(services, action.target()).drain();
             case DISABLE_BACKEND -> new BackendPlanner(services, action.target()).disable();
             case SET_WEIGHT -> new BackendPlanner(services, action.target()).setWeight(action.subject());
-            case STANDBY -> planner.maintenance(action).standby(planner.impactOf(action.node()));
+            case STANDBY ->
+                planner.maintenance(action)
+                        .standby(planner.assess()
+                                .prediction()
+                                .of(ClusterAssessment.Operation.STANDBY, Set.of(action.node())));
             case UNSTANDBY -> planner.maintenance(action).unstandby();
             case MOVE_SINGLETON -> planner.maintenance(action).move();
             case CLEAR_PREFERENCE -> planner.maintenance(action).clearPreference();
@@ -115,18 +117,12 @@ public final class ActionPlanner {
                 singletons.put(application.name(), singleton.ownerNodeId());
             }
         }
-        Map<String, Integer> floating = new HashMap<>();
-        if (services.has(LoadBalancer.class)) {
-            services.query(LoadBalancer.class, LoadBalancer::status)
-                    .floating()
-                    .forEach(set -> floating.put(set.name(), set.ownerNodeId()));
-        }
         Set<Integer> witnesses = configuration.witnessIds();
         Set<Integer> servers = new HashSet<>(status.ring().members());
         servers.removeAll(witnesses);
         return new MaintenancePlanner(
                 action,
-                new MaintenancePlanner.Cluster(NodeNames.of(status), servers, witnesses, singletons, floating),
+                new MaintenancePlanner.Cluster(NodeNames.of(status), servers, witnesses, singletons),
                 request -> services.use(Maintenance.class, maintenance -> maintenance.change(request)));
     }
 
@@ -262,9 +258,8 @@ public final class ActionPlanner {
                 : new QuorumStatus.Outcome(true, "Quorum cannot be predicted while a new ring is forming.");
     }
 
-    private StopImpact impactOf(int nodeId) {
-        return services.query(ClusterAssessment.Source.class, ClusterAssessment.Source::assess)
-                .impactOf(nodeId);
+    private ClusterAssessment assess() {
+        return services.query(ClusterAssessment.Source.class, ClusterAssessment.Source::assess);
     }
 
     private Plan stopNode() {
@@ -272,7 +267,7 @@ public final class ActionPlanner {
                 "Stop " + status.nodeName(),
                 "Clients such as Pacemaker can veto the shutdown. Otherwise the node leaves the ring and exits."
                         + " The console cannot restart it.",
-                QuorumStatus.Outcome.of(impactOf(status.nodeId())),
+                QuorumStatus.Outcome.of(assess().impactOf(status.nodeId())),
                 () -> services.query(Cfg.class, cfg -> cfg.tryShutdown(ShutdownMode.REQUEST)));
     }
 

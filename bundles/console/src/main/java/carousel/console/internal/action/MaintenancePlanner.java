@@ -1,5 +1,6 @@
 package carousel.console.internal.action;
 
+import carousel.api.internal.ServiceId;
 import carousel.api.internal.StopImpact;
 import carousel.api.maintenance.MaintenanceRequest;
 import carousel.api.node.NodeNames;
@@ -7,12 +8,11 @@ import carousel.common.log.Futures;
 import carousel.console.internal.action.ActionPlanner.Plan;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.view.QuorumStatus.Outcome;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /** Plans the changes of the maintenance modes. The maintenance service decides whether a change is allowed. */
 final class MaintenancePlanner {
@@ -23,15 +23,9 @@ final class MaintenancePlanner {
      *
      * @param servers the ring members that are not witnesses
      * @param singletonOwners the owner of each singleton, or 0
-     * @param floatingOwners the owner of each section of floating addresses, or 0
      */
     record Cluster(
-            NodeNames names,
-            Set<Integer> servers,
-            Set<Integer> witnesses,
-
-            Map<String, Integer> singletonOwners,
-            Map<String, Integer> floatingOwners) {}
+            NodeNames names, Set<Integer> servers, Set<Integer> witnesses, Map<String, Integer> singletonOwners) {}
 
     private final Action action;
     private final Cluster cluster;
@@ -52,22 +46,16 @@ final class MaintenancePlanner {
         }
     }
 
-    /** @param ifStopped the impact of the node's stop, which leaves the same successors */
-    Plan standby(StopImpact ifStopped) {
+    Plan standby(StopImpact prediction) {
         requireServer();
-        List<String> owned = Stream.concat(
-                        ownedIn(cluster.singletonOwners(), "singleton "),
-                        ownedIn(cluster.floatingOwners(), "floating address "))
-                .toList();
-        List<String> lost =
-                owned.stream().filter(ifStopped.withoutSuccessor()::contains).toList();
         Outcome impact;
-        if (!lost.isEmpty()) {
-            impact = new Outcome(true, "No other node can take over " + String.join(", ", lost) + ".");
-        } else if (owned.isEmpty()) {
+        if (!prediction.isSafe()) {
+            impact = Outcome.of(prediction);
+        } else if (prediction.moved().isEmpty()) {
             impact = HARMLESS;
         } else {
-            impact = new Outcome(true, "Unavailable until another node takes over: " + String.join(", ", owned) + ".");
+            String moved = prediction.moved().stream().map(ServiceId::toString).collect(Collectors.joining(", "));
+            impact = new Outcome(true, "Unavailable until another node takes over: " + moved + ".");
         }
         return plan(
                 "Put " + node + " in standby",
@@ -75,13 +63,6 @@ final class MaintenancePlanner {
                         + " vote." + (isForced ? " Frozen singletons are not protected." : ""),
                 impact,
                 new MaintenanceRequest(MaintenanceRequest.Action.STANDBY, "", action.node(), isForced));
-    }
-
-    private Stream<String> ownedIn(Map<String, Integer> owners, String prefix) {
-        return owners.entrySet().stream()
-                .filter(owner -> owner.getValue() == action.node())
-                .map(owner -> prefix + owner.getKey())
-                .sorted();
     }
 
     Plan unstandby() {

@@ -7,6 +7,7 @@ import carousel.api.internal.ClusterAssessment;
 import carousel.api.internal.StopImpact;
 import carousel.common.log.Futures;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -63,9 +64,10 @@ final class HealthFeed {
             Futures.ignore(pending.whenComplete((report, failure) -> arrived.run()));
         }
         if (latest != null && nowNanos - latestAskedNanos < MAX_AGE_NANOS) {
-            return HealthSummary.of(latest.report().withDiagnosis(diagnosis), true, masking);
+            return HealthSummary.of(latest.report().withDiagnosis(diagnosis), latest.successors(), true, masking);
         }
-        return HealthSummary.of(HealthReport.of(diagnosis, hasFailed ? List.of(UNKNOWN) : List.of()), false, masking);
+        return HealthSummary.of(
+                HealthReport.of(diagnosis, hasFailed ? List.of(UNKNOWN) : List.of()), Map.of(), false, masking);
     }
 
     /** Returns the impact of a member's stop, if the latest report is recent and has the same members. */

@@ -3,6 +3,7 @@ package carousel.console.internal.view;
 import carousel.api.diagnosis.Diagnosis;
 import carousel.api.diagnosis.HealthReport;
 import carousel.api.diagnosis.Problem;
+import carousel.api.internal.ServiceId;
 import carousel.api.knet.Route;
 import carousel.api.maglev.BalancerStatus;
 import carousel.api.maintenance.MaintenanceState;
@@ -11,6 +12,7 @@ import carousel.api.sam.SingletonStatus;
 import carousel.api.totem.QuarantinedNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
@@ -30,6 +32,7 @@ record HealthSummary(
         List<Relay> relays,
         List<Integer> quarantined,
         List<Singleton> singletons,
+        List<Successors> successors,
         List<BalancerStatus.Floating> floating,
         MaintenanceState maintenance,
         boolean hasMaintenance) {
@@ -42,8 +45,15 @@ record HealthSummary(
 
     record Singleton(String name, int ownerNodeId, String phase) {}
 
+    /** The nodes that could take a singleton over. A witness knows them too, although it has no singletons. */
+    record Successors(String singleton, List<Integer> nodeIds) {}
+
     /** @param masking removes the secrets from a message, which can quote an application's output */
-    static HealthSummary of(HealthReport report, boolean isChecked, UnaryOperator<String> masking) {
+    static HealthSummary of(
+            HealthReport report,
+            Map<ServiceId, List<Integer>> successors,
+            boolean isChecked,
+            UnaryOperator<String> masking) {
         Diagnosis diagnosis = report.diagnosis();
         List<Problem> faults =
                 report.problems().stream().filter(Problem::isFault).toList();
@@ -76,6 +86,10 @@ record HealthSummary(
                         .map(QuarantinedNode::nodeId)
                         .toList(),
                 singletons,
+                successors.entrySet().stream()
+                        .filter(service -> service.getKey().kind() == ServiceId.Kind.SINGLETON)
+                        .map(service -> new Successors(service.getKey().name(), service.getValue()))
+                        .toList(),
                 report.balancer().floating(),
                 report.maintenance(),
                 !singletons.isEmpty()

@@ -17,6 +17,7 @@ import carousel.console.internal.support.NodeServices;
 import com.google.gson.annotations.SerializedName;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
 
@@ -109,7 +110,7 @@ public record QuorumStatus(
         if (basis != Basis.VOTES) {
             return withoutCount();
         }
-        return outcome(RemainingQuorum.without(nodeId, prediction(), quorate, downscale, names));
+        return outcome(RemainingQuorum.without(Set.of(nodeId), prediction(), quorate, downscale, names));
     }
 
     /**

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.internal.ServiceId;
 import carousel.api.internal.StopImpact;
 import carousel.api.maintenance.MaintenanceRequest;
 import carousel.api.node.NodeNames;
@@ -28,15 +29,13 @@ class MaintenanceActionsTest {
     private final List<MaintenanceRequest> requests = new ArrayList<>();
     private final CompletableFuture<Void> change = new CompletableFuture<>();
     private final ActionRunner runner = new ActionRunner(this::plan, () -> NAMES, timeline);
-    private List<String> withoutSuccessor = List.of();
+    private StopImpact impact = new StopImpact(true, List.of(), List.of(), "");
     private int owner = 1;
 
     private ActionPlanner.Plan plan(Action action) {
-        StopImpact impact = new StopImpact(false, List.of(), List.of(), withoutSuccessor, "");
         MaintenancePlanner planner = new MaintenancePlanner(
                 action,
-                new MaintenancePlanner.Cluster(
-                        NAMES, Set.of(1, 2), Set.of(3), Map.of("db", owner), Map.of("web", owner)),
+                new MaintenancePlanner.Cluster(NAMES, Set.of(1, 2), Set.of(3), Map.of("db", owner)),
                 request -> {
                     requests.add(request);
                     return change;
@@ -58,12 +57,16 @@ class MaintenanceActionsTest {
 
     @Test
     void previewOfAStandbyNamesTheServicesAndDoesNotCountOnAWitness() {
+        assertFalse(runner.preview(standby(2)).quorum().danger());
+        ServiceId db = new ServiceId(ServiceId.Kind.SINGLETON, "db");
+        impact =
+                new StopImpact(true, List.of(), List.of(db, new ServiceId(ServiceId.Kind.FLOATING_ADDRESS, "web")), "");
         assertEquals(
                 "Unavailable until another node takes over: singleton db, floating address web.",
                 runner.preview(standby(1)).quorum().message());
-        assertFalse(runner.preview(standby(2)).quorum().danger());
-        withoutSuccessor = List.of("singleton db");
-        assertTrue(runner.preview(standby(1)).quorum().message().startsWith("No other node can take over"));
+        impact = new StopImpact(false, List.of(db), List.of(), "The cluster would lose singleton db.");
+        assertTrue(runner.preview(standby(1)).quorum().danger());
+        assertEquals(impact.message(), runner.preview(standby(1)).quorum().message());
         assertThrows(ConsoleException.class, () -> runner.preview(standby(3)));
         assertThrows(ConsoleException.class, () -> runner.preview(standby(0)));
     }

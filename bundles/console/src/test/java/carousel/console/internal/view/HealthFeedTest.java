@@ -22,12 +22,12 @@ class HealthFeedTest {
     private static final Diagnosis ALONE =
             new Diagnosis(1, Map.of(1, "a"), List.of(1), ConnectivityView.NONE, FailoverStatus.OFF);
 
-    private static final StopImpact SAFE = new StopImpact(true, List.of(), List.of(), List.of(), "");
+    private static final StopImpact SAFE = new StopImpact(true, List.of(), List.of(), "");
 
     private final List<CompletableFuture<HealthReport>> queries = new ArrayList<>();
     private long nowNanos;
     private final HealthFeed feed = new HealthFeed(
-            () -> query().thenApply(report -> new ClusterAssessment(report, Map.of(1, SAFE), 1)),
+            () -> query().thenApply(report -> new ClusterAssessment(report, (operation, nodeIds) -> SAFE, Map.of(), 1)),
             () -> {},
             () -> nowNanos);
 

@@ -4,18 +4,20 @@ import carousel.api.diagnosis.Diagnosis;
 import carousel.api.diagnosis.HealthReport;
 import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ClusterAssessment;
-import carousel.api.internal.StopImpact;
+import carousel.api.internal.ServiceId;
 import carousel.api.node.NodeNames;
+import carousel.api.node.NodeStatus;
 import carousel.api.totem.FailoverTimes;
+import carousel.api.totem.RingState;
 import carousel.common.quorum.RemainingQuorum;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.function.IntFunction;
-import java.util.stream.Stream;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * What one query has collected from this node and its peers.
@@ -32,58 +34,105 @@ record Evidence(Diagnosis diagnosis, LocalHealth.Snapshot own, HealthGroup.Respo
             "no_report",
             "A member has not reported.");
 
+    private static final Problem NO_PARENT = new Problem(
+            Problem.Severity.CRITICAL,
+            "satellites_lost",
+            "",
+            "No member is a parent of the satellites.",
+            "Run the bundle carousel.service.satellite, which the distribution full has.");
+
     /**
-     * Lists the problems, and predicts the impact of each member's stop.
+     * Lists the problems, and predicts the impact of planned work.
      *
-     * @param isSettled false while a ring forms, because the votes may then include a node that has left
+     * @param status the node's status, read after the votes
      */
-    ClusterAssessment assess(IntFunction<RemainingQuorum> quorumWithout, boolean hasSatellites, boolean isSettled) {
+    ClusterAssessment assess(
+            Function<Set<Integer>, RemainingQuorum> quorumWithout, boolean hasSatellites, NodeStatus status) {
         NodeNames names = new NodeNames(diagnosis.nodeNames());
-        List<Problem> problems = new ArrayList<>(ProblemList.of(
-                names,
-                diagnosis.localNodeId(),
-                own.health(),
-                others,
-                exchangesReports ? diagnosis.members() : List.of()));
-        NetworkProblems.expiredReports(diagnosis).ifPresent(problems::add);
-        Map<Integer, NodeHealth> reports = new HashMap<>(others.byNode());
-        reports.put(diagnosis.localNodeId(), own.health());
-        Redundancy redundancy = new Redundancy(names, diagnosis.members(), reports, quorumWithout);
-        if (hasSatellites && redundancy.lacks(LocalOffers.SATELLITES)) {
-            problems.add(new Problem(
-                    Problem.Severity.CRITICAL,
-                    "satellites_lost",
-                    "",
-                    "No member is a parent of the satellites.",
-                    "Run the bundle carousel.service.satellite, which the distribution full has."));
+        Redundancy redundancy = new Redundancy(names, diagnosis.members(), offersOfMembers(), quorumWithout);
+        List<Problem> problems = reportedProblems(names);
+        if (hasSatellites && redundancy.lacks(ServiceId.SATELLITES)) {
+            problems.add(NO_PARENT);
         }
-        Optional<String> doubt = isSettled
-                ? problems.stream()
-                        .flatMap(problem -> Stream.ofNullable(UNCERTAIN.get(problem.kind())))
-                        .findFirst()
-                : Optional.of("A new ring is forming.");
-        Map<Integer, StopImpact> impacts = new TreeMap<>();
-        for (int nodeId : diagnosis.members()) {
-            NodeHealth report = reports.get(nodeId);
-            Optional<String> unknown = report != null && report.release().isEmpty()
-                    ? Optional.of("The node's release does not list its services.")
-                    : doubt;
-            impacts.put(
-                    nodeId,
-                    unknown.map(reason -> StopImpact.unknown("The impact cannot be predicted. " + reason))
-                            .orElseGet(() -> redundancy.without(nodeId)));
-        }
-        // An absent node or a critical problem already implies the loss of redundancy.
-        if (diagnosis.members().containsAll(names.byId().keySet())
-                && problems.stream()
-                        .noneMatch(problem -> problem.severity() == Problem.Severity.CRITICAL
-                                || UNCERTAIN.containsKey(problem.kind()))) {
+        redundancy.stopping().forEach(nodeId -> problems.add(shuttingDown(nodeId, names)));
+        if (redundancy.stopping().isEmpty() && !explainsLostRedundancy(problems)) {
             problems.addAll(redundancy.problems());
         }
         return new ClusterAssessment(
                 new HealthReport(diagnosis, own.applications(), own.balancer(), own.maintenance(), problems),
-                impacts,
-                redundancy.spareServers(diagnosis.failover().times().guarantee() == FailoverTimes.Guarantee.NONE
-                        && diagnosis.members().size() == 2));
+                prediction(redundancy, reasonNotToPredict(problems, status)),
+                redundancy.successors(),
+                redundancy.spareServers(isTwoNode()));
+    }
+
+    private Map<Integer, NodeOffers> offersOfMembers() {
+        Map<Integer, NodeOffers> offers = new HashMap<>();
+        others.byNode().forEach((nodeId, report) -> offers.put(nodeId, report.offers()));
+        offers.put(diagnosis.localNodeId(), own.health().offers());
+        offers.keySet().retainAll(diagnosis.members());
+        return offers;
+    }
+
+    private List<Problem> reportedProblems(NodeNames names) {
+        List<Integer> asked = exchangesReports ? diagnosis.members() : List.of();
+        List<Problem> problems =
+                new ArrayList<>(ProblemList.of(names, diagnosis.localNodeId(), own.health(), others, asked));
+        NetworkProblems.expiredReports(diagnosis).ifPresent(problems::add);
+        return problems;
+    }
+
+    private static Problem shuttingDown(int nodeId, NodeNames names) {
+        return new Problem(
+                Problem.Severity.WARNING,
+                "node_stopping",
+                names.name(nodeId),
+                List.of(nodeId),
+                names.describe(nodeId) + " is shutting down.",
+                "Stop no other node until it is back.");
+    }
+
+    /** Returns whether an absent node or another problem makes a warning about redundancy superfluous. */
+    private boolean explainsLostRedundancy(List<Problem> problems) {
+        if (!diagnosis.members().containsAll(diagnosis.nodeNames().keySet())) {
+            return true;
+        }
+        return problems.stream()
+                .anyMatch(problem ->
+                        problem.severity() == Problem.Severity.CRITICAL || UNCERTAIN.containsKey(problem.kind()));
+    }
+
+    private Optional<String> reasonNotToPredict(List<Problem> problems, NodeStatus status) {
+        // While a ring forms, the votes may include a node that has left.
+        if (!isSettled(status)) {
+            return Optional.of("A new ring is forming.");
+        }
+        for (Problem problem : problems) {
+            String reason = UNCERTAIN.get(problem.kind());
+            if (reason != null) {
+                return Optional.of(reason);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean isSettled(NodeStatus status) {
+        return status.synchronised()
+                && status.ring().state() == RingState.OPERATIONAL
+                && status.ring().members().equals(diagnosis.members());
+    }
+
+    private ClusterAssessment.Prediction prediction(Redundancy redundancy, Optional<String> reasonNotToPredict) {
+        if (reasonNotToPredict.isPresent()) {
+            return (operation, nodeIds) -> Redundancy.unknown(reasonNotToPredict.get());
+        }
+        Set<ServiceId> frozen = own.maintenance().frozen().stream()
+                .map(name -> new ServiceId(ServiceId.Kind.SINGLETON, name))
+                .collect(Collectors.toSet());
+        return (operation, nodeIds) -> redundancy.of(operation, nodeIds, frozen);
+    }
+
+    private boolean isTwoNode() {
+        return diagnosis.members().size() == 2
+                && diagnosis.failover().times().guarantee() == FailoverTimes.Guarantee.NONE;
     }
 }

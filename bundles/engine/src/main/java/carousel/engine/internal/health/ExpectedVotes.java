@@ -13,8 +13,9 @@ import carousel.common.quorum.RemainingQuorum;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntFunction;
+import java.util.function.Function;
 
 /**
  * Explains why fewer votes are present than expected. It omits the votes of configured nodes outside the ring, because
@@ -27,11 +28,12 @@ record ExpectedVotes(QuorumConfiguration configuration, List<Integer> members) {
         return configuration.provider() == QuorumConfiguration.Provider.VOTEQUORUM;
     }
 
-    /** Returns a function that predicts the quorum without a member. It does not block. */
-    CompletableFuture<IntFunction<RemainingQuorum>> remainingQuorum(Optional<Votequorum> service, NodeNames names) {
+    /** Returns a function that predicts the quorum without some members. It does not block. */
+    CompletableFuture<Function<Set<Integer>, RemainingQuorum>> remainingQuorum(
+            Optional<Votequorum> service, NodeNames names) {
         boolean hasProvider = configuration.provider() != QuorumConfiguration.Provider.NONE;
-        IntFunction<RemainingQuorum> uncounted =
-                nodeId -> hasProvider ? RemainingQuorum.UNCOUNTED : RemainingQuorum.NO_PROVIDER;
+        Function<Set<Integer>, RemainingQuorum> uncounted =
+                nodeIds -> hasProvider ? RemainingQuorum.UNCOUNTED : RemainingQuorum.NO_PROVIDER;
         if (!areCounted() || service.isEmpty()) {
             return CompletableFuture.completedFuture(uncounted);
         }
@@ -41,10 +43,11 @@ record ExpectedVotes(QuorumConfiguration configuration, List<Integer> members) {
                 .exceptionally(failure -> uncounted);
     }
 
-    private IntFunction<RemainingQuorum> counted(VotequorumInfo info, List<NodeVotes> nodes, NodeNames names) {
+    private Function<Set<Integer>, RemainingQuorum> counted(
+            VotequorumInfo info, List<NodeVotes> nodes, NodeNames names) {
         QuorumPrediction votes = QuorumPrediction.of(info, nodes, configuration);
         boolean isQuorate = info.flags().contains(VotequorumInfo.Flag.QUORATE);
-        return nodeId -> RemainingQuorum.without(nodeId, votes, isQuorate, configuration.allowDownscale(), names);
+        return nodeIds -> RemainingQuorum.without(nodeIds, votes, isQuorate, configuration.allowDownscale(), names);
     }
 
     /** Returns the problem of this node's quorum device, if its votes are missing. */

@@ -19,7 +19,6 @@ import carousel.api.node.NodeNames;
 import carousel.api.node.NodeStatus;
 import carousel.api.process.ThreadPools;
 import carousel.api.quorum.Votequorum;
-import carousel.api.totem.RingState;
 import carousel.common.concurrent.SerialExecutor;
 import carousel.common.log.Futures;
 import java.time.Duration;
@@ -35,8 +34,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -80,6 +84,11 @@ public final class HealthComponent implements ClusterHealth, ClusterAssessment.S
     private final NodeServices services;
     private final LocalHealth local;
     private final HealthGroup group;
+    private final Bundle framework;
+    private @Nullable ServiceRegistration<LongSupplier> drain;
+
+    /** Whether the launcher has begun to stop the node. It can wait for applications for minutes. */
+    private volatile boolean isDraining;
 
     // Guarded by this.
     private @Nullable Cpg cpg;
@@ -90,6 +99,7 @@ public final class HealthComponent implements ClusterHealth, ClusterAssessment.S
     @Activate
     public HealthComponent(BundleContext context, @Reference Node node) {
         this.node = node;
+        framework = context.getBundle(Constants.SYSTEM_BUNDLE_ID);
         services = new OsgiServices(context);
         local = new LocalHealth(
                 services,
@@ -101,6 +111,17 @@ public final class HealthComponent implements ClusterHealth, ClusterAssessment.S
                 (task, delayNanos) -> CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, events)
                         .execute(task),
                 TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()));
+    }
+
+    /** Takes part in the launcher's drain, only to learn that it has begun. */
+    @Activate
+    void activate(BundleContext context) {
+        LongSupplier remainingMillis = () -> {
+            isDraining = true;
+            return 0;
+        };
+        drain = context.registerService(
+                LongSupplier.class, remainingMillis, FrameworkUtil.asDictionary(Map.of("carousel.drain", true)));
     }
 
     @Reference(
@@ -164,6 +185,9 @@ public final class HealthComponent implements ClusterHealth, ClusterAssessment.S
     @Deactivate
     synchronized void deactivate() {
         isClosed = true;
+        if (drain != null) {
+            drain.unregister();
+        }
         group.close();
         threads.shutdownNow();
     }
@@ -176,7 +200,7 @@ public final class HealthComponent implements ClusterHealth, ClusterAssessment.S
         return forPeers;
     }
 
-    private LocalHealth.Snapshot collect(boolean examinesHost) throws InterruptedException {
+    private LocalHealth.Snapshot collect(boolean needsOffers) throws InterruptedException {
         ClusterConfiguration configuration = await(node.configuration());
         NodeStatus status = await(node.status());
         LocalHealth.Snapshot snapshot = local.collect(
@@ -185,7 +209,7 @@ public final class HealthComponent implements ClusterHealth, ClusterAssessment.S
                 configuration.keys(),
                 configuration.witnessIds(),
                 new ExpectedVotes(configuration.quorum(), status.ring().members()),
-                examinesHost);
+                needsOffers);
         List<Problem> problems = new ArrayList<>();
         if (snapshot.reliesOnLease()) {
             DetectionProblems.missingLease(await(Diagnosis.of(node))).ifPresent(problems::add);
@@ -193,7 +217,7 @@ public final class HealthComponent implements ClusterHealth, ClusterAssessment.S
         if (DetectionProblems.mayRelay(configuration) && await(hasDlm())) {
             problems.add(DetectionProblems.relayUnderDlm());
         }
-        boolean mayLackAddress = examinesHost || !status.links().stream().allMatch(LinkStatus::connected);
+        boolean mayLackAddress = needsOffers || !status.links().stream().allMatch(LinkStatus::connected);
         Optional<Problem> lost = mayLackAddress && !local.isSatellite()
                 ? NetworkProblems.lostAddress(configuration.local(), isManaged())
                 : Optional.empty();
@@ -201,7 +225,9 @@ public final class HealthComponent implements ClusterHealth, ClusterAssessment.S
         if (node instanceof ProblemSource ring) {
             own.addAll(await(ring.problems().toCompletableFuture()));
         }
-        return snapshot.with(snapshot.health().plus(own, problems));
+        NodeHealth health = snapshot.health().plus(own, problems);
+        boolean isStopping = isDraining || framework.getState() == Bundle.STOPPING;
+        return snapshot.with(isStopping ? health.whileStopping() : health);
     }
 
     private boolean isManaged() {
@@ -245,15 +271,9 @@ public final class HealthComponent implements ClusterHealth, ClusterAssessment.S
                     .assess(
                             await(new ExpectedVotes(configuration.quorum(), diagnosis.members())
                                     .remainingQuorum(votes, NodeNames.of(configuration))),
-                            LocalHealth.hasSatellites(configuration.keys()) && !local.isSatellite(),
-                            isSettled(await(node.status()), diagnosis));
+                            new RequiredBundles(services, configuration.keys()).needsParent() && !local.isSatellite(),
+                            await(node.status()));
         }
-    }
-
-    private static boolean isSettled(NodeStatus status, Diagnosis diagnosis) {
-        return status.synchronised()
-                && status.ring().state() == RingState.OPERATIONAL
-                && status.ring().members().equals(diagnosis.members());
     }
 
     /**

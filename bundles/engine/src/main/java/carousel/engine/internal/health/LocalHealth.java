@@ -5,7 +5,8 @@ import static carousel.api.diagnosis.Problem.Severity.WARNING;
 
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.ProblemSource;
-import carousel.api.internal.TakeoverCheck;
+import carousel.api.internal.ServiceOffer;
+import carousel.api.internal.ServiceReport;
 import carousel.api.maglev.BalancerStatus;
 import carousel.api.maglev.LoadBalancer;
 import carousel.api.maintenance.Maintenance;
@@ -16,8 +17,6 @@ import carousel.api.quorum.Votequorum;
 import carousel.api.quorum.VotequorumInfo;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.Sam;
-import carousel.api.satellite.SatelliteOverview;
-import carousel.api.satellite.Satellites;
 import carousel.common.log.Futures;
 import carousel.engine.internal.health.NodeServices.BundleState;
 import java.time.Duration;
@@ -26,7 +25,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -42,22 +40,8 @@ import java.util.function.Function;
  * an empty list means that every service has confirmed its health. Thread-safe.
  */
 final class LocalHealth {
-    private static final String SAM = "carousel.service.sam";
-    private static final String MAGLEV = "carousel.service.maglev";
-
     /** A satellite runs none of the services that the cluster's configuration describes. */
     private static final String SATELLITE = "carousel.satellite";
-
-    /** The bundles that serve the clients of every node that has them. */
-    private static final List<String> FOR_CLIENTS =
-            List.of("carousel.ipc", "carousel.service.cfg", "carousel.service.cmap", "carousel.service.cpg");
-
-    /** The bundles without which a node would miss deployments or send no notifications. */
-    private static final List<String> FOR_OPERATION = List.of(
-            "carousel.administration",
-            "carousel.deployment",
-            "org.apache.felix.fileinstall",
-            "carousel.service.notify");
 
     /** The state of this node's services, and the problems that follow from it. */
     record Snapshot(
@@ -80,19 +64,18 @@ final class LocalHealth {
     /** Has at most one call in flight to each service of a type, so that calls to a hung service do not pile up. */
     private final class Calls<S, T> {
         private final Class<S> type;
-        private final Function<S, CompletionStage<T>> method;
         private Map<S, CompletableFuture<T>> latest = new HashMap<>();
 
-        Calls(Class<S> type, Function<S, CompletionStage<T>> method) {
+        Calls(Class<S> type) {
             this.type = type;
-            this.method = method;
         }
 
-        List<Call<T>> start() {
-            return start(services.all(type));
+        List<Call<T>> start(Function<S, CompletionStage<T>> method) {
+            return start(services.all(type), method);
         }
 
-        private synchronized List<Call<T>> start(List<NodeServices.Found<S>> all) {
+        private synchronized List<Call<T>> start(
+                List<NodeServices.Found<S>> all, Function<S, CompletionStage<T>> method) {
             Map<S, CompletableFuture<T>> current = new HashMap<>();
             List<Call<T>> calls = new ArrayList<>();
             for (NodeServices.Found<S> found : all) {
@@ -112,14 +95,14 @@ final class LocalHealth {
     private final Executor threads;
     private final Duration timeout;
     private final String release;
-    private final Calls<Sam, List<ApplicationStatus>> supervisors = new Calls<>(Sam.class, Sam::applications);
-    private final Calls<LoadBalancer, BalancerStatus> balancers = new Calls<>(LoadBalancer.class, LoadBalancer::status);
-    private final Calls<Votequorum, VotequorumInfo> counters = new Calls<>(Votequorum.class, votes -> votes.info(0));
-    private final Calls<Satellites, SatelliteOverview> parents = new Calls<>(Satellites.class, Satellites::overview);
-    private final Calls<TakeoverCheck, Map<String, String>> takeovers =
-            new Calls<>(TakeoverCheck.class, TakeoverCheck::obstacles);
-    private final Calls<ProblemSource, List<Problem>> sources =
-            new Calls<>(ProblemSource.class, source -> source.problems().thenApply(List::copyOf));
+    private final Calls<Sam, List<ApplicationStatus>> supervisors = new Calls<>(Sam.class);
+    private final Calls<LoadBalancer, BalancerStatus> balancers = new Calls<>(LoadBalancer.class);
+    private final Calls<Votequorum, VotequorumInfo> counters = new Calls<>(Votequorum.class);
+    private final Calls<ProblemSource, List<Problem>> sources = new Calls<>(ProblemSource.class);
+
+    // A query for offers must not share a call that may omit them.
+    private final Calls<ServiceReport.Source, ServiceReport> withOffers = new Calls<>(ServiceReport.Source.class);
+    private final Calls<ServiceReport.Source, ServiceReport> withoutOffers = new Calls<>(ServiceReport.Source.class);
 
     /** @param timeout the time that all services together have to respond */
     LocalHealth(NodeServices services, Executor threads, Duration timeout, String release) {
@@ -133,7 +116,7 @@ final class LocalHealth {
      * Blocks until all services have responded, or until the timeout.
      *
      * @param keys those of corosync.conf
-     * @param examinesHost whether to test that the singletons could start, which is too costly for a periodic sample
+     * @param needsOffers whether the services examine the host for their offers, which is too costly for a sample
      */
     Snapshot collect(
             int localId,
@@ -141,94 +124,52 @@ final class LocalHealth {
             SortedMap<String, String> keys,
             Set<Integer> witnessIds,
             ExpectedVotes votes,
-            boolean examinesHost)
+            boolean needsOffers)
             throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        List<Call<List<ApplicationStatus>>> samCalls = supervisors.start();
-        List<Call<BalancerStatus>> balancerCalls = balancers.start();
-        List<Call<List<Problem>>> sourceCalls = sources.start();
+        Round round = new Round();
         boolean isSatellite = isSatellite();
-        List<Call<VotequorumInfo>> voteCalls = votes.areCounted() && !isSatellite ? counters.start() : List.of();
-        List<Call<SatelliteOverview>> parentCalls = hasSatellites(keys) && !isSatellite ? parents.start() : List.of();
-        List<Call<Map<String, String>>> takeoverCalls = examinesHost ? takeovers.start() : List.of();
         MaintenanceState maintenance = services.first(Maintenance.class)
                 .map(service -> withoutStandby(service.state(), witnessIds))
                 .orElse(MaintenanceState.NONE);
-        ServiceProblems problems = new ServiceProblems(localId, names, keys, maintenance);
-        Optional<Quorum> quorum = services.first(Quorum.class);
-        boolean lacksQuorum = quorum.isPresent() && !quorum.get().state().quorate();
-        if (lacksQuorum) {
-            problems.addShared(new Problem(
-                    CRITICAL,
-                    "no_quorum",
-                    "",
-                    "This partition has no quorum.",
-                    "Start or reconnect the missing nodes. \"carousel quorumtool\" shows the votes."));
-        }
-        for (VotequorumInfo info : await(voteCalls, deadlineNanos, problems)) {
-            votes.deviceProblem(info).ifPresent(problems::addOwn);
-            if (!lacksQuorum) {
-                votes.otherProblem(info).ifPresent(problems::addShared);
-            }
-        }
+        ServiceReport.Query query = new ServiceReport.Query(localId, names, keys, maintenance, needsOffers);
+        List<Call<ServiceReport>> reportCalls =
+                (needsOffers ? withOffers : withoutOffers).start(source -> source.report(query));
+        List<Call<List<ApplicationStatus>>> samCalls = supervisors.start(Sam::applications);
+        List<Call<BalancerStatus>> balancerCalls = balancers.start(LoadBalancer::status);
+        List<Call<List<Problem>>> sourceCalls =
+                sources.start(source -> source.problems().thenApply(List::copyOf));
+        List<Call<VotequorumInfo>> voteCalls =
+                votes.areCounted() && !isSatellite ? counters.start(counter -> counter.info(0)) : List.of();
+
+        round.addQuorum(votes, voteCalls);
+        RequiredBundles required = new RequiredBundles(services, keys);
         if (!isSatellite) {
-            Sections sections = new Sections(keys, problems);
-            sections.require("quorum.provider", "carousel.service.quorum", quorum.isPresent());
-            sections.require("sam.", SAM, !samCalls.isEmpty());
-            sections.require("maglev.", MAGLEV, !balancerCalls.isEmpty());
-            sections.requireIfInstalled("nozzle.", "carousel.service.nozzle");
-            sections.requireIfInstalled("resources.", "carousel.service.mon");
-            sections.requireIfInstalled("satellites.", "carousel.service.satellite");
+            round.own.addAll(required.ofSections(servingBundles(reportCalls)));
         }
-        addStopped(FOR_CLIENTS, CRITICAL, problems);
-        addStopped(FOR_OPERATION, WARNING, problems);
-        Optional<List<ApplicationStatus>> applications =
-                await(samCalls, deadlineNanos, problems).stream().findFirst();
-        applications.ifPresent(problems::addApplications);
-        Optional<BalancerStatus> balancer =
-                await(balancerCalls, deadlineNanos, problems).stream().findFirst();
-        balancer.ifPresent(problems::addBalancer);
-        await(sourceCalls, deadlineNanos, problems).forEach(list -> list.forEach(problems::addOwn));
-        LocalOffers offers = new LocalOffers(
-                localId, keys, maintenance, applications.orElse(List.of()), balancer.orElse(BalancerStatus.NONE));
-        for (SatelliteOverview overview : await(parentCalls, deadlineNanos, problems)) {
-            problems.addSatellites(overview);
-            offers.addSatellites(overview);
-        }
-        if (examinesHost) {
-            Map<String, String> obstacles = new HashMap<>();
-            await(takeoverCalls, deadlineNanos, problems).forEach(obstacles::putAll);
-            offers.addSingletons(obstacles).forEach(problems::addUnexplained);
-        }
-        NodeHealth health = isSatellite
-                ? problems.health()
-                : problems.health().withDigests(SectionDigests.of(keys, witnessIds.contains(localId)));
-        return new Snapshot(
-                applications.orElse(List.of()),
-                balancer.orElse(BalancerStatus.NONE),
-                maintenance,
-                health.withOffers(release, offers.list(health.own())));
+        round.own.addAll(required.stopped());
+        List<ServiceReport> reports = round.await(reportCalls);
+        reports.forEach(round::add);
+        round.await(sourceCalls).forEach(round.own::addAll);
+        List<ApplicationStatus> applications =
+                round.await(samCalls).stream().findFirst().orElse(List.of());
+        BalancerStatus balancer =
+                round.await(balancerCalls).stream().findFirst().orElse(BalancerStatus.NONE);
+
+        NodeHealth health = round.health()
+                .withDigests(isSatellite ? Map.of() : SectionDigests.of(keys, witnessIds.contains(localId)))
+                .withOffers(release, new NodeOffers(round.offers, reports.size() == reportCalls.size(), false));
+        return new Snapshot(applications, balancer, maintenance, health);
+    }
+
+    private Set<String> servingBundles(List<Call<ServiceReport>> reportCalls) {
+        Set<String> serving = new HashSet<>();
+        reportCalls.forEach(call -> serving.add(call.bundle()));
+        services.first(Quorum.class).ifPresent(quorum -> serving.add(RequiredBundles.QUORUM));
+        return serving;
     }
 
     boolean isSatellite() {
         return services.stateOf(SATELLITE) != BundleState.ABSENT;
-    }
-
-    static boolean hasSatellites(SortedMap<String, String> keys) {
-        return keys.subMap("satellites.", "satellites/").keySet().stream().anyMatch(key -> key.endsWith(".nodeid"));
-    }
-
-    private void addStopped(List<String> bundles, Problem.Severity severity, ServiceProblems problems) {
-        for (String bundle : bundles) {
-            if (services.stateOf(bundle) == BundleState.STOPPED) {
-                problems.addOwn(new Problem(
-                        severity,
-                        "bundle_down",
-                        bundle,
-                        "The bundle " + bundle + " is not running.",
-                        "Run \"carousel bundle:start " + bundle + "\" there."));
-            }
-        }
     }
 
     /** Hides the standby mode that a node had before it became a witness, because it no longer has an effect. */
@@ -238,60 +179,72 @@ final class LocalHealth {
         return new MaintenanceState(standby, state.disabled(), state.frozen(), state.preferredNodeIds());
     }
 
-    private <T> List<T> await(List<Call<T>> calls, long deadlineNanos, ServiceProblems problems)
-            throws InterruptedException {
-        List<T> results = new ArrayList<>();
-        for (Call<T> call : calls) {
-            try {
-                results.add(call.result().get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS));
-            } catch (TimeoutException e) {
-                problems.addOwn(unresponsive(call.bundle(), "did not report its state in time"));
-            } catch (ExecutionException e) {
-                problems.addOwn(unresponsive(call.bundle(), "cannot report its state (" + Futures.cause(e) + ")"));
+    /** The responses to one query. */
+    private final class Round {
+        final List<Problem> own = new ArrayList<>();
+        final List<ServiceOffer> offers = new ArrayList<>();
+        private final List<Problem> shared = new ArrayList<>();
+        private final List<String> served = new ArrayList<>();
+        private final List<String> unserved = new ArrayList<>();
+        private final Set<String> unresponsive = new HashSet<>();
+        private final long deadlineNanos = System.nanoTime() + timeout.toNanos();
+
+        void addQuorum(ExpectedVotes votes, List<Call<VotequorumInfo>> calls) throws InterruptedException {
+            boolean lacksQuorum = services.first(Quorum.class)
+                    .filter(quorum -> !quorum.state().quorate())
+                    .isPresent();
+            if (lacksQuorum) {
+                shared.add(new Problem(
+                        CRITICAL,
+                        "no_quorum",
+                        "",
+                        "This partition has no quorum.",
+                        "Start or reconnect the missing nodes. \"carousel quorumtool\" shows the votes."));
+            }
+            for (VotequorumInfo info : await(calls)) {
+                votes.deviceProblem(info).ifPresent(own::add);
+                if (!lacksQuorum) {
+                    votes.otherProblem(info).ifPresent(shared::add);
+                }
             }
         }
-        return results;
-    }
 
-    private static Problem unresponsive(String bundle, String predicate) {
-        return new Problem(
-                WARNING,
-                "bundle_unresponsive",
-                bundle,
-                "The bundle " + bundle + " " + predicate + ", so its services may be down.",
-                "If this lasts, check the node's disk and log, and restart the node.");
-    }
-
-    /** Checks that the bundles run which the sections of corosync.conf need. */
-    private final class Sections {
-        private final SortedMap<String, String> keys;
-        private final ServiceProblems problems;
-
-        Sections(SortedMap<String, String> keys, ServiceProblems problems) {
-            this.keys = keys;
-            this.problems = problems;
+        void add(ServiceReport report) {
+            own.addAll(report.own());
+            shared.addAll(report.shared());
+            offers.addAll(report.offers());
+            served.addAll(report.servedAddresses());
+            unserved.addAll(report.unservedAddresses());
         }
 
-        void requireIfInstalled(String prefix, String bundle) {
-            require(prefix, bundle, services.stateOf(bundle) != BundleState.STOPPED);
+        NodeHealth health() {
+            return new NodeHealth(own, shared, served, unserved);
         }
 
-        void require(String prefix, String bundle, boolean isRunning) {
-            if (isRunning || keys.subMap(prefix, prefix + Character.MAX_VALUE).isEmpty()) {
-                return;
+        /** Returns the results of the calls that succeed in time. */
+        <T> List<T> await(List<Call<T>> calls) throws InterruptedException {
+            List<T> results = new ArrayList<>();
+            for (Call<T> call : calls) {
+                try {
+                    results.add(call.result().get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS));
+                } catch (TimeoutException e) {
+                    addUnresponsive(call.bundle(), "did not report its state in time");
+                } catch (ExecutionException e) {
+                    addUnresponsive(call.bundle(), "cannot report its state (" + Futures.cause(e) + ")");
+                }
             }
-            BundleState state = services.stateOf(bundle);
-            problems.addOwn(new Problem(
-                    state == BundleState.ABSENT ? WARNING : CRITICAL,
-                    "bundle_down",
-                    bundle,
-                    "The section " + prefix.substring(0, prefix.indexOf('.')) + " needs the bundle " + bundle
-                            + ", which is not " + (state == BundleState.ABSENT ? "installed." : "running."),
-                    switch (state) {
-                        case ABSENT -> "Deploy it, or install the distribution full.";
-                        case STOPPED -> "Run \"carousel bundle:start " + bundle + "\" there.";
-                        case ACTIVE -> "\"carousel bundle:diag " + bundle + "\" there shows why.";
-                    }));
+            return results;
+        }
+
+        private void addUnresponsive(String bundle, String predicate) {
+            if (unresponsive.add(bundle)) {
+                own.add(new Problem(
+                        WARNING,
+                        "bundle_unresponsive",
+                        bundle,
+                        "The bundle " + bundle + " " + predicate + ", so its services may be down.",
+                        "If this lasts, check the node's disk and log, and restart the node."));
+            }
         }
     }
 }

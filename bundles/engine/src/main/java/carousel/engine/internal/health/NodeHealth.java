@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * @param served the virtual addresses that this node can serve
  * @param unserved the virtual addresses that this node should serve but cannot
  * @param digests the {@link SectionDigests} of the node's configuration
- * @param release the node's release; empty for 0.6.0, which also sends no offers
+ * @param release the node's release
  */
 record NodeHealth(
         List<Problem> own,
@@ -28,7 +28,7 @@ record NodeHealth(
         List<String> unserved,
         Map<String, String> digests,
         String release,
-        List<ServiceOffer> offers) {
+        NodeOffers offers) {
     static final int MAX_PROBLEMS = 100;
     static final int MAX_TEXT_LENGTH = 1000;
 
@@ -36,15 +36,19 @@ record NodeHealth(
     private static final List<Severity> SEVERITIES = List.of(Severity.CRITICAL, Severity.WARNING, Severity.NOTE);
 
     NodeHealth(List<Problem> own, List<Problem> shared, List<String> served, List<String> unserved) {
-        this(own, shared, served, unserved, Map.of(), "", List.of());
+        this(own, shared, served, unserved, Map.of(), "", NodeOffers.NONE);
     }
 
     NodeHealth withDigests(Map<String, String> others) {
         return new NodeHealth(own, shared, served, unserved, others, release, offers);
     }
 
-    NodeHealth withOffers(String ownRelease, List<ServiceOffer> others) {
+    NodeHealth withOffers(String ownRelease, NodeOffers others) {
         return new NodeHealth(own, shared, served, unserved, digests, ownRelease, others);
+    }
+
+    NodeHealth whileStopping() {
+        return withOffers(release, offers.whileStopping());
     }
 
     NodeHealth plus(List<Problem> moreOwn, List<Problem> moreShared) {
@@ -67,9 +71,7 @@ record NodeHealth(
                 .putList(
                         digests.entrySet(),
                         (digest, part) -> part.putString(digest.getKey()).putString(digest.getValue()));
-        if (!release.isEmpty()) {
-            out.putString(release).putList(offers, ServiceOffer::writeTo);
-        }
+        offers.writeTo(out.putString(release));
     }
 
     private static List<Problem> mostUrgent(List<Problem> problems) {
@@ -106,7 +108,8 @@ record NodeHealth(
                         in.getList(Decoder::getString),
                         in.getList(Decoder::getString))
                 .withDigests(readDigests(in));
-        return in.hasRemaining() ? health.withOffers(in.getString(), in.getList(ServiceOffer::read)) : health;
+        String release = in.getString();
+        return health.withOffers(release, NodeOffers.read(in, release));
     }
 
     private static Map<String, String> readDigests(Decoder in) {

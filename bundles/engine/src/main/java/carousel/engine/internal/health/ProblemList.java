@@ -91,7 +91,7 @@ final class ProblemList {
     private void addMixedReleases() {
         Map<String, List<Integer>> byRelease = new TreeMap<>();
         reports.forEach((id, report) -> byRelease
-                .computeIfAbsent(report.release().isEmpty() ? "0.6.0" : report.release(), first -> new ArrayList<>())
+                .computeIfAbsent(report.release(), first -> new ArrayList<>())
                 .add(id));
         if (byRelease.size() > 1) {
             List<String> parts = new ArrayList<>();

@@ -1,6 +1,6 @@
 package carousel.engine.internal.health;
 
-import static carousel.engine.internal.health.ServiceProblemsTest.summary;
+import static carousel.engine.internal.health.LocalHealthTest.summary;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;

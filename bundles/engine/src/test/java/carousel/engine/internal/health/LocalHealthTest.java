@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import carousel.api.config.QuorumConfiguration;
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.ProblemSource;
+import carousel.api.internal.ServiceId;
+import carousel.api.internal.ServiceOffer;
+import carousel.api.internal.ServiceReport;
 import carousel.api.node.NodeNames;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,15 +46,32 @@ class LocalHealthTest implements NodeServices {
         services.add(new Found<>(source, bundle));
     }
 
+    private NodeHealth health() throws InterruptedException {
+        ExpectedVotes votes = new ExpectedVotes(QuorumConfiguration.none(), List.of());
+        return health.collect(1, NodeNames.NONE, keys, Set.of(), votes, true).health();
+    }
+
     private List<String> collect() throws InterruptedException {
-        return ServiceProblemsTest.summary(ServiceProblemsTest.all(health.collect(
-                        1,
-                        NodeNames.NONE,
-                        keys,
-                        Set.of(),
-                        new ExpectedVotes(QuorumConfiguration.none(), List.of()),
-                        true)
-                .health()));
+        return summary(health().own());
+    }
+
+    static List<String> summary(List<Problem> problems) {
+        return problems.stream()
+                .map(problem -> (problem.severity() + " " + problem.kind() + " " + problem.subject()).strip())
+                .toList();
+    }
+
+    @Test
+    void passesOnTheOffersAndNotesThatSomeAreMissing() throws InterruptedException {
+        ServiceOffer offer = ServiceOffer.usable(ServiceId.SATELLITES, 0, false);
+        ServiceReport.Source responding = query -> CompletableFuture.completedFuture(
+                new ServiceReport(List.of(RESTART), List.of(), query.needsOffers() ? List.of(offer) : List.of()));
+        services.add(new Found<>(responding, "responds"));
+        assertEquals(new NodeOffers(List.of(offer), true, false), health().offers());
+        ServiceReport.Source hanging = query -> new CompletableFuture<>();
+        services.add(new Found<>(hanging, "hangs"));
+        assertEquals(new NodeOffers(List.of(offer), false, false), health().offers());
+        assertEquals(List.of("WARNING bundle_unresponsive hangs", "WARNING restart_needed"), collect());
     }
 
     @Test

@@ -1,10 +1,17 @@
 package carousel.engine.internal.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.diagnosis.Diagnosis;
 import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.ClusterAssessment.Operation;
+import carousel.api.internal.ServiceId;
+import carousel.api.internal.ServiceId.Kind;
+import carousel.api.internal.ServiceOffer;
+import carousel.api.internal.StopImpact;
 import carousel.api.knet.ConnectivityView;
 import carousel.api.knet.NodeReport;
 import carousel.api.knet.PathReport;
@@ -15,81 +22,81 @@ import carousel.api.knet.Route;
 import carousel.api.maglev.BalancerStatus;
 import carousel.api.maintenance.MaintenanceState;
 import carousel.api.node.NodeNames;
-import carousel.api.sam.ApplicationStatus;
-import carousel.api.sam.SingletonStatus;
-import carousel.api.satellite.SatelliteOverview;
-import carousel.api.satellite.SatelliteStatus;
+import carousel.api.node.NodeStatus;
 import carousel.api.totem.FailoverStatus;
+import carousel.api.totem.RingId;
+import carousel.api.totem.RingState;
+import carousel.api.totem.RingStatus;
 import carousel.common.quorum.RemainingQuorum;
 import carousel.common.wire.Decoder;
 import carousel.common.wire.Encoder;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Node 1 owns the services, node 2 is its spare, and node 3 is a witness. */
+/** Node 1 owns the services, node 2 is its spare, and node 3 is asked. Each has one vote, and two are needed. */
 class RedundancyTest {
     private static final NodeNames NAMES = new NodeNames(Map.of(1, "one", 2, "two", 3, "three"));
-    private static final NodeHealth OF_EARLIER_RELEASE = new NodeHealth(List.of(), List.of(), List.of(), List.of());
-    private static final ApplicationStatus DB = new ApplicationStatus(
-            "db", ApplicationStatus.State.STANDBY, 0, 0, 0, 0, "", "", new SingletonStatus(1, 1, ""));
+    private static final List<Integer> ALL = List.of(1, 2, 3);
+    private static final NodeHealth HEALTHY = new NodeHealth(List.of(), List.of(), List.of(), List.of());
+    private static final ServiceId DB = new ServiceId(Kind.SINGLETON, "db");
+    private static final ServiceId WEB = new ServiceId(Kind.FLOATING_ADDRESS, "web");
+    private static final ServiceId PROXY = new ServiceId(Kind.APPLICATION, "proxy");
+    private static final ServiceOffer READY = ServiceOffer.usable(DB, 1, true);
+    private static final ServiceOffer BROKEN = ServiceOffer.unusable(DB, 1, true, "There is no program.");
 
     private final Map<Integer, NodeHealth> reports = new HashMap<>();
-    private final Map<String, String> keys = new HashMap<>();
     private MaintenanceState modes = MaintenanceState.NONE;
-    private boolean keepsQuorum = true;
+    private NodeStatus status = status(RingState.OPERATIONAL, true, ALL);
+    private List<Integer> members = ALL;
+    private int neededVotes = 2;
     private boolean hasSatellites;
 
     @BeforeEach
     void reportNoServices() {
-        NAMES.byId().keySet().forEach(id -> reports.put(id, OF_EARLIER_RELEASE.withOffers("0.7.0", List.of())));
+        ALL.forEach(id -> offer(id));
     }
 
-    private void report(int id, LocalOffers offers, List<Problem> problems) {
+    private static NodeStatus status(RingState state, boolean isSynchronised, List<Integer> members) {
+        RingStatus ring = new RingStatus(state, new RingId(1, 4), members, 0, 0, 0, 0, 0, 0, 0);
+        return new NodeStatus(
+                "", 3, "three", new TreeMap<>(), ring, isSynchronised, new TreeMap<>(), List.of(), null, 0, "", "");
+    }
+
+    private void report(int id, NodeHealth health) {
         Encoder out = new Encoder();
-        OF_EARLIER_RELEASE
-                .withOffers("0.7.0", offers.list(problems))
-                .plus(problems, List.of())
-                .writeTo(out);
+        health.writeTo(out);
         reports.put(id, NodeHealth.read(new Decoder(out.toBuffer())));
     }
 
-    private void singleton(int id, Map<String, String> obstacles) {
-        LocalOffers offers = new LocalOffers(id, keys, modes, List.of(DB), BalancerStatus.NONE);
-        report(id, offers, offers.addSingletons(obstacles));
+    private void offer(int id, ServiceOffer... offers) {
+        report(id, HEALTHY.withOffers("0.8.0", new NodeOffers(List.of(offers), true, false)));
     }
 
-    private void singletonOnBoth() {
-        singleton(1, Map.of("db", ""));
-        singleton(2, Map.of("db", ""));
+    private void beginShutdown(int id) {
+        report(id, reports.get(id).whileStopping());
     }
 
-    private void floating(int id, String role) {
-        report(id, new LocalOffers(id, keys, modes, List.of(), balancer(role)), List.of());
-    }
-
-    private static BalancerStatus balancer(String role) {
-        BalancerStatus.Floating web = new BalancerStatus.Floating("web", List.of("192.0.2.9"), 1, role);
-        return new BalancerStatus(List.of(), List.of(), List.of(), List.of(web));
-    }
-
-    /** Asks the witness, which knows the services only from the reports. */
     private ClusterAssessment assess() {
-        Diagnosis diagnosis =
-                new Diagnosis(3, NAMES.byId(), List.of(1, 2, 3), ConnectivityView.NONE, FailoverStatus.OFF);
-        LocalHealth.Snapshot own =
-                new LocalHealth.Snapshot(List.of(), BalancerStatus.NONE, modes, Objects.requireNonNull(reports.get(3)));
-        return new Evidence(diagnosis, own, new HealthGroup.Responses(reports, Set.of()).expecting(List.of(1, 2)), true)
-                .assess(id -> new RemainingQuorum(keepsQuorum, "Votes."), hasSatellites, true);
+        Diagnosis diagnosis = new Diagnosis(3, NAMES.byId(), members, ConnectivityView.NONE, FailoverStatus.OFF);
+        LocalHealth.Snapshot own = new LocalHealth.Snapshot(List.of(), BalancerStatus.NONE, modes, reports.get(3));
+        return new Evidence(diagnosis, own, new HealthGroup.Responses(reports, Set.of()).expecting(members), true)
+                .assess(
+                        gone -> new RemainingQuorum(members.size() - gone.size() >= neededVotes, "Votes."),
+                        hasSatellites,
+                        status);
+    }
+
+    private StopImpact predict(Operation operation, Integer... nodeIds) {
+        return assess().prediction().of(operation, Set.of(nodeIds));
     }
 
     private void assertResult(List<Integer> mayStop, String... kinds) {
@@ -104,158 +111,179 @@ class RedundancyTest {
                 assessment.report().problems().stream().map(Problem::kind).toList());
     }
 
-    @Test
-    void anyNodeMayStopWhileTheSpareIsReady() {
-        singletonOnBoth();
-        assertResult(List.of(1, 2, 3));
-        assertEquals(
-                "Votes. Another node would take over singleton db.",
-                assess().impactOf(1).message());
-        assertEquals(1, assess().spareServers());
+    private String advice() {
+        return assess().report().problems().get(0).advice();
     }
 
     @Test
-    void spareCountsOnlyIfItConfirmsThatItCanStart() {
-        singletonOnBoth();
-        singleton(2, Map.of());
-        assertResult(List.of(2, 3), "singleton_cannot_start", "no_redundancy");
-        singleton(2, Map.of("db", "There is no program."));
+    void anyNodeMayStopWhileTheSpareIsReady() {
+        assertEquals(Integer.MAX_VALUE, assess().spareServers());
+        offer(1, READY);
+        offer(2, READY);
+        assertResult(ALL);
+        assertEquals(
+                new StopImpact(true, List.of(), List.of(DB), "Votes. Another node would take over singleton db."),
+                assess().impactOf(1));
+        assertEquals(new StopImpact(true, List.of(), List.of(), "Votes."), assess().impactOf(2));
+        assertEquals(1, assess().spareServers());
+        assertEquals(Map.of(DB, List.of(2)), assess().successors());
+    }
+
+    @Test
+    void spareCountsOnlyIfItsOfferIsUsable() {
+        offer(1, READY);
+        offer(2, BROKEN);
+        assertResult(List.of(2, 3), "no_redundancy");
+        assertEquals("Make another node ready to take over.", advice());
         assertEquals(
                 "The cluster would lose singleton db. two cannot take over: There is no program. Votes.",
                 assess().impactOf(1).message());
         assertEquals(0, assess().spareServers());
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "singleton_given_up, db, false",
-        "load_balancer, eth0, false",
-        "restart_needed, '', true",
-        "storage_unsupported, db, true",
-        "file_system_damaged, db, true"
-    })
-    void faultOfTheSpareThatConcernsTheServiceForbidsTheStop(String kind, String subject, boolean isSafe) {
-        singletonOnBoth();
-        keys.put("maglev.floating.web.application", "db");
-        LocalOffers offers = new LocalOffers(2, keys, modes, List.of(DB), balancer("standby"));
-        offers.addSingletons(Map.of("db", ""));
-        report(2, offers, List.of(new Problem(Problem.Severity.WARNING, kind, subject, "It is wrong.", "")));
-        assertEquals(isSafe, assess().impactOf(1).isSafe());
-    }
-
-    @ParameterizedTest
-    @CsvSource({"no, RUNNING, true", "yes, RUNNING, false", "no, STARTING, false"})
-    void applicationOfEachNodeMustContinueOnAnother(String quorum, ApplicationStatus.State onSpare, boolean isSafe) {
-        keepsQuorum = false;
-        keys.putAll(Map.of(
-                "maglev.floating.web.quorum",
-                "no",
-                "sam.application.0.name",
-                "proxy",
-                "sam.application.0.quorum",
-                quorum));
-        for (int id = 1; id <= 2; id++) {
-            List<ApplicationStatus> proxy = List.of(new ApplicationStatus(
-                    "proxy", id == 1 ? ApplicationStatus.State.RUNNING : onSpare, 1, 1, 1, 0, ""));
-            ServiceProblems problems = new ServiceProblems(id, NAMES, new TreeMap<>(keys), modes);
-            problems.addApplications(proxy);
-            report(
-                    id,
-                    new LocalOffers(id, keys, modes, proxy, balancer("standby")),
-                    problems.health().own());
-        }
-        assertEquals(isSafe, assess().impactOf(1).isSafe());
-        assertEquals(
-                onSpare == ApplicationStatus.State.RUNNING,
-                Objects.requireNonNull(reports.get(2)).own().isEmpty());
+        assertEquals(Map.of(DB, List.of()), assess().successors());
+        offer(3, READY);
+        assertResult(ALL);
     }
 
     @Test
-    void standbyAndFreezeLeaveNoSuccessorButADisabledSingletonNeedsNone() {
-        modes = new MaintenanceState(Set.of(2), Set.of(), Set.of(), Map.of());
-        singletonOnBoth();
+    void serviceOfEachNodeNeedsOneThatRemains() {
+        offer(1, ServiceOffer.usable(PROXY, 0, false));
+        offer(2, ServiceOffer.unusable(PROXY, 0, false, ""));
         assertResult(List.of(2, 3), "no_redundancy");
-        modes = new MaintenanceState(Set.of(), Set.of(), Set.of("db"), Map.of());
-        singletonOnBoth();
-        assertResult(List.of(2, 3), "no_redundancy");
-        modes = new MaintenanceState(Set.of(2), Set.of("db"), Set.of(), Map.of());
-        singletonOnBoth();
-        assertResult(List.of(1, 2, 3));
+        offer(2, ServiceOffer.usable(PROXY, 0, false));
+        assertResult(ALL);
     }
 
     @Test
     void serviceOfOneNodeForbidsItsStopWithoutAWarning() {
-        singleton(1, Map.of("db", ""));
+        offer(1, READY);
         assertResult(List.of(2, 3));
-        floating(1, "owner");
-        floating(2, "excluded");
-        assertResult(List.of(2, 3));
-        floating(2, "blocked");
-        assertResult(List.of(2, 3), "no_redundancy");
+        assertTrue(assess().impactOf(1).message().contains("No other node reports"));
     }
 
     @Test
-    void lossOfQuorumIsHarmlessOnlyForAddressesThatNeedNone() {
-        keepsQuorum = false;
+    void lossOfQuorumIsHarmlessOnlyIfAddressesAreServedAndNothingNeedsIt() {
+        neededVotes = 3;
         assertResult(List.of());
-        floating(1, "owner");
-        floating(2, "standby");
+        ALL.forEach(id -> offer(id, ServiceOffer.usable(WEB, 1, true)));
         assertResult(List.of(), "no_redundancy", "no_redundancy", "no_redundancy");
-        keys.put("maglev.floating.web.quorum", "No");
-        floating(1, "owner");
-        floating(2, "standby");
-        assertResult(List.of(1, 2, 3));
+        assertTrue(advice().contains("witness"));
+        ServiceOffer web = ServiceOffer.usable(WEB, 1, false);
+        ALL.forEach(id -> offer(id, web, ServiceOffer.usable(PROXY, 0, false)));
+        assertResult(ALL);
+        assertEquals("Votes. No service needs quorum.", assess().impactOf(2).message());
+        offer(2, web, ServiceOffer.usable(PROXY, 0, true));
+        assertEquals(List.of(PROXY), assess().impactOf(3).stopped());
+        ALL.forEach(id -> offer(id, web, ServiceOffer.usable(ServiceId.SATELLITES, 0, false)));
+        assertResult(List.of());
     }
 
     @Test
-    void unknownNodeIsNeitherASuccessorNorSafeToStop() {
-        singletonOnBoth();
-        reports.put(2, OF_EARLIER_RELEASE);
-        assertResult(List.of(3), "mixed_releases");
+    void nodeThatIsShuttingDownHasNoVote() {
+        beginShutdown(1);
+        assertResult(List.of(1), "node_stopping");
+        assertEquals(
+                "one is shutting down, so its votes do not count. Votes.",
+                assess().impactOf(2).message());
+    }
+
+    @Test
+    void nodeThatIsShuttingDownIsNoSuccessorAndItsOwnSuccessorMustStay() {
+        neededVotes = 1;
+        offer(1, READY);
+        offer(2, READY);
+        beginShutdown(2);
+        assertResult(List.of(2, 3), "node_stopping");
+        assertTrue(assess().impactOf(1).message().contains("two cannot take over: It is shutting down."));
+        offer(2, READY);
+        beginShutdown(1);
+        assertResult(List.of(1, 3), "node_stopping");
+    }
+
+    @Test
+    void predictsNothingWhileARingForms() {
+        for (NodeStatus forming : List.of(
+                status(RingState.GATHER, true, ALL),
+                status(RingState.OPERATIONAL, false, ALL),
+                status(RingState.OPERATIONAL, true, List.of(2, 3)))) {
+            status = forming;
+            assertResult(List.of());
+            assertEquals(
+                    "The impact cannot be predicted. A new ring is forming.",
+                    assess().impactOf(1).message());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ring_halted", "duplicate_node"})
+    void predictsNothingIfTheVotesMayBeOutdated(String kind) {
+        offer(1, READY);
+        offer(2, BROKEN);
+        report(2, reports.get(2).plus(List.of(new Problem(Problem.Severity.WARNING, kind, "", "", "")), List.of()));
+        assertResult(List.of(), kind);
+    }
+
+    @Test
+    void silentNodeOrBundleIsNeitherASuccessorNorSafeToStop() {
+        offer(1, READY);
+        report(2, HEALTHY.withOffers("0.8.0", new NodeOffers(List.of(), false, false)));
+        assertResult(List.of(3));
+        assertTrue(assess().impactOf(1).message().startsWith("The cluster could lose"));
         reports.remove(2);
         assertResult(List.of(), "no_report");
     }
 
     @Test
-    void satellitesNeedAParentThatIsNotDrained() {
+    void absentNodeOrCriticalProblemReplacesTheWarningAboutRedundancy() {
+        offer(1, READY);
+        offer(2, BROKEN);
+        report(3, reports.get(3).plus(List.of(new Problem(Problem.Severity.CRITICAL, "x", "", "", "")), List.of()));
+        assertResult(List.of(2, 3), "x");
+        offer(3, BROKEN);
+        offer(2, READY);
+        members = List.of(1, 3);
+        status = status(RingState.OPERATIONAL, true, members);
+        neededVotes = 1;
+        assertFalse(assess().impactOf(1).isSafe());
+        assertTrue(assess().report().serviceProblems().isEmpty());
+    }
+
+    @Test
+    void eachSatelliteNeedsAnotherParentThatCanServeIt() {
         hasSatellites = true;
-        assertResult(List.of(1, 2, 3), "satellites_lost");
-        for (int id = 1; id <= 2; id++) {
-            LocalOffers offers = new LocalOffers(id, keys, modes, List.of(), BalancerStatus.NONE);
-            offers.addSatellites(overview(List.of()));
-            report(id, offers, List.of());
-        }
+        assertResult(ALL, "satellites_lost");
+        parent(1);
+        parent(2, 1001);
+        parent(3, 1002);
+        assertResult(ALL);
+        assertEquals(1, assess().spareServers());
+        parent(3, 1001, 1002);
         assertResult(List.of(2, 3), "no_redundancy");
     }
 
-    @ParameterizedTest
-    @CsvSource({"999, WARNING", "1000, CRITICAL"})
-    void manyLostSatellitesAreOneProblem(int lost, String severity) {
-        ServiceProblems problems = new ServiceProblems(1, NAMES, new TreeMap<>(), modes);
-        problems.addSatellites(overview(IntStream.range(0, 1000)
-                .mapToObj(id -> new SatelliteStatus(
-                        id,
-                        "s" + id,
-                        "",
-                        0,
-                        id < lost ? SatelliteStatus.State.UNREACHABLE : SatelliteStatus.State.CONNECTED,
-                        "",
-                        0,
-                        null))
-                .toList()));
-        assertEquals(
-                List.of(severity + " " + lost + " of 1000 satellites have no parent: s0, s1, s2, s3, s4 and others."),
-                problems.health().shared().stream()
-                        .map(problem -> problem.severity() + " " + problem.message())
-                        .toList());
+    private void parent(int id, Integer... unreachable) {
+        offer(id, new ServiceOffer(ServiceId.SATELLITES, 0, false, true, Set.of(unreachable), ""));
     }
 
-    private static SatelliteOverview overview(List<SatelliteStatus> satellites) {
-        return new SatelliteOverview(
-                satellites,
-                List.of(new SatelliteOverview.Parent(1, 0, false), new SatelliteOverview.Parent(2, 0, true)),
-                new SatelliteOverview.Rebalancing(SatelliteOverview.Rebalancing.State.ON, "", 0),
-                List.of());
+    @Test
+    void standbyConcernsOnlyTheServicesThatLeaveTheNodeAndCostsNoVote() {
+        neededVotes = 3;
+        offer(1, READY, ServiceOffer.usable(WEB, 1, true), ServiceOffer.usable(PROXY, 0, true));
+        offer(2, BROKEN, ServiceOffer.usable(WEB, 1, true));
+        StopImpact impact = predict(Operation.STANDBY, 1);
+        assertEquals(List.of(List.of(DB), List.of(WEB)), List.of(impact.stopped(), impact.moved()));
+        assertFalse(impact.isSafe());
+        assertEquals(new StopImpact(true, List.of(), List.of(), ""), predict(Operation.STANDBY, 2));
+        modes = new MaintenanceState(Set.of(), Set.of(), Set.of("db"), Map.of());
+        assertTrue(predict(Operation.STANDBY, 1).isSafe());
+    }
+
+    @Test
+    void removedNodesCannotSucceedEachOther() {
+        offer(1, READY);
+        offer(2, READY);
+        assertEquals(List.of(DB), predict(Operation.REMOVAL, 1).moved());
+        assertEquals(List.of(DB), predict(Operation.REMOVAL, 1, 2).stopped());
+        assertTrue(predict(Operation.REMOVAL, 2, 3).isSafe());
     }
 
     @ParameterizedTest

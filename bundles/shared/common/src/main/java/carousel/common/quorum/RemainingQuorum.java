@@ -1,9 +1,10 @@
 package carousel.common.quorum;
 
 import carousel.api.node.NodeNames;
+import java.util.Set;
 
 /**
- * The quorum of the other members after one has left.
+ * The quorum of the other members after some have left.
  *
  * @param holds whether they are known to be quorate
  */
@@ -15,8 +16,11 @@ public record RemainingQuorum(boolean holds, String message) {
 
     /** Predicts it from the votes in effect. {@code downscale} is whether a clean leave may lower the expected votes. */
     public static RemainingQuorum without(
-            int nodeId, QuorumPrediction votes, boolean isQuorate, boolean downscale, NodeNames names) {
-        QuorumPrediction left = votes.without(nodeId);
+            Set<Integer> nodeIds, QuorumPrediction votes, boolean isQuorate, boolean downscale, NodeNames names) {
+        QuorumPrediction left = votes;
+        for (int nodeId : nodeIds) {
+            left = left.without(nodeId);
+        }
         String tally = ": " + tally(left.present(), left.needed()) + ".";
         if (left.members().isEmpty()) {
             return new RemainingQuorum(false, "No node would be left.");

@@ -3,6 +3,7 @@ package carousel.service.sam.internal;
 import carousel.api.maglev.BalancerStatus;
 import carousel.service.sam.internal.application.Fitness;
 import carousel.service.sam.internal.application.SupervisedApplication;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
@@ -16,6 +17,8 @@ final class AddressFitness {
 
     /** After this time, a node that has failed to serve the addresses tries again. */
     static final long RETRY_MILLIS = 600_000;
+
+    private static final String EXCLUDED = "excluded";
 
     /** The state of the singleton on this node. */
     enum Role {
@@ -46,6 +49,9 @@ final class AddressFitness {
     private long ableMillis;
     private boolean isUnfit;
 
+    /** It stays while the load balancer does not report, as during an update of its bundle. */
+    private boolean isExcluded;
+
     /**
      * When this node was last an unfit owner. An idle node does not see every obstacle, such as a failing check, so
      * without this memory two nodes with the same fault would pass the singleton back and forth.
@@ -66,11 +72,11 @@ final class AddressFitness {
     }
 
     void reported(BalancerStatus status, long nowMillis) {
-        Report next = status.floating().stream()
+        Optional<BalancerStatus.Floating> reported = status.floating().stream()
                 .filter(floating -> floating.name().equals(section))
-                .map(this::classify)
-                .findAny()
-                .orElse(Report.UNKNOWN);
+                .findAny();
+        reported.ifPresent(floating -> isExcluded = floating.role().equals(EXCLUDED));
+        Report next = reported.map(this::classify).orElse(Report.UNKNOWN);
         if (next != report) {
             report = next;
             reportMillis = nowMillis;
@@ -95,7 +101,7 @@ final class AddressFitness {
             return Report.UNKNOWN;
         }
         if (!floating.blockedAddresses().isEmpty()
-                || Set.of("blocked", "excluded").contains(floating.role())) {
+                || Set.of("blocked", EXCLUDED).contains(floating.role())) {
             return Report.BLOCKED;
         }
         if (!floating.role().equals(role == Role.SERVING ? "owner" : "standby")) {
@@ -108,7 +114,14 @@ final class AddressFitness {
         return report == Report.ABLE || report == Report.SERVED_ELSEWHERE;
     }
 
+    boolean isExcluded() {
+        return isExcluded;
+    }
+
     Fitness fitness() {
+        if (isExcluded) {
+            return new Fitness(Fitness.Level.UNFIT, "has the priority 0 for the floating address " + section);
+        }
         if (isUnfit || (role == Role.IDLE && failedMillis.isPresent())) {
             return new Fitness(Fitness.Level.UNFIT, "cannot serve its floating address " + section);
         }

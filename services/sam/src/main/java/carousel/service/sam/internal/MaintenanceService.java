@@ -47,6 +47,7 @@ final class MaintenanceService implements Maintenance {
     private final SupervisorLoop loop;
     private final Supplier<@Nullable Cpg> cpg;
     private final Supplier<Supervision> supervision;
+    private final Supplier<CompletableFuture<?>> checkHosts;
     private final LoopTimer groupPoll;
     private final List<Consumer<MaintenanceState>> listeners = new CopyOnWriteArrayList<>();
     private final boolean hasStoredModes;
@@ -57,12 +58,18 @@ final class MaintenanceService implements Maintenance {
      * Reads the stored modes, so that no client sees a node leave standby during an update of the bundle.
      *
      * @param supervision creates the supervision if necessary, and is called on the event loop
+     * @param checkHosts has all members check their hosts, and report the results to the placement
      */
     MaintenanceService(
-            Path directory, SupervisorLoop loop, Supplier<@Nullable Cpg> cpg, Supplier<Supervision> supervision) {
+            Path directory,
+            SupervisorLoop loop,
+            Supplier<@Nullable Cpg> cpg,
+            Supplier<Supervision> supervision,
+            Supplier<CompletableFuture<?>> checkHosts) {
         this.loop = loop;
         this.cpg = cpg;
         this.supervision = supervision;
+        this.checkHosts = checkHosts;
         groupPoll = loop.newTimer(this::pollGroup);
         MaintenanceModes stored = read(directory);
         hasStoredModes = stored == null || !stored.equals(MaintenanceModes.NONE);
@@ -162,8 +169,14 @@ final class MaintenanceService implements Maintenance {
                                         CorosyncStatus.LIBRARY,
                                         "The supervisor of this node does not respond, so nothing was changed. Check the node's disk, or run the command on another node.")
                                 : failure))
-                .thenCompose(placement -> placement.change(request))
+                .thenCompose(placement -> checkDestination(request).thenCompose(checked -> placement.change(request)))
                 .whenCompleteAsync((statuses, failure) -> {}, ThreadPools.shared());
+    }
+
+    /** Refreshes what the placement knows about a move's destination. If that fails, the last report decides. */
+    private CompletableFuture<?> checkDestination(MaintenanceRequest request) {
+        boolean isMove = request.action() == MaintenanceRequest.Action.MOVE && request.nodeId() != 0;
+        return isMove ? checkHosts.get().handle((result, failure) -> true) : CompletableFuture.completedFuture(true);
     }
 
     /** Lists the modes for the log. */

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,7 +61,7 @@ final class OwnerFaults {
     private final EventLoop loop;
     private final Supervisor supervisor;
     private final UnitWatch units;
-    private final SingletonAddresses addresses;
+    private final Function<String, Fitness> fitnessOf;
     private final SingletonRecords records;
     private final NodeLease lease;
     private final RunningTime time;
@@ -75,7 +76,7 @@ final class OwnerFaults {
             EventLoop loop,
             Supervisor supervisor,
             UnitWatch units,
-            SingletonAddresses addresses,
+            Function<String, Fitness> fitnessOf,
             SingletonRecords records,
             NodeLease lease,
             Runnable changed) {
@@ -83,7 +84,7 @@ final class OwnerFaults {
         this.loop = loop;
         this.supervisor = supervisor;
         this.units = units;
-        this.addresses = addresses;
+        this.fitnessOf = fitnessOf;
         this.records = records;
         this.lease = lease;
         time = new RunningTime(loop);
@@ -95,10 +96,6 @@ final class OwnerFaults {
         successorNanos.keySet().retainAll(names);
         names.forEach(name -> successorNanos.putIfAbsent(name, loop.nanoTime()));
         check();
-    }
-
-    Fitness fitness(String name) {
-        return units.disks().fitness(name).worse(addresses.fitness(name));
     }
 
     /** Returns what the singletons occupy, and which instances a successor need not wait for. */
@@ -139,7 +136,7 @@ final class OwnerFaults {
 
     private void giveWayIfUnfit(SupervisedApplication application) {
         String name = application.settings().name();
-        Fitness fitness = fitness(name);
+        Fitness fitness = fitnessOf.apply(name);
         Long readyNanos = successorNanos.get(name);
         if (fitness.level() == Fitness.Level.NEEDS_RESTART) {
             application.fail(fitness.reason());

@@ -8,9 +8,8 @@ import carousel.api.cmap.Icmap;
 import carousel.api.cmap.StatisticsSource;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.cpg.Cpg;
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.ProblemSource;
-import carousel.api.internal.TakeoverCheck;
+import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.ServiceReport;
 import carousel.api.maintenance.Maintenance;
 import carousel.api.node.Node;
 import carousel.api.os.HostWatchdog;
@@ -24,6 +23,7 @@ import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.Sam;
 import carousel.api.totem.Lease;
 import carousel.service.sam.internal.io.SupervisorLoop;
+import carousel.service.sam.internal.report.SupervisorReport;
 import carousel.service.sam.internal.singleton.NodeLease;
 import carousel.service.sam.internal.singleton.RestoredState;
 import carousel.text.value.Booleans;
@@ -67,10 +67,8 @@ import org.slf4j.LoggerFactory;
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = {},
         immediate = true)
-@Capability(
-        namespace = "osgi.service",
-        attribute = "objectClass:List<String>=\"carousel.api.diagnosis.ProblemSource,carousel.api.sam.Sam\"")
-public final class SamComponent implements Sam, ProblemSource {
+@Capability(namespace = "osgi.service", attribute = "objectClass:List<String>=\"carousel.api.sam.Sam\"")
+public final class SamComponent implements Sam {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
     private static final String SECTION = "sam.";
     private static final String RELOAD_KEY = "config.reload_in_progress";
@@ -115,6 +113,12 @@ public final class SamComponent implements Sam, ProblemSource {
             cardinality = ReferenceCardinality.OPTIONAL)
     private volatile @Nullable Votequorum votes;
 
+    @Reference(
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY,
+            cardinality = ReferenceCardinality.OPTIONAL)
+    private volatile ClusterAssessment.@Nullable Source health;
+
     /** They run before each start. The load balancer's hook lets the application bind to a floating address. */
     @Reference(target = "(carousel.sam.before-start=true)", policy = ReferencePolicy.DYNAMIC)
     private volatile List<Runnable> startHooks = List.of();
@@ -148,7 +152,7 @@ public final class SamComponent implements Sam, ProblemSource {
         directory = Path.of(state, "sam");
         boolean isLazy = !Booleans.isOff(bundle.getProperty(LAZY));
         loop = new SupervisorLoop();
-        maintenance = new MaintenanceService(directory, loop, () -> cpg, this::supervision);
+        maintenance = new MaintenanceService(directory, loop, () -> cpg, this::supervision, this::checkHosts);
         loop.execute(maintenance::start);
         loop.execute(() -> {
             if (!isLazy || HandoverStore.hasApplications(framework.getBundleContext()) || hasRunApplications()) {
@@ -162,8 +166,8 @@ public final class SamComponent implements Sam, ProblemSource {
     @Activate
     void activate(BundleContext bundle) {
         registrations = List.of(
-                bundle.registerService(new String[] {Sam.class.getName(), ProblemSource.class.getName()}, this, null),
-                bundle.registerService(TakeoverCheck.class, this::takeoverObstacles, null),
+                bundle.registerService(Sam.class, this, null),
+                bundle.registerService(ServiceReport.Source.class, this::report, null),
                 bundle.registerService(
                         Runnable.class,
                         () -> ifStarted(started -> onLoop(started.singletons()::balancerChanged)),
@@ -184,6 +188,12 @@ public final class SamComponent implements Sam, ProblemSource {
             }
         }
         return false;
+    }
+
+    /** Has all members check their hosts, as they do for each query of the cluster's health. */
+    private CompletableFuture<?> checkHosts() {
+        ClusterAssessment.Source source = health;
+        return source == null ? CompletableFuture.completedFuture(null) : source.assess();
     }
 
     private Supervisor supervisor() {
@@ -481,16 +491,10 @@ public final class SamComponent implements Sam, ProblemSource {
         }
     }
 
-    @Override
-    public CompletableFuture<List<Problem>> problems() {
-        return loop.call(() -> CompletableFuture.completedFuture(
-                supervision == null ? List.<Problem>of() : supervision().problems()));
-    }
-
-    private CompletableFuture<Map<String, String>> takeoverObstacles() {
+    private CompletableFuture<ServiceReport> report(ServiceReport.Query query) {
         return loop.call(() -> supervision == null
-                ? CompletableFuture.completedFuture(Map.<String, String>of())
-                : supervision().takeoverObstacles());
+                ? CompletableFuture.completedFuture(new SupervisorReport(query, List.of(), List.of()).build())
+                : supervision().report(query));
     }
 
     // ---- methods of the Sam interface

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 import org.slf4j.Logger;
@@ -110,10 +111,18 @@ final class SingletonAddresses {
     }
 
     Fitness fitness(String name) {
+        return sectionsOf(name).map(AddressFitness::fitness).reduce(Fitness.FIT, Fitness::worse);
+    }
+
+    /** Returns whether one of a singleton's addresses has the priority 0 on this node. */
+    boolean isExcluded(String name) {
+        return sectionsOf(name).anyMatch(AddressFitness::isExcluded);
+    }
+
+    private Stream<AddressFitness> sectionsOf(String name) {
         return sections.entrySet().stream()
                 .filter(section -> name.equals(applications.get(section.getKey())))
-                .map(section -> section.getValue().fitness())
-                .reduce(Fitness.FIT, Fitness::worse);
+                .map(Map.Entry::getValue);
     }
 
     private void tick() {
@@ -122,7 +131,8 @@ final class SingletonAddresses {
                 && !isPolling
                 && nowMillis - changedMillis >= SETTLING_MILLIS
                 && sections.values().stream()
-                        .allMatch(section -> section.fitness().equals(Fitness.FIT));
+                        .allMatch(section ->
+                                section.isExcluded() || section.fitness().equals(Fitness.FIT));
         if (isQuiet && nowMillis - polledMillis < QUIET_POLL_MILLIS) {
             nextPoll.start(Ticks.nanosUntilNext(loop));
         } else {

@@ -10,12 +10,15 @@ import carousel.api.node.NodeNames;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.SingletonStatus;
 import carousel.api.sam.SingletonStatus.Phase;
+import carousel.common.log.Futures;
 import carousel.service.sam.internal.application.Fitness;
 import carousel.service.sam.internal.application.SupervisedApplication;
 import carousel.service.sam.internal.application.UnitWatch;
 import carousel.service.sam.internal.config.SamConfiguration;
+import carousel.service.sam.internal.host.HealthProbes;
 import carousel.service.sam.internal.host.Units;
 import carousel.service.sam.internal.io.SupervisorLoop;
+import carousel.service.sam.internal.report.SingletonOffers;
 import carousel.service.sam.internal.singleton.Availability;
 import carousel.service.sam.internal.singleton.EarlierOwners;
 import carousel.service.sam.internal.singleton.FencingTokens;
@@ -41,7 +44,6 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -69,6 +71,7 @@ final class Singletons {
     private final SingletonAddresses addresses;
     private final OwnerKeys ownerKeys;
     private final UnitWatch units;
+    private final SingletonFitness fitness;
     private final OwnerFaults faults;
     private final LoopTimer vacancyLog;
     private final List<CompletableFuture<PlacementService>> awaitingStart = new ArrayList<>();
@@ -91,7 +94,12 @@ final class Singletons {
     private volatile Consumer<MaintenanceState> maintenanceListener = state -> {};
 
     Singletons(
-            EventLoop loop, Supervisor supervisor, SupervisorServices services, TokenFile tokenFile, Units hostUnits) {
+            EventLoop loop,
+            Supervisor supervisor,
+            SupervisorServices services,
+            TokenFile tokenFile,
+            Units hostUnits,
+            HealthProbes probes) {
         this.loop = loop;
         this.supervisor = supervisor;
         this.services = services;
@@ -108,8 +116,10 @@ final class Singletons {
                 services.lease()::resetMillis,
                 () -> isLeaving || services.lease().isArmingWatchdog(),
                 this::applicationsChanged);
+        HostChecks host = new HostChecks(loop, probes::takeoverProblem, this::applicationsChanged);
+        fitness = new SingletonFitness(supervisor, host, units.disks(), addresses, records);
         faults = new OwnerFaults(
-                loop, supervisor, units, addresses, records, services.lease(), this::applicationsChanged);
+                loop, supervisor, units, fitness::of, records, services.lease(), this::applicationsChanged);
         vacancyLog = loop.newTimer(() -> statuses.forEach(this::log));
     }
 
@@ -149,12 +159,30 @@ final class Singletons {
         return problems;
     }
 
-    /** Returns for each singleton why the placement would not give it to this node, or an empty string. */
-    CompletableFuture<Map<String, String>> takeoverObstacles() {
-        Running present = running;
-        return present == null
-                ? CompletableFuture.completedFuture(Map.of())
-                : present.service().takeoverObstacles();
+    /** Checks the host, and then returns whether the placement would give each singleton to this node. */
+    CompletableFuture<SingletonOffers> offers() {
+        return afterPublishing(fitness.checkForQuery())
+                .thenCompose(checked -> Optional.ofNullable(running)
+                        .map(present -> present.service().candidacies())
+                        .orElse(CompletableFuture.completedFuture(Map.of())))
+                .thenApplyAsync(
+                        candidacies ->
+                                new SingletonOffers(candidacies, fitness.hostProblems(), fitness::earlierFailure),
+                        loop);
+    }
+
+    /** Continues after the task in which {@link #applicationsChanged} passes the check's result to the placement. */
+    private CompletableFuture<Void> afterPublishing(CompletableFuture<Void> check) {
+        return check.thenRunAsync(() -> {}, loop);
+    }
+
+    /** Returns whether a singleton is not meant for this node, and has no instance here. */
+    boolean isExcluded(String name) {
+        return fitness.isExcluded(name)
+                && supervisor
+                        .named(name)
+                        .filter(each -> each.fencingToken() != 0)
+                        .isEmpty();
     }
 
     /** Returns the status of all applications, with the disks of the singletons. */
@@ -251,8 +279,11 @@ final class Singletons {
                 && (isRequested || isJoinRequested || restored.isPresent() || supervisor.hasSingletons())) {
             start(settings);
         }
-        addresses.setRoles(
-                singletons().collect(Collectors.toMap(each -> each.settings().name(), AddressFitness.Role::of)));
+        Map<String, AddressFitness.Role> roles = new HashMap<>();
+        supervisor.deferredSingletons().keySet().forEach(name -> roles.put(name, AddressFitness.Role.OTHER));
+        singletons().forEach(each -> roles.put(each.settings().name(), AddressFitness.Role.of(each)));
+        addresses.setRoles(roles);
+        fitness.applicationsChanged();
         faults.check();
         Running present = running;
         if (present != null) {
@@ -295,8 +326,8 @@ final class Singletons {
         if (frozenSettings.isDeferred(name)) {
             return "It has yet to restart with its new settings.";
         }
-        String reason = faults.fitness(name).reason();
-        return reason.isEmpty() ? "" : "That node " + reason + ". \"carousel cluster status\" shows why.";
+        String reason = fitness.of(name).reason();
+        return reason.isEmpty() ? "" : "That node " + reason + ".";
     }
 
     private Map<String, LocalState> localStates() {
@@ -316,7 +347,7 @@ final class Singletons {
                                 state.isCrashLooping(),
                                 application.progress(pending(name)),
                                 records.ownedToken(name),
-                                faults.fitness(name).level() == Fitness.Level.UNFIT,
+                                fitness.of(name).level() == Fitness.Level.UNFIT,
                                 application.cannotUnmount()
                                         && units.disks().fitness(name).equals(Fitness.FIT)));
             }
@@ -324,6 +355,7 @@ final class Singletons {
         units.availability()
                 .forEach((name, limit) -> states.put(
                         name, states.getOrDefault(name, LocalState.ABSENT).limitedTo(limit)));
+        states.replaceAll((name, state) -> fitness.isExcluded(name) ? state.excluded() : state);
         return states;
     }
 
@@ -489,6 +521,14 @@ final class Singletons {
         @Override
         public boolean mayUseDiskOf(String name) {
             return units.disks().mayBeInUseNow(name);
+        }
+
+        @Override
+        public boolean checkHost(String name) {
+            loop.tryExecute(() -> Futures.ignore(afterPublishing(fitness.checkBeforeStart(name))
+                    .thenRun(() -> Optional.ofNullable(running)
+                            .ifPresent(present -> present.service().hostChecked(name)))));
+            return true;
         }
 
         @Override

@@ -2,9 +2,8 @@ package carousel.service.sam.internal;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.diagnosis.Problem;
+import carousel.api.internal.ServiceReport;
 import carousel.api.node.NodeNames;
-import carousel.api.sam.Application;
-import carousel.service.sam.internal.application.SupervisedApplication;
 import carousel.service.sam.internal.application.SupervisorContext;
 import carousel.service.sam.internal.config.ConfigurationSection;
 import carousel.service.sam.internal.host.LocalHost;
@@ -12,17 +11,18 @@ import carousel.service.sam.internal.host.LocalProbes;
 import carousel.service.sam.internal.io.ChildServer;
 import carousel.service.sam.internal.io.SupervisorLoop;
 import carousel.service.sam.internal.io.UserSockets;
+import carousel.service.sam.internal.report.SupervisorReport;
 import carousel.service.sam.internal.singleton.PlacementSettings;
 import carousel.service.sam.internal.singleton.TokenFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** A supervisor with its directory, socket and health probes. Use only on the supervisor's event loop. */
 final class Supervision {
+    private final SupervisorLoop loop;
     private final LocalHost host;
     private final LocalProbes probes;
     private final Supervisor supervisor;
@@ -31,14 +31,13 @@ final class Supervision {
     private final Singletons singletons;
     private final PlannedStop plannedStop;
     private final HazardWatch hazards;
-    private final HostChecks hostChecks;
 
     /** Prepares the directory and opens the socket for the applications. */
     Supervision(Path directory, Path runtimeDirectory, SupervisorLoop loop, SupervisorServices services)
             throws IOException {
+        this.loop = loop;
         host = new LocalHost(directory, runtimeDirectory);
         probes = new LocalProbes(host);
-        hostChecks = new HostChecks(loop, probes::takeoverProblem);
         userSockets = new UserSockets(host, loop, this::supervisor);
         supervisor = new Supervisor(
                 new SupervisorContext(
@@ -53,7 +52,7 @@ final class Supervision {
                         services.beforeStart(),
                         this::applicationsChanged),
                 host::javaCommand);
-        singletons = new Singletons(loop, supervisor, services, new TokenFile(host.directory()), host.units());
+        singletons = new Singletons(loop, supervisor, services, new TokenFile(host.directory()), host.units(), probes);
         hazards = new HazardWatch(loop, host.units(), supervisor);
         plannedStop = new PlannedStop(loop, supervisor, singletons, services.votes());
         try {
@@ -101,14 +100,33 @@ final class Supervision {
         return problems;
     }
 
-    /** Implements {@link carousel.api.internal.TakeoverCheck}. */
-    CompletableFuture<Map<String, String>> takeoverObstacles() {
-        return hostChecks.addTo(
-                singletons.takeoverObstacles(),
-                supervisor.applications().stream()
-                        .map(SupervisedApplication::settings)
-                        .filter(Application::isSingleton)
-                        .toList());
+    /** Implements {@link ServiceReport.Source}. */
+    CompletableFuture<ServiceReport> report(ServiceReport.Query query) {
+        if (!query.needsOffers()) {
+            return CompletableFuture.completedFuture(problemReport(query).build());
+        }
+        return singletons
+                .offers()
+                .thenApplyAsync(
+                        offers -> {
+                            SupervisorReport report = problemReport(query);
+                            report.addOffers(offers, this::needsQuorum);
+                            return report.build();
+                        },
+                        loop);
+    }
+
+    private SupervisorReport problemReport(ServiceReport.Query query) {
+        SupervisorReport report = new SupervisorReport(query, singletons.status(), problems());
+        report.exclude(singletons::isExcluded);
+        return report;
+    }
+
+    private boolean needsQuorum(String name) {
+        return supervisor
+                .named(name)
+                .filter(application -> application.settings().needsQuorum())
+                .isPresent();
     }
 
     /** Writes the keys into a map that has been replaced. */

@@ -153,7 +153,13 @@ class OwnerFaultsRulesTest implements HostWatchdog {
 
     private void boot() {
         faults = new OwnerFaults(
-                machine.loop, supervisor, units, addresses, new SingletonRecords(directory), lease, () -> changes++);
+                machine.loop,
+                supervisor,
+                units,
+                name -> units.disks().fitness(name).worse(addresses.fitness(name)),
+                new SingletonRecords(directory),
+                lease,
+                () -> changes++);
         faults.setSuccessors(Set.of("db"));
         advance(5000);
     }
@@ -576,10 +582,10 @@ class OwnerFaultsRulesTest implements HostWatchdog {
         isAddressBlocked = true;
         advance(20_000);
         assertTrue(db().isStandby());
-        assertEquals(Fitness.Level.UNFIT, faults.fitness("db").level());
+        assertEquals(Fitness.Level.UNFIT, addresses.fitness("db").level());
         isAddressBlocked = false;
         advance(2000);
-        assertEquals(Fitness.FIT, faults.fitness("db"));
+        assertEquals(Fitness.FIT, addresses.fitness("db"));
     }
 
     @Test
@@ -589,8 +595,8 @@ class OwnerFaultsRulesTest implements HostWatchdog {
         advance(AddressFitness.BLOCKED_MILLIS + 2000);
         isAddressBlocked = false;
         advance(AddressFitness.RETRY_MILLIS - 10_000);
-        assertEquals(Fitness.Level.UNFIT, faults.fitness("db").level());
+        assertEquals(Fitness.Level.UNFIT, addresses.fitness("db").level());
         advance(20_000);
-        assertEquals(Fitness.FIT, faults.fitness("db"));
+        assertEquals(Fitness.FIT, addresses.fitness("db"));
     }
 }

@@ -42,7 +42,7 @@ class PlannedStopTest {
                 () -> {},
                 () -> {});
         Singletons singletons =
-                new Singletons(machine.loop, supervisor, services, new TokenFile(directory), machine.units);
+                new Singletons(machine.loop, supervisor, services, new TokenFile(directory), machine.units, machine);
         stop = new PlannedStop(machine.loop, supervisor, singletons, () -> null);
         machine.exitsOnWarning = false;
         configure("db");

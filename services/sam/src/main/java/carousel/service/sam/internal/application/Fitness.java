@@ -1,7 +1,7 @@
 package carousel.service.sam.internal.application;
 
 /**
- * Whether a node can provide the service of a singleton, judged by its disks or its addresses.
+ * Whether a node can provide the service of a singleton, judged by its host, its disks or its addresses.
  *
  * @param reason the predicate of a sentence about the node, such as "cannot read /dev/sdb"; empty if it is fit
  */

@@ -34,7 +34,9 @@ final class HealthChecks {
         TOLERATED,
         FAILED,
         /** The node could not run the check. */
-        UNKNOWN
+        UNKNOWN,
+        /** The check has not begun, because the node cannot start a thread. */
+        POSTPONED
     }
 
     private final Application settings;
@@ -107,7 +109,7 @@ final class HealthChecks {
         ticks++;
         if (ticks == TICKS_PER_INTERVAL && context.probes().isWaitingForThread()) {
             ticks = 0;
-            notRun("the node cannot start a thread");
+            notRun("the node cannot start a thread", Verdict.POSTPONED);
         } else if (ticks > TICKS_PER_INTERVAL && ticks % TICKS_PER_INTERVAL == 1) {
             // A check can outlast its own timeout, for example in a name lookup. It then fails once per interval.
             count("timeout");
@@ -131,7 +133,7 @@ final class HealthChecks {
         timer.start(Math.max(0, beginNanos + periodNanos(result) - loop.nanoTime()));
         if (result == null) {
             Throwable cause = Futures.cause(Objects.requireNonNull(failure));
-            notRun(Objects.toString(cause.getMessage(), cause.toString()));
+            notRun(Objects.toString(cause.getMessage(), cause.toString()), Verdict.UNKNOWN);
         } else if (result.isEmpty() || (!wasPaused && ticks <= TICKS_PER_INTERVAL)) {
             count(result);
         } else {
@@ -166,7 +168,7 @@ final class HealthChecks {
         listener.accept(hasPassed && failures == settings.fall() ? Verdict.FAILED : Verdict.TOLERATED);
     }
 
-    private void notRun(String reason) {
+    private void notRun(String reason, Verdict verdict) {
         boolean isNew = obstacle.isEmpty();
         obstacle = Secrets.mask(reason, settings);
         if (isNew) {
@@ -175,7 +177,7 @@ final class HealthChecks {
                     settings.name(),
                     obstacle);
         }
-        listener.accept(Verdict.UNKNOWN);
+        listener.accept(verdict);
     }
 
     /** Returns how many checks have failed in a row. */
@@ -190,6 +192,9 @@ final class HealthChecks {
 
     /** Returns the last result as a suffix for a message, or an empty string if there is none. */
     String resultSuffix() {
+        if (!obstacle.isEmpty()) {
+            return " (its health check cannot be run: " + obstacle + ")";
+        }
         String result = lastFailure.isEmpty() && isRunning ? "timeout" : lastFailure;
         return result.isEmpty() ? "" : " (last result: " + result + ")";
     }

@@ -288,6 +288,11 @@ public final class Instance {
         return wasReady;
     }
 
+    /** Returns whether the instance is still starting, and its health check cannot be run. */
+    boolean cannotBecomeReady() {
+        return !wasReady && !checks.obstacle().isEmpty();
+    }
+
     /** Returns whether the instance would have been stopped for its health checks if it were not frozen. */
     boolean failsWhileFrozen() {
         return failsWhileFrozen;
@@ -403,8 +408,10 @@ public final class Instance {
         } else if (verdict == HealthChecks.Verdict.FAILED && isMonitored) {
             String count = settings.fall() == 1 ? "a health check" : settings.fall() + " health checks in a row";
             failUnlessFrozen("failed " + count + checks.resultSuffix());
-        } else if (verdict == HealthChecks.Verdict.UNKNOWN && !isMonitored) {
-            awaitStart(); // a check that did not run shows nothing about the application
+        } else if (verdict == HealthChecks.Verdict.POSTPONED && !isMonitored) {
+            awaitStart(); // the node's own shortage shows nothing about the application
+        } else if (verdict == HealthChecks.Verdict.UNKNOWN && !wasReady) {
+            context.stateChanged().run(); // a singleton may now give way to another node
         }
         if (!isProbed()) {
             checks.stop();

@@ -146,6 +146,12 @@ public final class SingletonDisks {
     List<Problem> problems(String name) {
         List<Problem> problems = new ArrayList<>();
         watches(name).forEach(watch -> watch.problem().ifPresent(problems::add));
+        problems.addAll(reservationProblems(name));
+        return problems;
+    }
+
+    public List<Problem> reservationProblems(String name) {
+        List<Problem> problems = new ArrayList<>();
         reservation(name).ifPresent(watch -> problems.addAll(watch.problems()));
         leftovers(name).ifPresent(watch -> problems.addAll(watch.problems()));
         return problems;

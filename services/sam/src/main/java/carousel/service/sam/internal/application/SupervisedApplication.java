@@ -129,6 +129,10 @@ public final class SupervisedApplication implements Instance.Owner {
         return instance != null && instance.wasReady();
     }
 
+    public boolean cannotBecomeReady() {
+        return instance != null && instance.cannotBecomeReady();
+    }
+
     public boolean isStopping() {
         return instance != null && instance.isStopping();
     }

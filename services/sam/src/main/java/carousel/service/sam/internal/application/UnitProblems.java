@@ -7,9 +7,11 @@ import carousel.text.Printable;
 import java.util.List;
 
 /** Describes the problems of applications that consist of systemd units. */
-final class UnitProblems {
+public final class UnitProblems {
     /** Without a watchdog, a reboot would let a successor start while this host still waits for its disk. */
     static final String LAST_RESORT = "If that fails, cut this host's power.";
+
+    public static final String STARTS_BY_ITSELF = "unit_starts_by_itself";
 
     static final String MOUNT_NOT_RELEASED = "mount_not_released";
 
@@ -61,7 +63,7 @@ final class UnitProblems {
     static Problem notRestricted(String name, String reason) {
         return new Problem(
                 Severity.WARNING,
-                "unit_starts_by_itself",
+                STARTS_BY_ITSELF,
                 name,
                 "systemd can start application " + name + " on a node that must not run it: " + reason + ".",
                 "Correct this. Until then, disable its units, and start nothing that needs them.");

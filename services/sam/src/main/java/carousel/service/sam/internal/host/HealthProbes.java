@@ -19,6 +19,11 @@ public interface HealthProbes {
     /** Returns the result of {@link ProcessHost#problem}, or an empty string if there is no problem. */
     CompletableFuture<String> hostProblem(Application application);
 
+    /** Works like {@link #hostProblem}, but also looks for the faults that only a start would show otherwise. */
+    default CompletableFuture<String> takeoverProblem(Application application) {
+        return hostProblem(application);
+    }
+
     /** Returns whether a check has not begun yet, because no thread could be started for it. */
     boolean isWaitingForThread();
 }

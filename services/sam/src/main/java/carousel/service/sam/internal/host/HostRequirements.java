@@ -1,21 +1,19 @@
 package carousel.service.sam.internal.host;
 
+import static carousel.service.sam.internal.requirement.ProgramFiles.PROCESS_ENCODING;
+
 import carousel.api.sam.Application;
 import carousel.api.sam.Health;
-import carousel.text.Printable;
+import carousel.service.sam.internal.requirement.ProgramFiles;
+import carousel.service.sam.internal.requirement.UnitRequirements;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,17 +21,11 @@ import org.jspecify.annotations.Nullable;
  * return a reason without a final period, or null.
  */
 public final class HostRequirements {
-    /** The encoding in which this JVM passes arguments and environment. The locale at its start decides it. */
-    private static final Charset PROCESS_ENCODING = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
-
-    private static final Pattern INTERPRETER = Pattern.compile("#![ \\t]*(/[^ \\t\\n]+)");
-    private static final int MAX_FIRST_LINE_BYTES = 256;
-
     private HostRequirements() {}
 
     /** Runs all checks without a supervisor. Skips relative paths in the default working directory, which it owns. */
     public static @Nullable String problem(Application application) {
-        String unitProblem = unitProblem(application);
+        String unitProblem = unitProblem(application, null);
         if (unitProblem != null) {
             return unitProblem;
         }
@@ -51,35 +43,28 @@ public final class HostRequirements {
         return commandProblem(application, application.command(), given == null ? Path.of("/") : given);
     }
 
-    static @Nullable String unitProblem(Application application) {
-        String problem = application.unit().isEmpty() ? null : Systemd.problem(application.units());
+    /** @param requirements also checks what the units need to start, unless it is null */
+    static @Nullable String unitProblem(Application application, @Nullable UnitRequirements requirements) {
+        String problem = application.unit().isEmpty() ? null : Systemd.problem(application.units(), requirements);
         return problem == null && application.reservesDisks() ? ReservationScript.problem(application) : problem;
     }
 
     /** Returns why a program that exists is certain to fail. A real start needs no such check, because it shows that. */
-    static @Nullable String executionProblem(Application application) {
+    static @Nullable String executionProblem(Application application, int userId) {
         for (String program : programs(application, application.command())) {
             Path file = Path.of(program);
             if (!file.isAbsolute()) {
                 continue;
             }
-            try (InputStream in = Files.newInputStream(file)) {
-                Matcher script = INTERPRETER.matcher(new String(in.readNBytes(MAX_FIRST_LINE_BYTES), PROCESS_ENCODING));
-                if (script.lookingAt() && !new File(script.group(1)).canExecute()) {
-                    return "there is no interpreter " + Printable.of(script.group(1)) + " for " + file;
-                }
-                // The bits of the group also limit each entry of an ACL.
-                boolean isPrivate = Collections.disjoint(
-                        Files.getPosixFilePermissions(file),
-                        Set.of(PosixFilePermission.GROUP_EXECUTE, PosixFilePermission.OTHERS_EXECUTE));
-                if (isPrivate
-                        && !application.user().isEmpty()
-                        && !List.of(0, Files.getAttribute(file, "unix:uid"))
-                                .contains(account(application).userId())) {
-                    return "the user " + application.user() + " may not execute " + file;
-                }
-            } catch (IOException e) {
-                // A program may be executable without being readable.
+            Optional<String> problem = ProgramFiles.interpreterProblem(file);
+            if (problem.isPresent()) {
+                return problem.get();
+            }
+            // setpriv still has root's capabilities when it executes a program. With variables, env does that instead.
+            boolean needsPermission = !application.environment().isEmpty();
+            if (ProgramFiles.isUnreadableScript(file, userId)
+                    || (needsPermission && ProgramFiles.deniesExecution(file, userId))) {
+                return "the user " + application.user() + " may not execute " + file;
             }
         }
         return null;
@@ -145,11 +130,7 @@ public final class HostRequirements {
 
     static @Nullable String programProblem(Application application, Path base, String program) {
         if (program.contains("/")) {
-            Path file = base.resolve(program);
-            if (!Files.isRegularFile(file)) {
-                return "there is no program " + file;
-            }
-            return Files.isExecutable(file) ? null : "the file " + file + " is not executable";
+            return ProgramFiles.fileProblem(base.resolve(program)).orElse(null);
         }
         String path = application
                 .environment()

@@ -6,6 +6,7 @@ import carousel.api.sam.Application;
 import carousel.common.bundle.BundleFiles;
 import carousel.service.sam.internal.output.OutputFile;
 import carousel.service.sam.internal.output.OutputTrimmer;
+import carousel.service.sam.internal.requirement.UnitRequirements;
 import carousel.service.sam.internal.singleton.Permit;
 import java.io.File;
 import java.io.IOException;
@@ -148,7 +149,26 @@ public final class LocalHost implements ProcessHost {
 
     @Override
     public @Nullable String problem(Application application) {
-        String unitProblem = HostRequirements.unitProblem(application);
+        return problem(application, null);
+    }
+
+    /** Works like {@link #problem}, but also looks for the faults that only a start would show otherwise. Thread-safe. */
+    @Nullable
+    String takeoverProblem(Application application) throws IOException {
+        String problem = problem(
+                application,
+                new UnitRequirements(
+                        units.mounts(application),
+                        (user, group) -> Account.find(user, group).userId()));
+        return problem != null
+                ? problem
+                : HostRequirements.executionProblem(
+                        application,
+                        switchesUser(application) ? account(application).userId() : 0);
+    }
+
+    private @Nullable String problem(Application application, @Nullable UnitRequirements requirements) {
+        String unitProblem = HostRequirements.unitProblem(application, requirements);
         if (unitProblem != null) {
             return unitProblem;
         }

@@ -49,12 +49,9 @@ public final class LocalProbes implements HealthProbes, AutoCloseable {
         return call(() -> Objects.toString(host.problem(application), ""));
     }
 
-    /** Works like {@link #hostProblem}, but also looks for the faults that only a start would show otherwise. */
+    @Override
     public CompletableFuture<String> takeoverProblem(Application application) {
-        return call(() -> {
-            String problem = host.problem(application);
-            return problem != null ? problem : Objects.toString(HostRequirements.executionProblem(application), "");
-        });
+        return call(() -> Objects.toString(host.takeoverProblem(application), ""));
     }
 
     @Override

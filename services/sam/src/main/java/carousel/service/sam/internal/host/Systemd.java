@@ -2,6 +2,7 @@ package carousel.service.sam.internal.host;
 
 import carousel.api.process.ChildProcesses;
 import carousel.common.process.Program;
+import carousel.service.sam.internal.requirement.UnitRequirements;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -139,12 +140,14 @@ final class Systemd {
                     .map(line -> line.split("=", 2))
                     .filter(pair -> pair.length == 2)
                     .forEach(pair -> properties.merge(
-                            pair[0],
-                            pair[1],
-                            (earlier, next) -> pair[0].startsWith("Exec") ? earlier + "\n" + next : next));
+                            pair[0], pair[1], (earlier, next) -> hasManyLines(pair[0]) ? earlier + "\n" + next : next));
             all.add(properties);
         }
         return all;
+    }
+
+    private static boolean hasManyLines(String property) {
+        return property.startsWith("Exec") || property.equals("EnvironmentFiles");
     }
 
     /** Splits a property that lists units. systemctl quotes a name with a backslash as a shell would need it. */
@@ -182,8 +185,8 @@ final class Systemd {
                 "--property=DefaultDependencies=no");
     }
 
-    /** Returns why the node cannot run a chain of units, or null. */
-    static @Nullable String problem(List<String> units) {
+    /** Returns why the node cannot run a chain of units, or null. {@code requirements} adds its checks. */
+    static @Nullable String problem(List<String> units, @Nullable UnitRequirements requirements) {
         try {
             if (!isRunning()) {
                 return "its unit " + units.get(0) + " requires systemd, which does not run on this host";
@@ -191,15 +194,16 @@ final class Systemd {
             if (!Account.isNodeRoot()) {
                 return "its unit " + units.get(0) + " requires a node that runs as root";
             }
-            List<Map<String, String>> all =
-                    properties(units, "LoadState,Type,CanStart,CanStop,MainPID,ExecStop,ConsistsOf");
+            List<Map<String, String>> all = properties(
+                    units,
+                    "LoadState,Type,CanStart,CanStop,MainPID,ExecStop,ConsistsOf," + UnitRequirements.PROPERTIES);
             for (int i = 0; i < units.size(); i++) {
                 String problem = problem(units.get(i), all.get(i), units.size() == 1);
                 if (problem != null) {
                     return problem;
                 }
             }
-            return null;
+            return requirements == null ? null : requirements.problem(all).orElse(null);
         } catch (IOException e) {
             return String.valueOf(e.getMessage());
         }

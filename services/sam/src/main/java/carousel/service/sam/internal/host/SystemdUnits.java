@@ -57,6 +57,15 @@ final class SystemdUnits implements Units {
         return script;
     }
 
+    /** Returns the mounts that a start of a singleton activates. */
+    List<String> mounts(Application singleton) throws IOException {
+        if (singleton.unit().isEmpty() || !isUsable) {
+            return List.of();
+        }
+        UnitChain known = chains.get(singleton.name());
+        return (known != null ? known : discover(singleton, dropIns.applications())).mounts();
+    }
+
     /** Returns the chain of an instance that starts now, and restricts the units that are new in it. */
     synchronized UnitChain prepareStart(Application application) throws IOException {
         UnitChain chain = discover(application, dropIns.applications());

@@ -68,7 +68,7 @@ record ChangeOutcome(Stage stage, String explanation) {
                     Stage.FAILED, state + " It has not started on " + view.describe(request.nodeId()) + "." + failures);
         }
         if (status.phase() == Phase.RUNNING) {
-            return progress.pending().isEmpty()
+            return progress.lacksNothing()
                     ? DONE
                     : new ChangeOutcome(Stage.INCOMPLETE, state + " " + progress.pending());
         }

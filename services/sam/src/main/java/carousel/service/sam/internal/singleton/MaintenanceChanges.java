@@ -119,7 +119,7 @@ final class MaintenanceChanges {
             }
             Set<Integer> silent = ringAndGroup(view);
             silent.removeAll(view.reports().keySet());
-            if (!silent.isEmpty() && !isOverdue) {
+            if ((!silent.isEmpty() || MaintenanceRules.hasDoubtfulDestination(request, view)) && !isOverdue) {
                 return;
             }
             if (silent.contains(view.settings().nodeId())) {

@@ -54,7 +54,7 @@ final class MaintenanceRules {
         return view.entries(name).keySet().stream()
                 .anyMatch(nodeId -> runsOn(view, name, nodeId)
                         && view.phase(name, nodeId) == Phase.RUNNING
-                        && view.progress(name, nodeId).pending().isEmpty());
+                        && view.progress(name, nodeId).lacksNothing());
     }
 
     /** Returns why the modes do not let this node start a frozen singleton, or an empty string. */
@@ -165,11 +165,26 @@ final class MaintenanceRules {
                     + view.settings().names().name(nodeId) + "\" first.");
         } else if (!view.reports().containsKey(nodeId)) {
             throw conflict(refusal + "that node is not reachable. Start it first.");
-        } else if (entry == null || (entry.availability() != Availability.READY && !entry.isStarted())) {
-            throw conflict(refusal + "it is missing, stopped or failing there. See \"carousel sam\" on that node."
-                    + view.lastFailures(name, Set.of(nodeId))
-                    + (" " + view.progress(name, nodeId).pending()).stripTrailing());
+        } else if (entry != null && entry.isStarted()) {
+            return;
         }
+        Progress progress = view.progress(name, nodeId);
+        if (!progress.lacksNothing()) {
+            throw conflict(refusal + "it could not provide its service there. " + progress.pending()
+                    + view.lastFailures(name, Set.of(nodeId)));
+        } else if (entry == null || entry.availability() != Availability.READY) {
+            throw conflict(refusal + "it is missing, stopped or failing there. See \"carousel sam\" on that node."
+                    + view.lastFailures(name, Set.of(nodeId)));
+        }
+    }
+
+    /** Returns whether a move's destination is ready but has a doubt, which is brief after a start or a stop there. */
+    static boolean hasDoubtfulDestination(MaintenanceRequest request, PlacementView view) {
+        Entry entry = view.entries(request.singleton()).get(request.nodeId());
+        return request.action() == Action.MOVE
+                && entry != null
+                && entry.availability() == Availability.READY
+                && !view.progress(request.singleton(), request.nodeId()).lacksNothing();
     }
 
     private static CorosyncException conflict(String message) {

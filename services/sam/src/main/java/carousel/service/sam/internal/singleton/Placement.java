@@ -77,6 +77,11 @@ final class Placement {
         default boolean mayUseDiskOf(String name) {
             return false;
         }
+
+        /** Starts a check of the host, whose result comes through {@link #localChanged}, and returns whether it did. */
+        default boolean checkHost(String name) {
+            return false;
+        }
     }
 
     /** The timeout of a planned stop, which the application's own {@code stop_timeout} shortens. */
@@ -183,6 +188,12 @@ final class Placement {
         update();
     }
 
+    /** Handles the end or the timeout of the check that {@link Actions#checkHost} began. */
+    void hostChecked(String name) {
+        slot(name).awaitsCheck = false;
+        update();
+    }
+
     /** Sends this node's report even if it is unchanged. */
     void resend() {
         sent = null;
@@ -285,6 +296,7 @@ final class Placement {
         Map<String, Progress> progress = new TreeMap<>();
         slots.forEach((name, slot) -> {
             learn(name, slot);
+            requestCheck(name, slot);
             decide(name, slot);
             entries.put(name, entry(name, slot));
             progress.put(name, slot.progress());
@@ -339,6 +351,16 @@ final class Placement {
         }
     }
 
+    /** Has the host checked as soon as a start is in sight, so that the check overlaps the owner's stop or the delay. */
+    private void requestCheck(String name, Slot slot) {
+        if (slot.isStarted || !isConnected() || maintenance.modes().forbidsStart(name) || view().runsElsewhere(name)) {
+            slot.hasRequestedCheck = false;
+        } else if (!slot.hasRequestedCheck) {
+            slot.hasRequestedCheck = true;
+            slot.awaitsCheck = actions.checkHost(name) && !slot.isIncumbent;
+        }
+    }
+
     private void decide(String name, Slot slot) {
         if (slot.isStarted) {
             if (!isConnected()) {
@@ -359,7 +381,7 @@ final class Placement {
             slot.claimToken = 0;
         } else if (slot.claimToken <= slot.newestToken || !tokens.isOfNewestRing(slot.claimToken)) {
             claim(name, slot);
-        } else if (isAcknowledged(name, slot)) {
+        } else if (isAcknowledged(name, slot) && !slot.awaitsCheck) {
             slot.isStarted = true;
             slot.isIncumbent = true;
             slot.mayStartAlone = true;
@@ -520,20 +542,16 @@ final class Placement {
             // This keeps a node that does not reserve the disks from starting.
             return new Entry(Availability.UNCOORDINATED, 0, false, slot.newestToken, false, slot.crashLoopToken);
         }
-        // An unfit node withdraws instead of ranking lower, because all releases must rank the candidates alike.
-        boolean givesWay =
-                slot.local.isUnfit() && !maintenance.modes().isOn(Kind.FROZEN, name) && view().hasFitPeer(name);
         Availability availability = slot.local.availability();
-        if (availability != Availability.UNCOORDINATED
-                && (isLeaving
-                        || givesWay
-                        || cluster.settings().isWitness()
-                        || !isConnected()
-                        || maintenance.modes().isStandby(nodeId()))) {
+        if (availability != Availability.UNCOORDINATED && candidacy(slot).withdraws(name, slot, view())) {
             availability = Availability.UNAVAILABLE;
         }
         return new Entry(
                 availability, slot.claimToken, slot.isStarted, slot.newestToken, slot.isIncumbent, slot.crashLoopToken);
+    }
+
+    Candidacy candidacy(Slot slot) {
+        return Candidacy.of(slot, view(), isConnected(), isLeaving);
     }
 
     /** Returns the other members' entries for an application, by node id. */

@@ -63,6 +63,11 @@ public final class PlacementService {
         default boolean mayUseDiskOf(String name) {
             return false;
         }
+
+        /** Returns true if a check of the host has begun, after which {@link #hostChecked} must be called. */
+        default boolean checkHost(String name) {
+            return false;
+        }
     }
 
     private final EventLoop loop;
@@ -114,9 +119,14 @@ public final class PlacementService {
         loop.tryExecute(() -> placement.setHostId(id));
     }
 
-    /** Returns for each singleton why this node could not take it over, or an empty string. */
-    public CompletableFuture<Map<String, String>> takeoverObstacles() {
-        return CompletableFuture.supplyAsync(() -> placement.status().takeoverObstacles(), loop);
+    /** Returns for each singleton whether this node would take it over. */
+    public CompletableFuture<Map<String, Candidacy>> candidacies() {
+        return CompletableFuture.supplyAsync(() -> placement.status().candidacies(), loop);
+    }
+
+    /** Ends the wait for {@link Listener#checkHost}. Call it after {@link #localChanged} has passed on the result. */
+    public void hostChecked(String name) {
+        loop.tryExecute(() -> placement.hostChecked(name));
     }
 
     /** Rereads the quorum, the lease and the cpg service. */
@@ -270,6 +280,11 @@ public final class PlacementService {
         @Override
         public boolean mayUseDiskOf(String name) {
             return listener.mayUseDiskOf(name);
+        }
+
+        @Override
+        public boolean checkHost(String name) {
+            return listener.checkHost(name);
         }
 
         private void reportEarlierOwners(String name, long token) {

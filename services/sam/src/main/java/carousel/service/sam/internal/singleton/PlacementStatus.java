@@ -42,37 +42,27 @@ final class PlacementStatus {
         return reason.isEmpty() && !slot.isStarted ? placement.lastingObstacle(name, slot, true) : reason;
     }
 
-    /** Returns for each singleton why this node could not take it over, or an empty string. */
-    Map<String, String> takeoverObstacles() {
-        Map<String, String> obstacles = new TreeMap<>();
-        placement.names().forEach(name -> obstacles.put(name, takeoverObstacle(name)));
-        return obstacles;
+    /** Returns for each singleton whether this node would take it over. */
+    Map<String, Candidacy> candidacies() {
+        Map<String, Candidacy> candidacies = new TreeMap<>();
+        placement.names().forEach(name -> candidacies.put(name, candidacy(name)));
+        return candidacies;
     }
 
-    private String takeoverObstacle(String name) {
+    private Candidacy candidacy(String name) {
+        Slot slot = placement.slot(name);
+        Candidacy own = placement.candidacy(slot);
         PlacementView view = placement.view();
-        int localId = view.settings().nodeId();
-        Map<Integer, Entry> entries = view.entries(name);
-        Entry own = entries.get(localId);
-        if (own == null) {
-            return "Its supervisor has not joined the others.";
+        if (own.isIntended()) {
+            return own;
         }
-        if (own.isStarted()) {
-            return "";
+        if (slot.isStarted) {
+            return new Candidacy(Candidacy.State.USABLE, ""); // what an owner lacks is a problem of its own
         }
-        for (Map.Entry<Integer, Entry> node : entries.entrySet()) {
-            if (node.getValue().availability() == Availability.UNCOORDINATED
-                    && !view.hasAbandoned(name, node.getKey())) {
-                return view.describe(node.getKey()) + " has one of its parts active.";
-            }
-        }
-        String pending = view.progress(name, localId).pending();
-        if (!pending.isEmpty() || own.availability() == Availability.READY) {
-            return pending;
-        }
-        return own.availability() == Availability.BUSY
-                ? "It still examines its host, or waits after a failure."
-                : "The application is stopped or has failed, or the node lacks quorum or a watchdog.";
+        return view.blockingNode(name, nodeId -> true)
+                .map(nodeId -> new Candidacy(
+                        Candidacy.State.UNAVAILABLE, view.describe(nodeId) + " has one of its parts active."))
+                .orElse(own);
     }
 
     private SingletonStatus of(String name, Map<Integer, Entry> entries) {

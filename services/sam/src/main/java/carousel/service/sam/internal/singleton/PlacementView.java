@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -138,6 +139,24 @@ record PlacementView(
                 .map(Map.Entry::getKey);
     }
 
+    /** Returns whether another node has a healthy instance of a singleton, which it is not stopping. */
+    boolean runsElsewhere(String name) {
+        return entries(name).entrySet().stream()
+                .anyMatch(node -> node.getKey() != settings.nodeId()
+                        && node.getValue().isStarted()
+                        && phase(name, node.getKey()) == Phase.RUNNING);
+    }
+
+    /** Returns a node that keeps all others from starting a singleton, because it has a part active without an instance. */
+    Optional<Integer> blockingNode(String name, IntPredicate isConsidered) {
+        return entries(name).entrySet().stream()
+                .filter(node -> isConsidered.test(node.getKey())
+                        && node.getValue().availability() == Availability.UNCOORDINATED
+                        && !hasAbandoned(name, node.getKey()))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
     /** Returns whether another candidate reports that it lacks nothing for a singleton. */
     boolean hasFitPeer(String name) {
         return fitPeers(name).anyMatch(Entry::isCandidate);
@@ -145,12 +164,8 @@ record PlacementView(
 
     /** Returns whether another node would serve a singleton as soon as this node has released it, or already does. */
     boolean hasSuccessor(String name) {
-        boolean isBlocked = entries(name).entrySet().stream()
-                .anyMatch(node -> node.getKey() != settings.nodeId()
-                        && node.getValue().availability() == Availability.UNCOORDINATED
-                        && !hasAbandoned(name, node.getKey()));
         return quorum.quorate()
-                && !isBlocked
+                && blockingNode(name, nodeId -> nodeId != settings.nodeId()).isEmpty()
                 && !modes.forbidsStart(name)
                 && fitPeers(name).anyMatch(entry -> entry.availability() == Availability.READY || entry.isStarted());
     }
@@ -158,7 +173,7 @@ record PlacementView(
     private Stream<Entry> fitPeers(String name) {
         return entries(name).entrySet().stream()
                 .filter(node -> node.getKey() != settings.nodeId()
-                        && progress(name, node.getKey()).pending().isEmpty())
+                        && progress(name, node.getKey()).lacksNothing())
                 .map(Map.Entry::getValue);
     }
 

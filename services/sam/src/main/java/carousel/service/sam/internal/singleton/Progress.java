@@ -42,6 +42,11 @@ public record Progress(
         return new Progress(Phase.DOWN, 0, reason, "", "", false);
     }
 
+    /** Returns whether the node has, or could have, everything that the service needs. */
+    boolean lacksNothing() {
+        return pending.isEmpty();
+    }
+
     Progress withPhase(Phase next) {
         return new Progress(next, restartMillis, lastFailure, blocker, pending, isStartRequested);
     }

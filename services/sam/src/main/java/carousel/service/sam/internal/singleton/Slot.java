@@ -18,6 +18,11 @@ final class Slot {
     /** The token of the last instance that this placement started, or 0. */
     long ownedToken;
 
+    /** Whether the host has been asked for a check since the singleton last needed a new owner. */
+    boolean hasRequestedCheck;
+
+    boolean awaitsCheck;
+
     /** Returns whether no node is known to have started an instance after this node's last one. */
     boolean isLastOwner() {
         long token = Math.max(ownedToken, local.ownedToken());

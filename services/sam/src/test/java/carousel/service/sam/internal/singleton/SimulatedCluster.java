@@ -277,6 +277,10 @@ final class SimulatedCluster {
         /** Whether an instance exits in a planned stop. */
         boolean stops = true;
 
+        /** Runs at the end of each check of the host. Without it, the node has nothing to check. */
+        @Nullable
+        Runnable duringHostCheck;
+
         private final Map<String, Progress> progress = new HashMap<>();
         private int side;
 
@@ -379,7 +383,8 @@ final class SimulatedCluster {
                             progress.getOrDefault(name, state.progress()),
                             state.ownedToken(),
                             state.isUnfit(),
-                            state.cannotUnmount())));
+                            state.cannotUnmount(),
+                            state.isExcluded())));
             placement()
                     .setResources(
                             Map.of("db", new Resources(List.of("db.mount"), reportsWatchdog ? watchdogMillis : 0)));
@@ -586,6 +591,19 @@ final class SimulatedCluster {
                         node.report(name, new Progress(Phase.RUNNING, 0, "is busy", "", "", false));
                     })
                     .start(TimeUnit.MILLISECONDS.toNanos(500));
+        }
+
+        @Override
+        public boolean checkHost(String name) {
+            Runnable check = node.duringHostCheck;
+            if (check != null) {
+                loop.newTimer(() -> {
+                            check.run();
+                            placement.hostChecked(name);
+                        })
+                        .start(TimeUnit.MILLISECONDS.toNanos(500));
+            }
+            return check != null;
         }
 
         private boolean hasMount(String name) {

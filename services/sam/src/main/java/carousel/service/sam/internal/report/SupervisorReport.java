@@ -1,70 +1,89 @@
-package carousel.engine.internal.health;
+package carousel.service.sam.internal.report;
 
 import static carousel.api.diagnosis.Problem.Severity.CRITICAL;
 import static carousel.api.diagnosis.Problem.Severity.NOTE;
 import static carousel.api.diagnosis.Problem.Severity.WARNING;
 
 import carousel.api.diagnosis.Problem;
-import carousel.api.maglev.BalancerStatus;
+import carousel.api.internal.ServiceId;
+import carousel.api.internal.ServiceOffer;
+import carousel.api.internal.ServiceReport;
 import carousel.api.maintenance.MaintenanceState;
 import carousel.api.node.NodeNames;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.ApplicationStatus.State;
 import carousel.api.sam.SingletonStatus;
 import carousel.api.sam.SingletonStatus.Phase;
-import carousel.api.satellite.SatelliteOverview;
-import carousel.api.satellite.SatelliteStatus;
+import carousel.service.sam.internal.application.UnitProblems;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
-/** Derives one node's problems from the status of its supervisor and its load balancer. Not thread-safe. */
-final class ServiceProblems {
+/** Derives one node's problems and offers from the status of its applications. Not thread-safe. */
+public final class SupervisorReport {
     /** Every other state is a problem, so a new state cannot go unnoticed. */
     private static final Set<State> HEALTHY = Set.of(State.RUNNING, State.STARTING, State.STANDBY);
 
-    static final Pattern APPLICATION_NAME = Pattern.compile("sam\\.application\\.[0-9]+\\.name");
-    private static final Pattern FLOATING_KEY = Pattern.compile("maglev\\.floating\\.([^.]+)\\..+");
-
-    private static final int MAX_NAMED_SATELLITES = 5;
+    private static final Pattern APPLICATION_NAME = Pattern.compile("sam\\.application\\.[0-9]+\\.name");
 
     private final int localId;
     private final NodeNames names;
     private final SortedMap<String, String> keys;
     private final MaintenanceState maintenance;
+    private final List<ApplicationStatus> applications;
     private final List<Problem> own = new ArrayList<>();
     private final List<Problem> shared = new ArrayList<>();
-    private final Set<String> served = new LinkedHashSet<>();
-    private final Set<String> unserved = new LinkedHashSet<>();
+    private final List<ServiceOffer> offers = new ArrayList<>();
 
-    /** @param keys the keys of corosync.conf, which say what should be running */
-    ServiceProblems(int localId, NodeNames names, SortedMap<String, String> keys, MaintenanceState maintenance) {
-        this.localId = localId;
-        this.names = names;
-        this.keys = keys;
-        this.maintenance = maintenance;
+    /** @param faults the problems that the states of the applications do not show */
+    public SupervisorReport(ServiceReport.Query query, List<ApplicationStatus> applications, List<Problem> faults) {
+        localId = query.localId();
+        names = query.names();
+        keys = query.keys();
+        maintenance = query.maintenance();
+        this.applications = applications;
         addMaintenance();
+        addApplications();
+        own.addAll(faults);
     }
 
-    NodeHealth health() {
-        return new NodeHealth(List.copyOf(own), List.copyOf(shared), List.copyOf(served), List.copyOf(unserved));
+    public ServiceReport build() {
+        return new ServiceReport(List.copyOf(own), List.copyOf(shared), List.copyOf(offers));
     }
 
-    void addOwn(Problem problem) {
-        own.add(problem);
+    /** Drops the warnings that this node could not run a singleton, if it is not meant to. Dangers to data remain. */
+    public void exclude(Predicate<String> isExcluded) {
+        own.removeIf(problem -> problem.severity() == WARNING
+                && !problem.kind().equals(UnitProblems.STARTS_BY_ITSELF)
+                && isExcluded.test(problem.subject()));
     }
 
-    void addShared(Problem problem) {
-        shared.add(problem);
+    /**
+     * Adds the offers, and a warning for each singleton that this node should be able to start but cannot.
+     *
+     * @param needsQuorum whether an application that is not a singleton stops without quorum
+     */
+    public void addOffers(SingletonOffers singletons, Predicate<String> needsQuorum) {
+        for (ApplicationStatus application : applications) {
+            String name = application.name();
+            SingletonStatus singleton = application.singleton();
+            if (singleton != null) {
+                singletons.offer(name, singleton, maintenance).ifPresent(offers::add);
+                singletons.problem(application, singleton, maintenance).ifPresent(this::addUnexplained);
+                continue;
+            }
+            ServiceId id = new ServiceId(ServiceId.Kind.APPLICATION, name);
+            offers.add(
+                    application.state() == State.RUNNING
+                            ? ServiceOffer.usable(id, 0, needsQuorum.test(name))
+                            : ServiceOffer.unusable(
+                                    id, 0, needsQuorum.test(name), "The application does not run there."));
+        }
     }
 
     private void addMaintenance() {
@@ -92,7 +111,7 @@ final class ServiceProblems {
         return "\"carousel cluster " + arguments + "\"";
     }
 
-    void addApplications(List<ApplicationStatus> applications) {
+    private void addApplications() {
         Set<String> missing = new TreeSet<>();
         keys.forEach((key, value) -> {
             if (APPLICATION_NAME.matcher(key).matches()) {
@@ -183,103 +202,10 @@ final class ServiceProblems {
                 });
     }
 
-    /** Adds one problem for all satellites without a parent. */
-    void addSatellites(SatelliteOverview overview) {
-        List<SatelliteStatus> lost = overview.satellites().stream()
-                .filter(satellite -> satellite.state() != SatelliteStatus.State.CONNECTED)
-                .toList();
-        if (!lost.isEmpty()) {
-            String first = lost.stream()
-                    .limit(MAX_NAMED_SATELLITES)
-                    .map(SatelliteStatus::name)
-                    .collect(Collectors.joining(", "));
-            shared.add(new Problem(
-                    lost.size() == overview.satellites().size() ? CRITICAL : WARNING,
-                    "satellites_lost",
-                    "",
-                    lost.size() + " of " + overview.satellites().size() + " satellites "
-                            + (lost.size() == 1 ? "has" : "have") + " no parent: " + first
-                            + (lost.size() > MAX_NAMED_SATELLITES ? " and others." : "."),
-                    "\"carousel satellites\" shows the reasons."));
-        }
-    }
-
     /** Adds a problem of this node, unless another fault of the same subject explains it. */
-    void addUnexplained(Problem problem) {
+    private void addUnexplained(Problem problem) {
         if (own.stream().noneMatch(other -> other.isFault() && other.subject().equals(problem.subject()))) {
             own.add(problem);
-        }
-    }
-
-    void addBalancer(BalancerStatus balancer) {
-        for (String text : balancer.problems()) {
-            String subject = text.substring(0, Math.max(0, text.indexOf(": ")));
-            // Most services do not need this setting, and one that does is reported as down.
-            Problem.Severity severity = subject.equals("ip_nonlocal_bind") ? NOTE : WARNING;
-            own.add(new Problem(severity, "load_balancer", subject, "Load balancer: " + text, ""));
-        }
-        balancer.services().forEach(service -> (service.ready() ? served : unserved).add(service.address()));
-        addFloating(balancer.floating());
-        Set<String> usedPools =
-                balancer.services().stream().map(BalancerStatus.Service::pool).collect(Collectors.toSet());
-        Map<String, List<BalancerStatus.PoolMember>> pools = new TreeMap<>();
-        usedPools.forEach(pool -> pools.put(pool, new ArrayList<>()));
-        balancer.backends()
-                .forEach(backend -> pools.computeIfAbsent(backend.pool(), first -> new ArrayList<>())
-                        .add(backend));
-        pools.forEach((pool, backends) -> addPool(pool, backends, usedPools.contains(pool)));
-    }
-
-    private void addFloating(List<BalancerStatus.Floating> statuses) {
-        Set<String> missing = new TreeSet<>();
-        for (String key : keys.keySet()) {
-            Matcher matcher = FLOATING_KEY.matcher(key);
-            if (matcher.matches()) {
-                missing.add(matcher.group(1));
-            }
-        }
-        for (BalancerStatus.Floating floating : statuses) {
-            missing.remove(floating.name());
-            String application = keys.getOrDefault("maglev.floating." + floating.name() + ".application", "");
-            if (floating.ownerNodeId() == 0 && !maintenance.disabled().contains(application)) {
-                shared.add(new Problem(
-                        maintenance.frozen().contains(application) ? WARNING : CRITICAL,
-                        "floating_down",
-                        floating.name(),
-                        "Floating address " + floating.name() + " (" + String.join(", ", floating.addresses())
-                                + ") has no owner.",
-                        application.isEmpty()
-                                ? "\"carousel maglev\" on each node shows why that node does not take it."
-                                : "It needs a node that runs application " + application + " and can serve it."));
-            }
-        }
-        missing.forEach(name -> own.add(new Problem(
-                WARNING,
-                "floating_inactive",
-                name,
-                "Floating address " + name + " is configured, but the load balancer has not set it up.",
-                "If this lasts, check \"carousel maglev\" and the node's log.")));
-    }
-
-    private void addPool(String pool, List<BalancerStatus.PoolMember> backends, boolean isUsed) {
-        if (isUsed && backends.stream().noneMatch(backend -> backend.state().equals("up"))) {
-            shared.add(new Problem(
-                    CRITICAL,
-                    "pool_down",
-                    pool,
-                    "Pool " + pool + " has no backend that accepts new flows.",
-                    "Repair or enable a backend."));
-        }
-        for (BalancerStatus.PoolMember backend : backends) {
-            if (backend.state().equals("down") && !backend.configuredState().equals("disabled")) {
-                shared.add(new Problem(
-                        WARNING,
-                        "backend_down",
-                        pool + "/" + backend.name(),
-                        "Backend " + backend.name() + " of pool " + pool + " is down"
-                                + (backend.check().equals("dead") ? " (" + backend.checkDetail() + ")." : "."),
-                        "Repair the backend, or disable it with \"carousel maglev\"."));
-            }
         }
     }
 }
