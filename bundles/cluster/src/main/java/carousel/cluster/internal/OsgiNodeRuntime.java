@@ -10,6 +10,8 @@ import carousel.api.config.NodeConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.crypto.ClusterSecret;
 import carousel.api.diagnosis.Diagnosis;
+import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.StopImpact;
 import carousel.api.maintenance.Maintenance;
 import carousel.api.maintenance.MaintenanceRequest;
 import carousel.api.node.Node;
@@ -163,6 +165,18 @@ record OsgiNodeRuntime(NodeServices services, NodeStore store) implements NodeRu
             throw new ClusterException(result.problems().stream()
                     .map(ConfigurationProblem::toString)
                     .collect(Collectors.joining("\n")));
+        }
+    }
+
+    @Override
+    public StopImpact impactOfRemoval(Set<Integer> nodeIds) {
+        try {
+            return NodeServices.await(
+                            services.get(ClusterAssessment.Source.class).assess())
+                    .prediction()
+                    .of(ClusterAssessment.Operation.REMOVAL, nodeIds);
+        } catch (ClusterException e) {
+            return StopImpact.unknown(e.reason());
         }
     }
 

@@ -183,7 +183,7 @@ public final class ChangeCoordinator {
         } else {
             votes.check(status.succeeded(), host::hasQuorum);
         }
-        List<ChangeEffect> effects = preflight.effects(validate(preflight, preflight.participants(), preview));
+        List<ChangeEffect> effects = preflight.effects(validate(preflight, preflight.participants(), preview), host);
         if (change.conditions().contains(Change.Condition.SAFE_PROMOTION)) {
             checkPromotion(status, next);
         }

@@ -1,5 +1,6 @@
 package carousel.cluster.internal.protocol;
 
+import carousel.api.internal.StopImpact;
 import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.ConfigText;
 import carousel.cluster.internal.store.Revision;
@@ -38,6 +39,9 @@ public interface NodeRuntime {
 
     /** Reloads all members of the ring, after any key change in progress. Clients see this as an ordinary reload. */
     void reloadRing() throws ClusterException;
+
+    /** Predicts what the removal of these members of the ring does to the services. */
+    StopImpact impactOfRemoval(Set<Integer> nodeIds);
 
     /** Moves the singletons off a node that is about to be removed, and waits for that. Does nothing if it runs none. */
     void evacuate(int nodeId) throws ClusterException;

@@ -1,12 +1,14 @@
 package carousel.cluster.internal.protocol;
 
 import carousel.api.config.ChangeEffect;
+import carousel.api.internal.StopImpact;
 import carousel.cluster.internal.preview.RevisionDiff;
 import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.ClusterMember;
 import carousel.cluster.internal.store.OtherManagers;
 import carousel.cluster.internal.store.Revision;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -145,10 +147,18 @@ record Preflight(MemberReplies status, Revision next, NodeRuntime.Ring ring, Cha
     }
 
     /** Returns what the change does to the ring, followed by the effects that the nodes found in their sections. */
-    List<ChangeEffect> effects(MemberReplies validations) {
+    List<ChangeEffect> effects(MemberReplies validations, NodeRuntime host) {
         Set<ChangeEffect> effects = new LinkedHashSet<>();
         for (int id : removed()) {
             effects.add(ChangeEffect.disruptive("Node " + base().name(id) + " stops, and leaves the cluster."));
+        }
+        Set<Integer> leaving = new HashSet<>(removed());
+        leaving.retainAll(ring.members());
+        if (!leaving.isEmpty()) {
+            StopImpact impact = host.impactOfRemoval(leaving);
+            if (!impact.isSafe() || !impact.moved().isEmpty()) {
+                effects.add(ChangeEffect.disruptive((impact.isSafe() ? "" : "Warning: ") + impact.message()));
+            }
         }
         Set<Integer> linksBefore = Edits.links(base());
         Set<Integer> linksAfter = Edits.links(next);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.config.ChangeEffect;
+import carousel.api.internal.StopImpact;
 import carousel.cluster.internal.Failures;
 import carousel.cluster.internal.store.Bytes;
 import carousel.cluster.internal.store.ClusterException;
@@ -52,6 +53,17 @@ class ChangeCoordinatorTest {
         first.change(remove("n3"), new ChangeOptions(true, false, false));
         first.change(remove("n3"));
         assertEquals("3 stopped: false", calls.toString());
+        assertTrue(cluster.node(3).host.isStopped);
+    }
+
+    @Test
+    void removalWarnsBeforeItStopsAServicesLastServerAndStillSucceeds() throws ClusterException {
+        first.host.removal = nodeIds -> new StopImpact(false, List.of(), List.of(), "Without " + nodeIds + ", no db.");
+        String warning = "  Warning: Without [3], no db.";
+        first.change(remove("n3"), new ChangeOptions(true, false, false));
+        assertTrue(cluster.output.remove(warning), cluster.output::toString);
+        first.host.duringEvacuation = id -> assertTrue(cluster.output.contains(warning));
+        first.change(remove("n3"));
         assertTrue(cluster.node(3).host.isStopped);
     }
 

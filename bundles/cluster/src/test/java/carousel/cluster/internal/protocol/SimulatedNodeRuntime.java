@@ -1,5 +1,6 @@
 package carousel.cluster.internal.protocol;
 
+import carousel.api.internal.StopImpact;
 import carousel.cluster.internal.store.Bytes;
 import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.ConfigText;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,8 @@ public final class SimulatedNodeRuntime implements NodeRuntime {
     volatile String unloadableSetting = "";
 
     volatile Findings findings = Findings.NONE;
+
+    volatile Function<Set<Integer>, StopImpact> removal = nodeIds -> new StopImpact(true, List.of(), List.of(), "");
 
     volatile IntConsumer duringEvacuation = nodeId -> {};
 
@@ -106,6 +110,11 @@ public final class SimulatedNodeRuntime implements NodeRuntime {
     @Override
     public void reloadRing() throws ClusterException {
         duringRingReload.run();
+    }
+
+    @Override
+    public StopImpact impactOfRemoval(Set<Integer> nodeIds) {
+        return removal.apply(nodeIds);
     }
 
     @Override

@@ -15,7 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Predicts which applications a new corosync.conf starts, stops, restarts or moves, for {@code carousel cluster}. */
+/** Predicts which applications a new corosync.conf starts, stops or restarts, for {@code carousel cluster}. */
 final class SamEffects {
     private SamEffects() {}
 
@@ -40,9 +40,10 @@ final class SamEffects {
                                 : harmless(subject(application) + " starts" + place(application)));
             } else if (!old.equals(application)) {
                 effects.add(disruptive(restart(old, application)));
-            } else if (!leaving.isEmpty()) {
-                effects.add(disruptive(subject(old) + (old.isSingleton() ? " moves if it runs on " : " stops on ")
-                        + NodeNames.of(running).list(leaving) + "."));
+            } else if (!leaving.isEmpty() && !old.isSingleton()) {
+                // Whether a singleton moves depends on its spares, so the preview takes that from the offers.
+                effects.add(disruptive(
+                        subject(old) + " stops on " + NodeNames.of(running).list(leaving) + "."));
             }
         }
         for (Application old : unmatched.values()) {

@@ -87,10 +87,12 @@ class SamEffectsTest {
     }
 
     @Test
-    void removingANodeMovesItsSingleton() {
+    void removingANodeStopsItsApplicationsButPromisesNoMove() {
         ClusterConfiguration running = file("command=a singleton=yes");
+        assertEquals(List.of(), SamEffects.of(running, running.withNodes(NODES.subList(0, 1))));
+        running = file("command=a");
         assertEquals(
-                List.of(ChangeEffect.disruptive("Singleton web moves if it runs on b.")),
+                List.of(ChangeEffect.disruptive("Application web stops on b.")),
                 SamEffects.of(running, running.withNodes(NODES.subList(0, 1))));
     }
 }
