@@ -5,8 +5,8 @@ import { nodeLink } from './nodes.js';
 import { badge, card, faultsFirst, muted, names, table, tag } from './parts.js';
 import { gaps, isLoading, queryMembers } from './queries.js';
 import { searchCard } from './search.js';
-import { modeButtons, modeTags, owner } from './services.js';
-import { mayAct } from './state.js';
+import { modeButtons, modeTags, owner, successorsOf } from './services.js';
+import { mayAct, nameOf } from './state.js';
 
 const TONES = { running: 'good', failed: 'bad', pausing: 'warn', waiting_for_quorum: 'warn' };
 const LABELS = { standby: 'idle', pausing: 'waiting to restart', waiting_for_quorum: 'waiting for quorum' };
@@ -37,13 +37,13 @@ function singletonRow(instances, view) {
   // The serving node may be a witness, which has no singletons.
   const phase = view.health.singletons.find(one => one.name === name && one.ownerNodeId === ownerNodeId)?.phase
     ?? instances.find(instance => instance.node.id === ownerNodeId)?.state;
-  const ready = instances.filter(instance => instance.state === 'standby').map(instance => instance.node.name);
+  const ready = successorsOf(view.health, name).map(id => nameOf(id));
   return [
     [name, modeTags(view.health.maintenance, name)],
     ownerNodeId ? owner({ ownerNodeId, phase }) : badge('bad', ['no node', h('br'), muted(waitReason)]),
     ready.length ? names(ready) : badge('warn', 'none reported'),
     fencingToken || null,
-    modeButtons(view, name, ownerNodeId),
+    modeButtons(view, name),
   ];
 }
 

@@ -29,23 +29,24 @@ export function standbyButton({ health: { maintenance, hasMaintenance } }, node)
   return hasMaintenance && !node.witness && actionButton('Standby', node.name, 'STANDBY', node.id);
 }
 
-function moveButton({ nodes, health }, name, ownerNodeId) {
-  const destinations = nodes.filter(node => node.member && !node.witness && node.id !== ownerNodeId
-    && !health.maintenance.standbyNodeIds.includes(node.id))
-    .sort((a, b) => Number(b.console) - Number(a.console)); // a node without a console may be a Corosync daemon
+/** Returns the ids of the nodes that could take a singleton over. */
+export const successorsOf = ({ successors }, name) => successors.find(one => one.singleton === name)?.nodeIds ?? [];
+
+function moveButton({ health }, name) {
+  const destinations = successorsOf(health, name);
   const choose = () => askForValue(`Move ${name}`, 'Node',
-    h('select', {}, destinations.map(node => h('option', { value: node.id }, node.name))),
+    h('select', {}, destinations.map(id => h('option', { value: id }, nameOf(id)))),
     id => propose('MOVE_SINGLETON', Number(id), '', name));
   return destinations.length > 0 && button('Move', choose, { 'aria-label': `Move ${name}` });
 }
 
 /** Returns the buttons that change a singleton's maintenance modes. */
-export function modeButtons(view, name, ownerNodeId) {
+export function modeButtons(view, name) {
   const { disabled, frozen, preferredNodeIds } = view.health.maintenance;
   const [isDisabled, isFrozen] = [disabled.includes(name), frozen.includes(name)];
   const mode = verb => actionButton(verb, name, `${verb.toUpperCase()}_SINGLETON`, view.self, '', name);
   return h('div.tools', {},
-    !isDisabled && !isFrozen && [moveButton(view, name, ownerNodeId), mode('Disable')],
+    !isDisabled && !isFrozen && [moveButton(view, name), mode('Disable')],
     isDisabled && mode('Enable'),
     mode(isFrozen ? 'Unfreeze' : 'Freeze'),
     Object.hasOwn(preferredNodeIds, name) && actionButton('Clear preference', `of ${name}`, 'CLEAR_PREFERENCE', view.self, '', name));
@@ -64,7 +65,7 @@ export function servicesCard(view) {
       one.name,
       'Singleton',
       [owner(one, maintenance.disabled.includes(one.name) ? 'warn' : 'bad'), modeTags(maintenance, one.name)],
-      modeButtons(view, one.name, one.ownerNodeId),
+      modeButtons(view, one.name),
     ]),
     ...floating.map(one => [one.name, `Floating address ${one.addresses.join(', ')}`, owner(one), null]),
   ];
