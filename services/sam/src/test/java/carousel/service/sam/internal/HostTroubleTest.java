@@ -182,6 +182,18 @@ class HostTroubleTest {
     }
 
     @Test
+    void checkThatCannotRunDoesNotExtendTheStartTimeout() {
+        machine.canCheck = false;
+        configure(ApplicationKeys.parse(
+                Map.of("name", "app", "command", "first", "health", "command check", "start_timeout", "5000"),
+                (mainClass, classPath, options) -> List.of(mainClass)));
+        machine.loop.advanceMillis(5500);
+        assertEquals(
+                "did not become ready within 5000 ms (its health check cannot be run: unable to create native thread)",
+                status().lastFailure());
+    }
+
+    @Test
     void instanceEndsOnlyWhenItsLastProcessIsGone() {
         configure(FIRST);
         machine.unkillable = 1;

@@ -63,6 +63,7 @@ class OwnerFaultsRulesTest implements HostWatchdog {
     private long token;
     private Process guard;
     private OwnerFaults faults;
+    private SingletonFitness fitness;
 
     @TempDir
     Path directory;
@@ -152,14 +153,10 @@ class OwnerFaultsRulesTest implements HostWatchdog {
     }
 
     private void boot() {
-        faults = new OwnerFaults(
-                machine.loop,
-                supervisor,
-                units,
-                name -> units.disks().fitness(name).worse(addresses.fitness(name)),
-                new SingletonRecords(directory),
-                lease,
-                () -> changes++);
+        SingletonRecords records = new SingletonRecords(directory);
+        HostChecks host = new HostChecks(machine.loop, machine::takeoverProblem, () -> {});
+        fitness = new SingletonFitness(supervisor, host, units.disks(), addresses, records);
+        faults = new OwnerFaults(machine.loop, supervisor, units, fitness::of, records, lease, () -> changes++);
         faults.setSuccessors(Set.of("db"));
         advance(5000);
     }
@@ -586,6 +583,34 @@ class OwnerFaultsRulesTest implements HostWatchdog {
         isAddressBlocked = false;
         advance(2000);
         assertEquals(Fitness.FIT, addresses.fitness("db"));
+    }
+
+    private void loseProgram() {
+        machine.problems.put("db", "there is no program");
+        var unused = fitness.checkForQuery();
+        advance(OwnerFaults.SUCCESSOR_MILLIS + 2000);
+    }
+
+    @Test
+    void failedCheckOfTheHostStopsNoInstanceThatRuns() {
+        own();
+        loseProgram();
+        assertTrue(db().isServing());
+        assertEquals(Fitness.FIT, fitness.of("db"));
+        assertEquals(Map.of("db", "There is no program."), fitness.hostProblems());
+    }
+
+    @Test
+    void ownerThatCannotRunItsHealthCheckGivesWayOnlyToASuccessor() {
+        machine.canCheck = false;
+        faults.setSuccessors(Set.of());
+        own();
+        loseProgram();
+        assertFalse(db().isStandby());
+        faults.setSuccessors(Set.of("db"));
+        advance(OwnerFaults.SUCCESSOR_MILLIS + 2000);
+        assertTrue(db().isStandby());
+        assertEquals(Fitness.Level.UNFIT, fitness.of("db").level());
     }
 
     @Test
