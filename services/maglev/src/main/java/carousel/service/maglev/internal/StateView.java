@@ -8,6 +8,7 @@ import carousel.api.maglev.PlaneStatus;
 import carousel.api.maglev.Pool;
 import carousel.api.maglev.VirtualAddress;
 import carousel.service.maglev.internal.control.MaglevService.Report;
+import carousel.service.maglev.internal.floating.FloatingStatus.Role;
 import carousel.service.maglev.internal.reconcile.AddressReadiness;
 import carousel.service.maglev.internal.reconcile.HealthFinding;
 import carousel.service.maglev.internal.reconcile.NodeCondition;
@@ -50,8 +51,7 @@ final class StateView {
             text.append(
                     "This node does not forward packets: it has no maglev.tunnel.ID key, or no virtual address is configured.\n");
         }
-        condition
-                .problems()
+        hostProblems(condition, report)
                 .forEach(
                         problem -> text.append(Printable.of(problem.toString())).append('\n'));
         configurationProblem(report).forEach(problem -> text.append(problem).append('\n'));
@@ -186,7 +186,10 @@ final class StateView {
     }
 
     private static Stream<Problem> hostProblems(@Nullable NodeCondition condition, Report report) {
-        return condition == null ? Stream.empty() : condition.problems().stream();
+        boolean mayOwnAddress = report.floating().stream().anyMatch(floating -> floating.role() != Role.EXCLUDED);
+        return Stream.concat(
+                condition == null ? Stream.empty() : condition.problems().stream(),
+                report.stalls().problems(mayOwnAddress).stream());
     }
 
     BalancerStatus status() {
@@ -292,7 +295,7 @@ final class StateView {
         json.put("data_planes", planes);
         json.put(
                 "problems",
-                condition.problems().stream()
+                hostProblems(condition, report)
                         .map(problem -> new TreeMap<>(Map.of("subject", problem.subject(), "text", problem.message())))
                         .toList());
     }

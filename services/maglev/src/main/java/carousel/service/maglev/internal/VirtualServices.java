@@ -44,6 +44,9 @@ record VirtualServices(NodeCondition condition, Report report) {
     ServiceOffer offer(VirtualAddress service) {
         ServiceId id = new ServiceId(ServiceId.Kind.VIRTUAL_ADDRESS, service.name());
         Announcement route = condition.announcements().get(service.address());
+        if (report.stalls().ofForwarding()) {
+            return ServiceOffer.unusable(id, 0, false, "It has stopped checking its data planes.");
+        }
         if (isFiltered(service)) {
             return ServiceOffer.unusable(id, 0, false, "Its firewall seems to drop the packets.");
         }

@@ -11,6 +11,7 @@ import carousel.api.maglev.PlaneStatus;
 import carousel.api.maintenance.MaintenanceState;
 import carousel.api.node.NodeNames;
 import carousel.service.maglev.internal.control.MaglevService.Report;
+import carousel.service.maglev.internal.control.Stalls;
 import carousel.service.maglev.internal.floating.FloatingStatus;
 import carousel.service.maglev.internal.floating.FloatingStatus.Role;
 import carousel.service.maglev.internal.packet.Packets;
@@ -57,7 +58,8 @@ class ServiceReportTest {
         return new ReportBuilder(query(), "proxy"::equals)
                 .build(
                         balancer.installer.condition(),
-                        new Report("", Map.of(), Set.of(), Map.of(), Map.of(), Map.of(), List.of(floating)));
+                        new Report(
+                                "", Map.of(), Set.of(), Map.of(), Map.of(), Map.of(), List.of(floating), Stalls.NONE));
     }
 
     private static FloatingStatus vacant(String address, String application, Role role) {
@@ -151,6 +153,21 @@ class ServiceReportTest {
         balancer.configure();
         balancer.installer.announcer().setHook(hook);
         assertEquals(List.of("virtual address web is " + result), offers(report()));
+    }
+
+    @Test
+    void reconcileLoopThatHangsIsAProblemAndMakesTheAddressesUnusable() {
+        balancer.configure();
+        balancer.node.loop.advanceMillis(60_000);
+        assertEquals(List.of(), problems(report()));
+        balancer.blockInstaller();
+        balancer.node.loop.advanceMillis(10_000);
+        assertEquals(List.of("virtual address web is usable"), offers(report()));
+        balancer.node.loop.advanceMillis(10_000);
+        assertEquals(List.of("virtual address web is unusable"), offers(report()));
+        assertEquals(List.of("WARNING load_balancer reconcile"), problems(report()));
+        balancer.resumeInstaller();
+        assertEquals(List.of("virtual address web is usable"), offers(report()));
     }
 
     @Test

@@ -11,7 +11,10 @@ import carousel.service.maglev.internal.reconcile.Installer;
 import carousel.service.maglev.internal.reconcile.RouteAnnouncer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 
 /** The maglev service of a single node, with a memory plane. */
 final class TestBalancer implements AutoCloseable {
@@ -20,6 +23,8 @@ final class TestBalancer implements AutoCloseable {
     final MemoryPlane plane;
     final Installer installer;
     final MaglevService service;
+    private final List<Runnable> blockedTasks = new ArrayList<>();
+    private Executor installerThread = Runnable::run;
 
     TestBalancer() {
         this(Map.of());
@@ -35,7 +40,8 @@ final class TestBalancer implements AutoCloseable {
         };
         plane = new MemoryPlane(node.loop::nanoTime);
         installer = new Installer(
-                Runnable::run, new RouteAnnouncer(Runnable::run, node.loop::nanoTime, Duration.ofSeconds(10)));
+                task -> installerThread.execute(task),
+                new RouteAnnouncer(Runnable::run, node.loop::nanoTime, Duration.ofSeconds(10)));
         service = new MaglevService(installer, Runnable::run);
         installer.add(plane, 0, 1);
         service.attach(node);
@@ -53,6 +59,16 @@ final class TestBalancer implements AutoCloseable {
         set("vip.web.port", "80");
         set("pool.web.backends", "10.77.0.11 10.77.0.12 10.77.0.13");
         node.loop.advanceMillis(500);
+    }
+
+    void blockInstaller() {
+        installerThread = blockedTasks::add;
+    }
+
+    void resumeInstaller() {
+        installerThread = Runnable::run;
+        blockedTasks.forEach(Runnable::run);
+        blockedTasks.clear();
     }
 
     void set(String key, String value) {

@@ -96,6 +96,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     private final BackendHosts hosts = new BackendHosts();
     private final DrainDelay drainDelay;
     private final Elector elector;
+    private final StallWatch stalls;
     private final FileAdoption fileAdoption;
     private final SlowStartTimers slowStartTimers;
     private final StartupGate startupGate;
@@ -139,6 +140,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
         this.installer = installer;
         health = new HealthMonitor(nodeId, loop, prober, this::report, installer::setFindings);
         elector = new Elector(nodeId, loop, isQuorate, bid -> send(BalancerMessages.encode(bid)), floatingHost);
+        stalls = new StallWatch(installer::passCount, floatingHost::passCount);
         drainDelay = new DrainDelay(loop, draining -> {
             hosts.setStandby(draining);
             updatePlacement();
@@ -446,6 +448,8 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     /** Runs the periodic reconciliation, and checks backends that routers have reported unreachable. */
     private void poll() {
         pollTimer.start(POLL_INTERVAL_NANOS);
+        stalls.poll();
+        elector.setHostStalled(stalls.current().ofFloating());
         if (++pollCount % POLLS_PER_IDLE_PASS != 0 && installer.isIdle()) {
             return;
         }
@@ -478,6 +482,10 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
 
     Elector elector() {
         return elector;
+    }
+
+    Stalls stalls() {
+        return stalls.current();
     }
 
     HealthMonitor health() {

@@ -363,7 +363,8 @@ public final class MaglevService extends AbstractClusterService implements Local
                         running.backendSettings(MaglevSettings.BackendSettings::weight),
                         running.backendSettings(
                                 backend -> backend.adminState().name().toLowerCase(Locale.ROOT)),
-                        running.elector().statuses());
+                        running.elector().statuses(),
+                        running.stalls());
     }
 
     /**
@@ -384,8 +385,10 @@ public final class MaglevService extends AbstractClusterService implements Local
             Map<String, ProbeStatistics> probes,
             Map<String, Integer> weights,
             Map<String, String> adminStates,
-            List<FloatingStatus> floating) {
-        static final Report EMPTY = new Report("", Map.of(), Set.of(), Map.of(), Map.of(), Map.of(), List.of());
+            List<FloatingStatus> floating,
+            Stalls stalls) {
+        static final Report EMPTY =
+                new Report("", Map.of(), Set.of(), Map.of(), Map.of(), Map.of(), List.of(), Stalls.NONE);
     }
 
     @Override

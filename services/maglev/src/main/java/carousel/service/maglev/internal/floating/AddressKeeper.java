@@ -7,8 +7,10 @@ import carousel.api.totem.Lease;
 import carousel.service.maglev.internal.config.FloatingSettings;
 import carousel.service.maglev.internal.floating.NotifyCommands.Standing;
 import carousel.service.maglev.internal.floating.NotifyCommands.State;
+import carousel.service.maglev.internal.floating.OwnerRequirements.Verdict;
 import carousel.service.maglev.internal.plane.FloatingNetwork;
 import carousel.service.maglev.internal.reconcile.AddressReadiness;
+import carousel.service.maglev.internal.reconcile.AddressReadiness.Status;
 import carousel.service.maglev.internal.reconcile.Problem;
 import carousel.service.maglev.internal.reconcile.ReconcileStep;
 import java.io.IOException;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -65,6 +68,8 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
     private final Semaphore wakeups = new Semaphore(0);
     private final FloatingPass.Memory memory = new FloatingPass.Memory();
     private final NotifyCommands commands;
+    private final SpareChecks spareChecks;
+    private final AtomicLong passCount = new AtomicLong();
     private final ServedKeys servedKeys = new ServedKeys();
     private volatile NodeNames names = NodeNames.NONE;
     private volatile int nodeId;
@@ -108,6 +113,7 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
         commands = new NotifyCommands(COMMAND_TIMEOUT, COMMAND_RETRY_DELAY, wakeups::release, claimed);
         this.isQuorate = isQuorate;
         this.requirements = requirements;
+        spareChecks = new SpareChecks(requirements, System::nanoTime);
         this.abilityChanged = abilityChanged;
         this.problemsChanged = problemsChanged;
         requirements.onChange(wakeups::release);
@@ -140,6 +146,11 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
     @Override
     public NodeNames nodeNames() {
         return names;
+    }
+
+    @Override
+    public long passCount() {
+        return passCount.get();
     }
 
     public void setNodeId(int newNodeId) {
@@ -187,6 +198,7 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
                 wakeups.drainPermits();
                 boolean wasQuorate = isQuorate.getAsBoolean();
                 long passMillis = pass(wasQuorate);
+                passCount.incrementAndGet();
                 long intervalMillis =
                         Math.max(MIN_INTERVAL_MILLIS, memory.leases.millisUntilRenewal(System.nanoTime(), passMillis));
                 if (!isStopped) {
@@ -239,8 +251,17 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
                 takeoverListener.run();
             }
             owned = valid.owned();
-            wanted.forEach(floating ->
-                    pass.visit(floating, requirements.of(floating, nodeId, now.findings()), lifetime(floating, valid)));
+            spareChecks.retain(wanted);
+            for (FloatingSettings floating : wanted) {
+                Verdict verdict = requirements.of(floating, nodeId, now.findings());
+                Status onSpare = spareChecks.evaluate(
+                        floating,
+                        verdict.abstention(),
+                        now.configuration().floating(),
+                        now.findings(),
+                        network::isPermanent);
+                pass.visit(floating, verdict, onSpare, lifetime(floating, valid));
+            }
             pass.finish();
             if (pass.servesBalancedAddress()) {
                 forwardsUntilNanos = System.nanoTime() + HANDOVER_NANOS;

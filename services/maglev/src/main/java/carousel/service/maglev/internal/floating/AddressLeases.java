@@ -1,12 +1,14 @@
 package carousel.service.maglev.internal.floating;
 
 import carousel.api.config.AddressText;
+import carousel.service.maglev.internal.plane.FloatingNetwork;
 import carousel.service.maglev.internal.plane.FloatingNetwork.Lease;
 import carousel.service.maglev.internal.reconcile.Problem;
 import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -42,6 +44,19 @@ final class AddressLeases {
 
     private final Map<Lease, Renewal> renewals = new LinkedHashMap<>();
     private final Map<InetAddress, Loss> losses = new LinkedHashMap<>();
+    private boolean isPermitted;
+
+    /** Returns the kernel's error if it lets this process add no address, so that a spare knows before a takeover. */
+    Optional<String> denial(FloatingNetwork network) {
+        Optional<String> denial = isPermitted ? Optional.empty() : network.denialOfChanges();
+        isPermitted = denial.isEmpty();
+        return denial;
+    }
+
+    static String describeRejection(FloatingNetwork.Place place, String cause) {
+        return "Cannot add the address to " + place.name() + " (" + cause
+                + "). The node needs root or CAP_NET_ADMIN, and the interface must allow this IP version.";
+    }
 
     /** Logs the addresses that the host lacks although this node has not removed them. Call it before each pass. */
     void compare(Set<Lease> present, long nowNanos) {

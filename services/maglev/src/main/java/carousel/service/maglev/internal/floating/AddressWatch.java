@@ -62,6 +62,7 @@ final class AddressWatch {
     private boolean isServed;
     private int firstProbes;
     private boolean isExamined;
+    private boolean isCleared;
     private int unansweredProbes;
     private long probedNanos;
     private boolean isSuspect;
@@ -130,6 +131,7 @@ final class AddressWatch {
             unclaimedNanos = nowNanos;
         }
         wasClaimed = !claims.isEmpty();
+        isCleared |= isExamined && !wasClaimed;
         isLasting = wasClaimed && (isLasting || nowNanos - unclaimedNanos >= LASTING_NANOS);
         return hasEnded;
     }
@@ -161,6 +163,11 @@ final class AddressWatch {
     /** Returns whether the first probes are complete. */
     synchronized boolean isExamined() {
         return isExamined;
+    }
+
+    /** Returns whether, at some time since the first probes, no host other than the ring's owner has answered. */
+    synchronized boolean isCleared() {
+        return isCleared;
     }
 
     /** Returns the MAC addresses of the other hosts that answer, apart from the ring's owner. */

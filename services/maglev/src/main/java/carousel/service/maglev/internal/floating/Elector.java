@@ -19,6 +19,7 @@ import carousel.service.maglev.internal.floating.FloatingHost.Assignment;
 import carousel.service.maglev.internal.floating.FloatingHost.Fitness;
 import carousel.service.maglev.internal.floating.FloatingHost.Peers;
 import carousel.service.maglev.internal.floating.FloatingStatus.Role;
+import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -77,6 +78,7 @@ public final class Elector {
     private Set<Integer> memberIds = Set.of();
     private boolean isStopped;
     private boolean isMerging;
+    private boolean isHostStalled;
     private long foreignClaims;
 
     /** When the membership or the configuration last changed. */
@@ -115,6 +117,14 @@ public final class Elector {
     public void abilityChanged(Ability now) {
         ability = now;
         refresh();
+    }
+
+    /** Sets whether the host's passes have stopped, so that its last {@link Ability} is out of date. */
+    public void setHostStalled(boolean isStalled) {
+        if (isStalled != isHostStalled) {
+            isHostStalled = isStalled;
+            refresh();
+        }
     }
 
     /** Starts an exchange. {@code members} is empty if this node has left the group. */
@@ -281,6 +291,10 @@ public final class Elector {
     }
 
     private Fitness fitness(FloatingSettings floating) {
+        // A host that hangs could not act on a won election. An owner keeps its bid, and its addresses expire.
+        if (isHostStalled && !assignment.owned().contains(floating.name())) {
+            return new Fitness(0, floating.size(), false);
+        }
         return ability.fitness().getOrDefault(floating.name(), new Fitness(0, floating.size(), true));
     }
 
@@ -344,7 +358,7 @@ public final class Elector {
                     owner.getAsInt() == nodeId ? " (this node)" : "",
                     floating.name());
         } else if (owner.isEmpty() && before != null && before.isPresent()) {
-            if (mayOwn && fitness(floating).abstention() == Abstention.SINGLETON) {
+            if (mayOwn && isSpare(floating)) {
                 LOG.info("The floating address {} has no owner until its application runs.", floating.name());
                 return;
             }
@@ -383,7 +397,7 @@ public final class Elector {
     private Map<InetAddress, String> obstacles(FloatingSettings floating, boolean mayOwn) {
         Map<InetAddress, String> obstacles = new LinkedHashMap<>();
         for (InetAddress address : floating.ipAddresses()) {
-            String reason = mayOwn ? ability.obstacles().get(address) : "This node has no quorum.";
+            String reason = mayOwn || isSpare(floating) ? ability.obstacles().get(address) : "This node has no quorum.";
             if (reason != null) {
                 obstacles.put(address, reason);
             }
@@ -433,11 +447,14 @@ public final class Elector {
         if (floating.priority(nodeId) == 0) {
             return Role.EXCLUDED;
         }
+        if (isSpare(floating)) {
+            return roleOfSpare(floating);
+        }
         if (!mayOwn) {
             return Role.NO_QUORUM;
         }
-        if (fitness.abstention() != Abstention.NONE) {
-            return fitness.abstention() == Abstention.SINGLETON ? Role.STANDBY : Role.MAINTENANCE;
+        if (fitness.abstention() == Abstention.MAINTENANCE) {
+            return Role.MAINTENANCE;
         }
         if (usable(floating) == 0) {
             return fitness.isPending() ? Role.PENDING : Role.BLOCKED;
@@ -446,6 +463,26 @@ public final class Elector {
             return Role.STANDBY;
         }
         return fitness.isIdle() ? Role.PENDING : Role.OWNER;
+    }
+
+    /** Returns whether the addresses follow a singleton that does not run on this node. */
+    private boolean isSpare(FloatingSettings floating) {
+        return fitness(floating).abstention() == Abstention.SINGLETON;
+    }
+
+    /**
+     * Returns whether this node could serve every address if the singleton ran here. The supervisor picks a successor by
+     * this role. Quorum does not count, because a singleton starts only with it, and a failover can interrupt it.
+     */
+    private Role roleOfSpare(FloatingSettings floating) {
+        Level outlook = fitness(floating).outlook();
+        if (outlook == Level.BLOCKED
+                || floating.ipAddresses().stream().anyMatch(ability.obstacles()::containsKey)
+                || isSeparatedFromOwner(floating)
+                || reachability.hasWorseFirewall(floating, ability.links())) {
+            return Role.BLOCKED;
+        }
+        return outlook == Level.PENDING || memberIds.isEmpty() ? Role.PENDING : Role.STANDBY;
     }
 
     /** Releases all addresses. Returns a last candidacy without bids, after which the others need no probes. */

@@ -3,6 +3,7 @@ package carousel.service.maglev.internal.floating;
 import carousel.api.node.NodeNames;
 import carousel.service.maglev.internal.agreement.LinkReport;
 import carousel.service.maglev.internal.agreement.OwnerCandidacy.Presence;
+import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Set;
@@ -70,7 +71,7 @@ public interface FloatingHost {
      */
     record LinkState(Map<Integer, LinkReport> reports, Map<InetAddress, Integer> cutOff) {}
 
-    /** Why a node without a problem does not bid. */
+    /** Why a node does not bid, whether or not it could serve the addresses. */
     enum Abstention {
         NONE,
         /** The singleton application does not run on this node. */
@@ -84,11 +85,19 @@ public interface FloatingHost {
      *
      * @param priorityChange the sum of the weights that the checks' results add to the priority
      * @param isIdle whether the node does not serve the set, which an elected node does only after its probes
+     * @param outlook with {@link Abstention#SINGLETON}, whether the node could serve every address if the singleton ran
+     *     here. It is a prediction, and never affects a bid
      */
     record Fitness(
-            int usable, int total, boolean isPending, int priorityChange, Abstention abstention, boolean isIdle) {
+            int usable,
+            int total,
+            boolean isPending,
+            int priorityChange,
+            Abstention abstention,
+            boolean isIdle,
+            Level outlook) {
         public Fitness(int usable, int total, boolean isPending) {
-            this(usable, total, isPending, 0, Abstention.NONE, false);
+            this(usable, total, isPending, 0, Abstention.NONE, false, Level.READY);
         }
     }
 
@@ -112,6 +121,11 @@ public interface FloatingHost {
      * releases the addresses that another node can take if the event loop hangs.
      */
     void assign(Assignment assignment);
+
+    /** Returns how many passes over the addresses have ended, without blocking. A pass ends about every second. */
+    default long passCount() {
+        return 0;
+    }
 
     /** Returns the names for messages, without blocking. */
     default NodeNames nodeNames() {

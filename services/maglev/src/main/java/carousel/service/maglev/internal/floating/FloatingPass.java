@@ -138,15 +138,14 @@ final class FloatingPass {
         memory.leases.compare(network.leases(), nowNanos);
     }
 
-    /** Handles one set of addresses. */
-    void visit(FloatingSettings floating, Verdict verdict, Lifetime lifetime) {
+    /** Handles one set of addresses. {@code spareChecks} is the result of {@link SpareChecks}. */
+    void visit(FloatingSettings floating, Verdict verdict, Status spareChecks, Lifetime lifetime) {
         String name = floating.name();
         Status requirements = verdict.status();
-        int earlierProblems = problems.size();
-        boolean hasFailed = requirements.level() == Level.BLOCKED && verdict.abstention() == Abstention.NONE;
-        if (hasFailed) {
-            problems.add(new Problem("floating " + name, requirements.reason()));
-            floating.addresses().forEach(address -> obstacles.put(address.address(), requirements.reason()));
+        Status reported = verdict.abstention() == Abstention.NONE ? requirements : spareChecks;
+        if (reported.level() == Level.BLOCKED) {
+            problems.add(new Problem("floating " + name, reported.reason()));
+            floating.addresses().forEach(address -> obstacles.put(address.address(), reported.reason()));
         }
         verdict.warnings().forEach(warning -> problems.add(new Problem("floating " + name, warning)));
         List<Site> sites = new ArrayList<>();
@@ -174,7 +173,6 @@ final class FloatingPass {
                 || (decision.isMaster() && assignment.peers().mayBePartitioned());
         boolean isMaster = decision.isMaster()
                 && (!isRejected || sites.stream().anyMatch(site -> site.watch().isServed()));
-        boolean hasProblem = problems.size() > earlierProblems;
         fitness.put(
                 name,
                 new Fitness(
@@ -182,21 +180,36 @@ final class FloatingPass {
                         floating.size(),
                         decision.isPending() || (decision.usable() > 0 && verdict.isPending()),
                         verdict.priorityChange(),
-                        hasProblem && verdict.abstention() == Abstention.SINGLETON
-                                ? Abstention.NONE
-                                : verdict.abstention(),
-                        !isMaster || decision.isRestoring()));
+                        verdict.abstention(),
+                        !isMaster || decision.isRestoring(),
+                        verdict.abstention() == Abstention.SINGLETON ? outlook(floating, spareChecks) : Level.READY));
         recordStanding(floating, isMaster, decision.isWaiting(), ownership.claims());
+    }
+
+    /** Returns whether a spare could serve every address if the singleton ran here. */
+    private Level outlook(FloatingSettings floating, Status checks) {
+        Level level = checks.level();
+        for (Address address : floating.addresses()) {
+            InetAddress ip = address.address();
+            AddressWatch watch = Objects.requireNonNull(memory.watches.get(ip));
+            if (obstacles.containsKey(ip)) {
+                level = Level.BLOCKED;
+            } else if (floating.isProbed() && !watch.isCleared()) {
+                level = worse(level, Level.PENDING);
+                isBusy |= !watch.isExamined();
+            }
+            level = address.isBalanced() ? worse(level, readiness.forSpare(ip)) : level;
+        }
+        return level;
     }
 
     private void recordStanding(FloatingSettings floating, boolean isMaster, boolean isWaiting, long claims) {
         Fitness result = Objects.requireNonNull(fitness.get(floating.name()));
-        List<InetAddress> all =
-                floating.addresses().stream().map(Address::address).toList();
+        List<InetAddress> all = floating.ipAddresses();
         boolean isCutOff =
                 !all.isEmpty() && assignment.links().cutOff().keySet().containsAll(all);
         boolean isFaulty = result.abstention() == Abstention.NONE && ((result.usable() == 0 && !isWaiting) || isCutOff);
-        State state = isFaulty ? State.FAULT : State.BACKUP;
+        State state = isFaulty || result.outlook() == Level.BLOCKED ? State.FAULT : State.BACKUP;
         if (isMaster) {
             state = State.MASTER;
             servedByName.put(
@@ -239,7 +252,7 @@ final class FloatingPass {
         Condition condition =
                 Condition.of(address.isBalanced() ? worse(requirements, balancing(address)) : requirements);
         if (isLeased(address)) {
-            condition = worse(condition, leasability(address));
+            condition = worse(condition, leasability(address, site.place()));
         }
         if (condition == Condition.READY && address.isBalanced()) {
             site.place().ownAddress().ifPresent(own -> ownHops.put(ip, own));
@@ -340,7 +353,7 @@ final class FloatingPass {
         return status.level();
     }
 
-    private Condition leasability(Address address) {
+    private Condition leasability(Address address, Place place) {
         Optional<String> holder = network.otherHolder(address.address(), address.isBalanced());
         if (holder.isPresent()) {
             block(
@@ -354,7 +367,9 @@ final class FloatingPass {
             block(address, slot.leaseError);
             return Condition.BROKEN;
         }
-        return Condition.READY;
+        Optional<String> denial = memory.leases.denial(network);
+        denial.ifPresent(cause -> block(address, AddressLeases.describeRejection(place, cause)));
+        return denial.isPresent() ? Condition.BROKEN : Condition.READY;
     }
 
     private void serve(Site site, Lifetime lifetime) throws IOException {
@@ -395,8 +410,7 @@ final class FloatingPass {
                 memory.leases.renewed(lease, lifetime, nowNanos);
                 slot.leaseError = "";
             } catch (IOException e) {
-                slot.leaseError = "Cannot add the address to " + place.name() + " (" + e.getMessage()
-                        + "). The node needs root or CAP_NET_ADMIN, and the interface must allow this IP version.";
+                slot.leaseError = AddressLeases.describeRejection(place, String.valueOf(e.getMessage()));
                 throw new IOException(slot.leaseError, e);
             }
         }

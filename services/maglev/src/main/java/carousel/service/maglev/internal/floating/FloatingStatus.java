@@ -49,7 +49,7 @@ public record FloatingStatus(
         STANDBY,
         /** The node's first checks are running. */
         PENDING,
-        /** The node has a problem that prevents it from serving any of the addresses. */
+        /** The node can serve none of the addresses. The spare of a singleton has this role unless it can serve all. */
         BLOCKED,
         NO_QUORUM,
         /** The node's priority is 0. */

@@ -33,6 +33,8 @@ public final class OwnerRequirements {
     /** The normal state of a node that does not run the singleton. It must not own the addresses, but has no problem. */
     private static final Status SINGLETON_STANDBY = Status.blocked("The singleton application does not run here.");
 
+    private static final Status STARTING = new Status(Level.PENDING, "The application is starting.");
+
     /**
      * The result for one set of addresses.
      *
@@ -213,12 +215,18 @@ public final class OwnerRequirements {
             return Verdict.abstaining(Abstention.MAINTENANCE);
         }
         if (status.equals(SINGLETON_STANDBY)) {
-            return Verdict.abstaining(Abstention.SINGLETON); // checks of the application are expected to fail here
+            return Verdict.abstaining(Abstention.SINGLETON); // SpareChecks selects the checks that count here
         }
+        return ofChecks(floating.checks(), status, findings);
+    }
+
+    /** Adds the results of the checks to the status that follows from the application. */
+    static Verdict ofChecks(List<TrackedCheck> checks, Status initial, Map<String, HealthFinding> findings) {
+        Status status = initial;
         int priorityChange = 0;
         boolean isPending = false;
         List<String> warnings = new ArrayList<>();
-        for (TrackedCheck check : floating.checks()) {
+        for (TrackedCheck check : checks) {
             HealthFinding finding = findings.get(check.probe().name());
             if (finding == null) {
                 isPending |= !check.isRequired();
@@ -310,7 +318,9 @@ public final class OwnerRequirements {
         return switch (state.get()) {
             case RUNNING -> Status.READY;
             case STANDBY -> SINGLETON_STANDBY;
-            case STARTING, WAITING_FOR_QUORUM -> new Status(Level.PENDING, "The application is starting.");
+            case STARTING -> STARTING;
+            // The supervisor reports this state for every idle singleton while the node has no quorum.
+            case WAITING_FOR_QUORUM -> isSingleton(name) ? SINGLETON_STANDBY : STARTING;
             default ->
                 Status.blocked("The application " + name + " is "
                         + state.get().name().toLowerCase(Locale.ROOT) + ". See \"carousel sam\".");

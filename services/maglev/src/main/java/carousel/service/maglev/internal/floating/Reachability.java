@@ -124,6 +124,20 @@ final class Reachability {
                 && reach(other, address).compareTo(reach(own, address)) >= 0;
     }
 
+    /** Returns whether this node would yield an address for its firewall if all members that may own it were eligible. */
+    boolean hasWorseFirewall(FloatingSettings floating, LinkReport own) {
+        for (Map.Entry<GroupMember, OwnerCandidacy> member : candidacies.entrySet()) {
+            Bid bid = member.getValue().bids().get(floating.name());
+            LinkReport other = reports.getOrDefault(member.getKey(), LinkReport.NONE);
+            if (bid != null
+                    && bid.priority() > 0
+                    && floating.ipAddresses().stream().anyMatch(address -> hasWorseFirewall(address, own, other))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static Reach reach(LinkReport report, InetAddress address) {
         return report.linkOf(address).map(Link::reach).orElse(Reach.NO_HOST);
     }

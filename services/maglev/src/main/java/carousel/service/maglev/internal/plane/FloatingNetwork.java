@@ -153,6 +153,11 @@ public final class FloatingNetwork implements AutoCloseable {
                 .findFirst();
     }
 
+    /** Returns whether an interface has the address, other than by a lease of this node. */
+    public boolean isPermanent(InetAddress address) {
+        return otherHolder(address, false).isPresent();
+    }
+
     /** Returns the host's addresses on an interface that have the IP version of {@code like}. */
     private Stream<Address> addressesOn(int link, InetAddress like) {
         return hostAddresses.stream()
@@ -297,6 +302,20 @@ public final class FloatingNetwork implements AutoCloseable {
             if (e.errno != LibC.EADDRNOTAVAIL) { // it has just expired
                 throw new IOException("Cannot remove " + AddressText.of(lease.address()) + ": " + e.getMessage(), e);
             }
+        }
+    }
+
+    /**
+     * Returns the kernel's error if this process lacks the permission to change addresses. The request changes nothing:
+     * no interface has the index 0, and the kernel checks the permission before it looks for the interface.
+     */
+    public Optional<String> denialOfChanges() {
+        try {
+            netlink.delete(message(new Lease(REMOTE_V4, Routes.bits(REMOTE_V4), 0)));
+            return Optional.empty();
+        } catch (IOException e) {
+            boolean isDenied = e instanceof Netlink.RejectedException rejection && rejection.errno == LibC.EPERM;
+            return isDenied ? Optional.of(String.valueOf(e.getMessage())) : Optional.empty();
         }
     }
 

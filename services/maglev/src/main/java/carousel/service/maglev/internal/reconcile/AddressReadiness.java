@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +63,9 @@ public final class AddressReadiness {
 
     private final Map<InetAddress, Status> addresses = new LinkedHashMap<>();
 
+    /** The addresses that a plane could forward, but that have no backend on any balancer. */
+    private final Set<InetAddress> withoutBackend = new HashSet<>();
+
     AddressReadiness(
             ForwardingState state,
             MaglevSettings configuration,
@@ -99,6 +103,11 @@ public final class AddressReadiness {
                 forwardable.contains(address)
                         ? worst(serving.isEmpty() ? draining.getOrDefault(address, List.of()) : serving, byPool)
                         : Status.blocked("No data plane can forward it. Fix the problems of the data planes.")));
+        pools.forEach((address, serving) -> {
+            if (forwardable.contains(address) && serving.isEmpty() && !draining.containsKey(address)) {
+                withoutBackend.add(address);
+            }
+        });
     }
 
     /** Returns the pool or fallback pool that gets new flows, according to all balancers. */
@@ -205,6 +214,16 @@ public final class AddressReadiness {
     /** Returns whether this node can own a floating address. It differs from {@link #of} as {@link #isLastResort} says. */
     public Status forOwner(InetAddress address) {
         return servesOnlyOtherPorts(address) ? Status.READY : of(address);
+    }
+
+    /**
+     * Returns whether this node could own the address of a singleton that does not run here. A pool that is down for all
+     * balancers does not count, because the singleton may be its backend.
+     */
+    public Level forSpare(InetAddress address) {
+        return withoutBackend.contains(address)
+                ? Level.READY
+                : forOwner(address).level();
     }
 
     private boolean servesOnlyOtherPorts(InetAddress address) {

@@ -20,6 +20,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -57,6 +58,7 @@ public final class Installer {
     private final List<ReconcileStep> steps = new CopyOnWriteArrayList<>();
     private final AtomicReference<@Nullable Request> next = new AtomicReference<>();
     private final AtomicBoolean isPassScheduled = new AtomicBoolean();
+    private final AtomicLong passCount = new AtomicLong();
     private volatile Map<String, HealthFinding> findings = Map.of();
     private volatile Placement placement = Placement.NONE;
     private volatile @Nullable ForwardWatch firewall;
@@ -135,8 +137,16 @@ public final class Installer {
     /** Schedules a pass. It may be called on any thread and does not block. */
     public void requestReconcile() {
         if (isPassScheduled.compareAndSet(false, true)) {
-            execute(this::reconcile);
+            execute(() -> {
+                reconcile();
+                passCount.incrementAndGet();
+            });
         }
+    }
+
+    /** Returns how many passes have ended. */
+    public long passCount() {
+        return passCount.get();
     }
 
     /** Makes the next pass repeat the failed installations. They can be expensive, so not every pass does that. */

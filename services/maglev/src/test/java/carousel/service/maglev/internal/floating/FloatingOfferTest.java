@@ -8,7 +8,9 @@ import carousel.api.internal.ServiceId;
 import carousel.api.internal.ServiceOffer;
 import carousel.service.maglev.internal.floating.FloatingHost.Abstention;
 import carousel.service.maglev.internal.floating.FloatingHost.Fitness;
+import carousel.service.maglev.internal.floating.FloatingStatus.Role;
 import carousel.service.maglev.internal.packet.Packets;
+import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,7 +53,7 @@ class FloatingOfferTest {
     void preferredSpareTakesOverExactlyIfItsOfferIsUsable(
             int usable, boolean isPending, int priorityChange, Abstention abstention, boolean isUsable) {
         TestElectors ring = start("quorum: yes");
-        ring.node(2).setFitness("a", new Fitness(usable, 2, isPending, priorityChange, abstention, true));
+        ring.node(2).setFitness("a", new Fitness(usable, 2, isPending, priorityChange, abstention, true, Level.READY));
         ring.pass(1000);
         assertEquals(isUsable, ring.node(2).isUsable());
         assertEquals(
@@ -87,6 +89,39 @@ class FloatingOfferTest {
         assertEquals(isUsable, offer.isUsable());
         assertEquals(!isUsable, offer.needsQuorum());
         assertEquals(isUsable, ring.owners("a").contains(2));
+    }
+
+    @Test
+    void spareWhoseHostHangsIsUnusableAndLosesTheElection() {
+        TestElectors ring = start("quorum: yes");
+        ring.node(1).elector.setHostStalled(true);
+        ring.node(2).elector.setHostStalled(true);
+        ring.pass(1000);
+        assertEquals(List.of(1), ring.owners("a"), "the suspicion alone must not move the addresses");
+        assertFalse(ring.node(2).isUsable());
+        ring.kill(1);
+        ring.pass(1000);
+        assertEquals(List.of(3), ring.owners("a"));
+        ring.node(2).elector.setHostStalled(false);
+        assertTrue(ring.node(2).isUsable());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"READY, STANDBY", "PENDING, PENDING", "BLOCKED, BLOCKED"})
+    void spareOfASingletonKeepsItsRoleThroughAFailoverAndALossOfQuorum(Level outlook, Role role) {
+        TestElectors ring = start("application: db");
+        for (int id = 2; id <= 3; id++) {
+            ring.node(id).setFitness("a", new Fitness(0, 2, false, 0, Abstention.SINGLETON, true, outlook));
+        }
+        ring.pass(1000);
+        for (int failed : List.of(1, 3)) {
+            assertEquals(role, ring.node(2).status().role());
+            ring.kill(failed);
+            ring.pass(1000);
+            assertEquals(role, ring.node(2).status().role());
+            assertEquals(Map.of(), ring.node(2).status().obstacles());
+            assertEquals(List.of(), ring.owners("a"));
+        }
     }
 
     @Test

@@ -8,6 +8,7 @@ import carousel.service.maglev.internal.config.FloatingSettings;
 import carousel.service.maglev.internal.floating.FloatingHost.Abstention;
 import carousel.service.maglev.internal.floating.FloatingHost.Fitness;
 import carousel.service.maglev.internal.floating.TestElectors.Node;
+import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -82,7 +83,7 @@ class OwnerElectionTest {
     }
 
     private static void weigh(TestElectors network, int id, int change) {
-        network.node(id).setFitness("a", new Fitness(1, 1, false, change, Abstention.NONE, false));
+        network.node(id).setFitness("a", new Fitness(1, 1, false, change, Abstention.NONE, false, Level.READY));
     }
 
     @Test

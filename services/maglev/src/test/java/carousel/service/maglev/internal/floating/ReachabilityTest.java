@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.itest.doubles.Seeds;
 import carousel.service.maglev.internal.agreement.LinkReport;
 import carousel.service.maglev.internal.agreement.LinkReport.Link;
+import carousel.service.maglev.internal.floating.FloatingHost.Abstention;
 import carousel.service.maglev.internal.floating.FloatingHost.Fitness;
 import carousel.service.maglev.internal.floating.FloatingStatus.Role;
 import carousel.service.maglev.internal.floating.TestElectors.Node;
 import carousel.service.maglev.internal.packet.Packets;
+import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -218,6 +220,71 @@ class ReachabilityTest {
         LinkWatch watch = Objects.requireNonNull(watches.get(1));
         assertEquals(Set.of(2), watch.lostNodeIds());
         assertFalse(watch.isIsolated());
+    }
+
+    @Test
+    void onlyTheSpareThatIsCutOffIsUnusable() throws IOException {
+        start(1, 3, "no");
+        segments.put(2, 1);
+        run(30_000);
+        assertFalse(network.node(2).isUsable());
+        assertTrue(network.node(3).isUsable());
+        network.kill(1);
+        run(1000);
+        assertEquals(List.of(3), network.owners("a"));
+    }
+
+    @Test
+    void spareThatDoesNotReachTheOwnerIsUnusableUnlessItReachesAGateway() throws IOException {
+        start(1, 2, "no");
+        segments.put(2, 1);
+        run(30_000);
+        assertFalse(network.node(2).isUsable());
+        gatewayOfNode.putAll(Map.of(1, GATEWAY, 2, NEARBY));
+        segments.put(NEARBY, 1);
+        run(30_000);
+        assertOwners(1);
+        assertTrue(network.node(2).isUsable());
+    }
+
+    private void startSingletonWithSpare() throws IOException {
+        network = new TestElectors(1, 1, List.of(TestElectors.parse("a", "addr: 192.0.2.10", "application: db")));
+        startNode(1);
+        run(3000);
+        startNode(2);
+        network.node(2).fitness.put("a", new Fitness(0, 1, false, 0, Abstention.SINGLETON, true, Level.READY));
+        run(3000);
+        assertEquals(Role.STANDBY, network.node(2).status().role());
+    }
+
+    @Test
+    void spareOfASingletonIsBlockedWhileItDoesNotReachTheWorkingOwner() throws IOException {
+        startSingletonWithSpare();
+        segments.put(2, 1);
+        run(10_000);
+        assertEquals(Role.BLOCKED, network.node(2).status().role());
+    }
+
+    @Test
+    void spareOfASingletonStaysUsableUntilACrashedOwnerIsEvicted() throws IOException {
+        startSingletonWithSpare();
+        mute.add(1);
+        for (int passed = 0; passed < 15_000; passed += PASS_MILLIS) {
+            pass(network.node(2));
+            network.pass(PASS_MILLIS);
+            assertEquals(Role.STANDBY, network.node(2).status().role());
+        }
+    }
+
+    @Test
+    void spareOfASingletonIsBlockedByItsFirewallUnlessAllNodesHaveOne() throws IOException {
+        startSingletonWithSpare();
+        withFirewall.add(2);
+        run(1000);
+        assertEquals(Role.BLOCKED, network.node(2).status().role());
+        withFirewall.add(1);
+        run(1000);
+        assertEquals(Role.STANDBY, network.node(2).status().role());
     }
 
     @Test

@@ -8,6 +8,7 @@ import carousel.service.maglev.internal.floating.Ownership.Candidate;
 import carousel.service.maglev.internal.floating.Ownership.Condition;
 import carousel.service.maglev.internal.floating.Ownership.Decision;
 import carousel.service.maglev.internal.host.ProbeTag;
+import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -114,7 +115,8 @@ final class TestServers {
                     decision.isPending(),
                     priorityChange,
                     Abstention.NONE,
-                    !decision.isMaster() || decision.isRestoring());
+                    !decision.isMaster() || decision.isRestoring(),
+                    Level.READY);
             if (!fitness.equals(node.fitness.get("a"))) {
                 node.setFitness("a", fitness);
             }
