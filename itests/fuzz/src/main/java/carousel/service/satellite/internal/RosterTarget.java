@@ -6,6 +6,8 @@ import carousel.itest.fuzz.GroupInput;
 import carousel.itest.fuzz.LoopbackGroup;
 import carousel.itest.fuzz.Violation;
 import carousel.service.satellite.internal.config.SatelliteSettings;
+import carousel.service.satellite.internal.reach.ReachTable;
+import carousel.service.satellite.internal.reach.Successors;
 import carousel.service.satellite.internal.roster.Notice;
 import carousel.service.satellite.internal.roster.NoticeCodec;
 import carousel.service.satellite.internal.roster.ParentGroup;
@@ -89,8 +91,8 @@ public final class RosterTarget {
             for (int parent : roster.parents()) {
                 assigned.addAll(roster.of(parent));
                 Violation.require(
-                        roster.standbySatellites(parent).stream()
-                                .noneMatch(heir -> roster.holder(heir.nodeId()) == parent),
+                        new Successors(parent, roster, new ReachTable(parent, roster))
+                                .neededSpares().stream().noneMatch(heir -> roster.holder(heir.nodeId()) == parent),
                         "a parent stands by for its own satellite");
             }
             assigned.sort(null);

@@ -522,7 +522,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     record StandbyCount(int ready, int wanted) {}
 
     StandbyCount standbyCount() {
-        Set<Satellite> wanted = roster.standbySatellites(node.nodeId());
+        List<Satellite> wanted = successors.neededSpares();
         long ready =
                 wanted.stream().map(Satellite::nodeId).filter(standbys::isReady).count();
         return new StandbyCount((int) ready, wanted.size());

@@ -155,6 +155,9 @@ class ParentOfferTest {
         cluster.runSeconds(30);
         assertEquals(100, cluster.parent(broken).offer().missingParts().size());
         assertTrue(cluster.mayStop(1));
+        assertEquals(
+                new Connections.StandbyCount(100, 100),
+                cluster.parent(5 - broken).connections().standbyCount());
     }
 
     @Test

@@ -25,7 +25,7 @@ public final class Successors {
      * This many satellites have further spare connections. Otherwise a parent in a cluster with few satellites might test
      * none, and its wrong secret would go unnoticed.
      */
-    static final int SAMPLE_SATELLITES = 16;
+    private static final int SAMPLE_SATELLITES = 16;
 
     /** A satellite accepts four spare connections. One place stays free for a move. */
     private static final int SPARES_PER_SAMPLE = 3;
@@ -63,12 +63,22 @@ public final class Successors {
                 .toList();
     }
 
+    /** Returns the satellites of other parents for which this parent is the first usable successor, or has failed. */
+    public List<Satellite> neededSpares() {
+        return spares(0, satellite -> false);
+    }
+
     /**
-     * Returns the satellites to which this parent should have a spare connection.
+     * Returns the satellites to which this parent should have a spare connection: the needed ones, a sample, and those
+     * whose connection must not be closed yet.
      *
      * @param hasSpare whether this parent has a spare connection to a satellite now
      */
     public List<Satellite> wantedSpares(IntPredicate hasSpare) {
+        return spares(SAMPLE_SATELLITES, hasSpare);
+    }
+
+    private List<Satellite> spares(int sampleSize, IntPredicate hasSpare) {
         List<Satellite> wanted = new ArrayList<>();
         if (!accepts(nodeId)) {
             return wanted;
@@ -84,7 +94,7 @@ public final class Successors {
                 }
                 continue;
             }
-            int spares = withParent++ < SAMPLE_SATELLITES ? SPARES_PER_SAMPLE : 1;
+            int spares = withParent++ < sampleSize ? SPARES_PER_SAMPLE : 1;
             if (holder != nodeId && wantsSpare(satellite, others, spares, hasSpare.test(id))) {
                 wanted.add(satellite);
             }

@@ -286,17 +286,6 @@ public final class Roster {
         return holder(satellite) == 0 && connector(satellite) == 0;
     }
 
-    /** Returns the satellites of other parents for which this parent is the standby. */
-    public SortedSet<Satellite> standbySatellites(int parent) {
-        SortedSet<Satellite> result = new TreeSet<>();
-        for (Satellite satellite : satellites.values()) {
-            if (holder(satellite.nodeId()) != 0 && standby(satellite) == parent) {
-                result.add(satellite);
-            }
-        }
-        return result;
-    }
-
     /**
      * Returns the parent that keeps a standby connection to the satellite, or 0 if there is none. Of the other parents
      * that accept satellites, it is the one with the highest rendezvous hash, so the choice is stable when a third

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.service.satellite.internal.config.Satellite;
+import carousel.service.satellite.internal.reach.ReachTable;
+import carousel.service.satellite.internal.reach.Successors;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Set;
@@ -37,6 +39,10 @@ class RosterTest {
                             .filter(satellite -> holders.getOrDefault(satellite, 0) == parent)
                             .toList());
         }
+    }
+
+    private static Set<Satellite> spares(Roster roster, int parent) {
+        return new TreeSet<>(new Successors(parent, roster, new ReachTable(parent, roster)).neededSpares());
     }
 
     private static void connectAll(Roster roster, Integer... parents) {
@@ -183,8 +189,7 @@ class RosterTest {
         meet(roster, 1, 2, 3);
         connectAll(roster, 1, 2, 3);
         Set<Integer> unprepared = roster.of(3);
-        List<Set<Satellite>> inherited =
-                List.of(roster.standbySatellites(1), roster.standbySatellites(2), roster.standbySatellites(3));
+        List<Set<Satellite>> inherited = List.of(spares(roster, 1), spares(roster, 2), spares(roster, 3));
         assertEquals(1000, inherited.stream().mapToInt(Set::size).sum());
         roster.parents(List.of(1, 2), false);
         for (int parent = 1; parent <= 2; parent++) {
@@ -220,10 +225,10 @@ class RosterTest {
         Roster roster = new Roster(satellites(20, 2, 3));
         meet(roster, 1, 2, 3);
         connectAll(roster, 1, 2, 3);
-        assertEquals(0, roster.standbySatellites(1).size());
+        assertEquals(0, spares(roster, 1).size());
         roster.drain(3, true);
         assertEquals(
                 List.copyOf(roster.of(2)),
-                roster.standbySatellites(1).stream().map(Satellite::nodeId).toList());
+                spares(roster, 1).stream().map(Satellite::nodeId).toList());
     }
 }
