@@ -10,6 +10,7 @@ import carousel.api.node.NodeNames;
 import carousel.api.sam.Application;
 import carousel.service.sam.internal.config.ConfigurationSection;
 import carousel.service.sam.internal.config.SamConfiguration;
+import carousel.service.sam.internal.host.UnitChain;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,6 +46,17 @@ final class SamEffects {
                 effects.add(disruptive(
                         subject(old) + " stops on " + NodeNames.of(running).list(leaving) + "."));
             }
+        }
+        List<String> blocked = before.applications().stream()
+                .filter(UnitChain::isRestricted)
+                .flatMap(application -> application.units().stream())
+                .toList();
+        if (!leaving.isEmpty() && !blocked.isEmpty()) {
+            // Without the drop-in, an enabled unit would start at the next boot, and could mount a shared disk.
+            effects.add(harmless("On " + NodeNames.of(running).list(leaving)
+                    + ", systemd keeps skipping every start of "
+                    + String.join(", ", blocked) + ", so that no second copy runs. To use a unit there again, delete"
+                    + " /etc/systemd/system/UNIT.d/zz-carousel.conf and run \"systemctl daemon-reload\"."));
         }
         for (Application old : unmatched.values()) {
             effects.add(

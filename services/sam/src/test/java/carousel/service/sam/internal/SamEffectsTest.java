@@ -1,5 +1,6 @@
 package carousel.service.sam.internal;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.config.ChangeEffect;
@@ -84,6 +85,14 @@ class SamEffectsTest {
         assertEquals(
                 List.of(),
                 SamEffects.of(file("command=a folder=/srv"), file("command=a working_dir=/srv stop_timeout=5000")));
+    }
+
+    @Test
+    void removingANodeNamesTheUnitsThatStayBlockedThere() {
+        ClusterConfiguration running = file("unit=web.service singleton=yes");
+        String effects = SamEffects.of(running, running.withNodes(NODES.subList(0, 1))).toString();
+        assertTrue(effects.contains("On b, systemd keeps skipping every start of web.service"), effects);
+        assertEquals(List.of(), SamEffects.of(running, running));
     }
 
     @Test

@@ -62,7 +62,9 @@ record UnitDropIns(Path stateDirectory, UnitScript script) {
     /** Lets a unit start only while {@code listedUnit} may. Returns whether that has changed the file. */
     boolean write(String application, String unit, String listedUnit) throws IOException {
         Path permit = script.directory().resolve(listedUnit);
-        String content = header() + application + "\n[Unit]\n"
+        String content = header() + application + "\n"
+                + "# On a machine that has left the cluster, disable the unit, delete this file, and reload systemd.\n"
+                + "[Unit]\n"
                 + "CollectMode=inactive\n" // systemd must remember a failed stop
                 + "ConditionPathExists=" + permit + ".env\n"
                 + "ConditionPathExists=!" + permit + ".stopping\n";
