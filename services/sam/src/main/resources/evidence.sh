@@ -24,7 +24,7 @@ is_marked() {
 
 clear_marks() {
     set -- "${record%/*}/$unit"
-    rm -f "$1.active" "$1.requested" "$1.held" "$1.released" "$1.killed" "$1.ready" "$1.stopping"
+    rm -f "$1.active" "$1.requested" "$1.held" "$1.released" "$1.killed" "$1.noted" "$1.ready" "$1.stopping"
 }
 
 # add_command SO-FAR: sets "outcome" to the worse of SO-FAR and the result of the command in "property". From best to

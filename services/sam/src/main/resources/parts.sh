@@ -16,6 +16,17 @@ read_clock() {
     ticks=$((${ticks%.*} * 100 + 1${ticks#*.} - 100))
 }
 
+# note_kill node|systemd: records for the supervisor that the unit did not stop by itself.
+note_kill() {
+    is_marked noted || { mark noted; printf '%s %s\n' "$1" "$unit" >> "$record.kills"; }
+}
+
+# The result of a unit that was never active, and has not been seen running, is that of a start or of an earlier stop.
+note_timeout() {
+    [ "$result" = timeout ] && [ "$kind" != mount ] && [ "$kind" != reservation ] || return 0
+    if [ "$polls" != 0 ] || is_marked active; then note_kill systemd; fi
+}
+
 # This does not wait for systemd, which does not respond while it reloads its units.
 kill_cgroup_of_unit() {
     ! is_marked killed || return 0
@@ -26,6 +37,13 @@ kill_cgroup_of_unit() {
     done
 } 2> /dev/null
 
+# systemd removes the cgroup of a unit that has stopped, so finding one is evidence of a kill.
+kill_running_cgroup() {
+    ! is_marked killed || return 0
+    kill_cgroup_of_unit
+    ! is_marked killed || note_kill node
+}
+
 # Succeeds while ExecStopPost runs, if systemd has ended the other processes before it.
 is_cleaning_up() {
     [ "$sub" = stop-post ] && [ "$kill_mode" != process ] && [ "$kill_mode" != none ] && mark killed
@@ -34,7 +52,9 @@ is_cleaning_up() {
 kill_unit() {
     # The stop job cancels a start, and keeps systemd from restarting the unit.
     systemctl stop --no-block -- "$unit"
-    if read_state && [ -n "$has_post" ]; then
+    read_state
+    case $sub in start* | running | reload* | stop | stop-sigterm) note_kill node ;; esac
+    if [ -n "$has_post" ]; then
         is_cleaning_up || kill_cgroup_of_unit
         # The list is older than the state, so it cannot contain an ExecStopPost that the state does not show.
         read_processes
@@ -58,7 +78,7 @@ forbid_starts() {
 kill_services() {
     [ -e "$record.parts" ] || return 0
     forbid_starts
-    for action in kill_cgroup_of_unit kill_unit; do
+    for action in kill_running_cgroup kill_unit; do
         while read -r kind unit; do
             [ "$kind" != service ] || $action
         done < "$record.parts"
@@ -108,6 +128,11 @@ release_part() {
     next_request=0 attempts=0 polls=0
     until is_released; do
         read_clock
+        note_timeout
+        # The grace time is for a stop in progress. Processes that outlast that stop are reported sooner.
+        if [ "$kind" != mount ] && is_inactive && [ "$give_up" -gt $((ticks + WAIT_TICKS)) ]; then
+            give_up=$((ticks + WAIT_TICKS))
+        fi
         if [ "$ticks" -ge "$give_up" ] || { has_failed_to_stop && has_no_processes; }; then
             return 1
         elif [ "$kind" != mount ]; then
@@ -127,6 +152,7 @@ release_part() {
         polls=$((polls + 1))
         if [ $polls -le 20 ]; then sleep 0.03; else sleep 0.2; fi
     done
+    note_timeout
 }
 
 # release_parts TICKS: stops the parts in reverse order, and kills services after TICKS hundredths of a second. If a part

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param needsQuorum whether the application may run only while the node is quorate
  * @param publishesKeys whether the node publishes the cmap keys {@code resources.process.PID.*} for the application
  * @param warningSignal the name of the signal that asks the application to exit, such as {@code TERM}
- * @param stopTimeoutMillis the time between the warning signal and SIGKILL when the application is stopped
+ * @param stopTimeoutMillis the time between the warning signal and SIGKILL when the application is stopped. With
+ *     {@code unit}, it may be {@link #STOP_TIMEOUT_OF_UNITS}
  * @param restarts the restart delays and limits
  * @param hasSpare whether the process of the next instance is started in advance. Each instance must then read a line
  *     from standard input before it begins its work
@@ -63,8 +64,14 @@ public record Application(
         long diskTimeoutMillis,
         boolean reservesDisks) {
 
-    /** The default for {@link #stopTimeoutMillis}: 5 seconds. */
+    /** The default for {@link #stopTimeoutMillis} of a command: 5 seconds. */
     public static final long STOP_TIMEOUT_MILLIS = 5000;
+
+    /**
+     * The default for {@link #stopTimeoutMillis} of units. In a planned stop, each unit gets its own {@code
+     * TimeoutStopSec}, and all together at most 20 minutes. After a fault, they get {@link #STOP_TIMEOUT_MILLIS}.
+     */
+    public static final long STOP_TIMEOUT_OF_UNITS = 0;
 
     /** The default for {@link #fall}. */
     public static final int DEFAULT_FALL = 3;
@@ -267,6 +274,7 @@ public record Application(
     public static Application ofUnit(String name, String unit) {
         Builder builder = new Builder(of(name, List.of()));
         builder.unit = unit;
+        builder.stopTimeoutMillis = STOP_TIMEOUT_OF_UNITS;
         return builder.build();
     }
 
@@ -392,6 +400,7 @@ public record Application(
         private Recovery recovery;
         private boolean needsQuorum;
         private boolean publishesKeys;
+        private long stopTimeoutMillis;
         private RestartRules restarts;
         private boolean hasSpare;
         private String user;
@@ -411,6 +420,7 @@ public record Application(
             recovery = before.recovery;
             needsQuorum = before.needsQuorum;
             publishesKeys = before.publishesKeys;
+            stopTimeoutMillis = before.stopTimeoutMillis;
             restarts = before.restarts;
             hasSpare = before.hasSpare;
             user = before.user;
@@ -437,7 +447,7 @@ public record Application(
                     needsQuorum,
                     publishesKeys,
                     before.warningSignal,
-                    before.stopTimeoutMillis,
+                    stopTimeoutMillis,
                     restarts,
                     hasSpare,
                     user,

@@ -1,5 +1,6 @@
 package carousel.service.sam.internal;
 
+import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus.State;
 import carousel.service.sam.internal.application.ApplicationSnapshot;
 import carousel.service.sam.internal.config.ApplicationKeys;
@@ -7,6 +8,7 @@ import carousel.service.sam.internal.host.ReapedProcess;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,9 @@ final class HandoverFormat {
         ApplicationSnapshot snapshot = handover.snapshot();
         Map<String, Object> entries = new HashMap<>();
         entries.put("settings", ApplicationKeys.withDeprecatedNames(handover.settings()));
+        if (handover.settings().keySet().containsAll(Set.of("unit", "stop_timeout"))) {
+            entries.put("hasExplicitStopTimeout", true);
+        }
         entries.put("isConfigured", handover.isConfigured());
         entries.put("state", snapshot.state().name());
         entries.put("shownId", snapshot.publishedPid());
@@ -50,6 +55,11 @@ final class HandoverFormat {
         Map<String, String> settings = new HashMap<>();
         if (entries.get("settings") instanceof Map<?, ?> keys) {
             keys.forEach((key, value) -> settings.put(String.valueOf(key), String.valueOf(value)));
+        }
+        if (!entries.containsKey("hasExplicitStopTimeout") && settings.containsKey("unit")) {
+            // Up to release 0.7.0, the default was written as a value. A difference from the file would cause a
+            // restart.
+            settings.remove("stop_timeout", Long.toString(Application.STOP_TIMEOUT_MILLIS));
         }
         State state = state(entries.get("state"));
         ApplicationSnapshot snapshot = new ApplicationSnapshot(

@@ -5,6 +5,7 @@ import carousel.api.loop.LoopTimer;
 import carousel.api.os.HostWatchdog;
 import carousel.service.sam.internal.application.Fitness;
 import carousel.service.sam.internal.application.RunningTime;
+import carousel.service.sam.internal.application.StopTimeouts;
 import carousel.service.sam.internal.application.SupervisedApplication;
 import carousel.service.sam.internal.application.UnitWatch;
 import carousel.service.sam.internal.singleton.InstanceLease;
@@ -169,10 +170,11 @@ final class OwnerFaults {
         if (!hasFailed
                 || !successorNanos.containsKey(name)
                 || application.isFrozen()
-                || nowMillis - state.stoppingMillis < application.settings().stopTimeoutMillis()) {
+                || nowMillis - state.stoppingMillis < StopTimeouts.afterFaultMillis(application.settings())) {
             state.overdueMillis = Long.MAX_VALUE;
             return;
         }
+        application.cutStopShort(); // the next steps rely on the kill, which a planned stop would delay
         state.overdueMillis = Math.min(state.overdueMillis, nowMillis);
         if (!state.isAbandoned
                 && nowMillis - state.overdueMillis >= InstanceLease.STOP_MILLIS

@@ -32,6 +32,8 @@ final class PlannedStop {
     private final Singletons singletons;
     private final Supplier<@Nullable Votequorum> votes;
 
+    private final CompletableFuture<Boolean> applicationsStopped = new CompletableFuture<>();
+
     // All other fields are guarded by this.
     private CompletableFuture<?> handedOver = CompletableFuture.completedFuture(null);
     private CompletableFuture<?> stopped = CompletableFuture.completedFuture(null);
@@ -75,13 +77,23 @@ final class PlannedStop {
         CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
         stopped = done;
         boolean isAccepted = loop.tryExecute(() -> Futures.whenDone(
-                supervisor.stopAll(timeoutMillis),
-                LOG,
-                "Stopping the applications",
-                (nothing, failure) -> done.complete(null)));
+                supervisor.stopAll(timeoutMillis), LOG, "Stopping the applications", (nothing, failure) -> {
+                    applicationsStopped.complete(failure == null);
+                    done.complete(null);
+                }));
         if (!isAccepted) {
+            applicationsStopped.complete(false);
             done.complete(null);
         }
+    }
+
+    /** Returns a future that completes when the node's stop no longer waits for applications: true if all have exited. */
+    CompletableFuture<Boolean> applicationsStopped() {
+        return applicationsStopped.copy();
+    }
+
+    synchronized boolean isNodeStopping() {
+        return isNodeStopping;
     }
 
     private void setDeadline(long millis) {
@@ -100,6 +112,7 @@ final class PlannedStop {
         long leftMillis = millisToDeadline();
         if (leftMillis <= 0) {
             isOverdue = true;
+            applicationsStopped.complete(false);
             LOG.warn(
                     stopped.isDone()
                             ? "Some singletons were not handed over in time. Other nodes start them after the takeover delay."
@@ -124,14 +137,21 @@ final class PlannedStop {
                         info != null && info.totalVotes() - info.node().votes() < info.quorum()));
     }
 
-    /** Blocks until the stop is over. Do not call it on the supervisor's event loop. */
-    void await() {
-        try {
-            while (poll() > 0) {
+    /**
+     * Blocks until the stop is over. Do not call it on the supervisor's event loop. An interrupt does not end the wait,
+     * because the deployment interrupts a bundle that stops slowly, and the singletons would then be killed.
+     *
+     * @return whether the thread was interrupted. The caller must restore that when it has no more to wait for
+     */
+    boolean await() {
+        boolean wasInterrupted = false;
+        while (poll() > 0) {
+            try {
                 Thread.sleep(POLL_MILLIS);
+            } catch (InterruptedException e) {
+                wasInterrupted = true;
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
+        return wasInterrupted;
     }
 }

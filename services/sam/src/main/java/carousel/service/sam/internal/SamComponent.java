@@ -10,6 +10,9 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.cpg.Cpg;
 import carousel.api.internal.ClusterAssessment;
 import carousel.api.internal.ServiceReport;
+import carousel.api.diagnosis.Problem;
+import carousel.api.diagnosis.ProblemSource;
+import carousel.api.internal.ApplicationStops;
 import carousel.api.maintenance.Maintenance;
 import carousel.api.node.Node;
 import carousel.api.os.HostWatchdog;
@@ -173,6 +176,10 @@ public final class SamComponent implements Sam {
                         () -> ifStarted(started -> onLoop(started.singletons()::balancerChanged)),
                         FrameworkUtil.asDictionary(Map.of("carousel.maglev.on-change", true))),
                 bundle.registerService(
+                        ApplicationStops.class,
+                        new StopWatches(new StopSources(bundle, () -> supervision), System::nanoTime, Thread::sleep),
+                        null),
+                bundle.registerService(
                         LongSupplier.class, this::drain, FrameworkUtil.asDictionary(Map.of("carousel.drain", true))));
     }
 
@@ -287,7 +294,7 @@ public final class SamComponent implements Sam {
         } else {
             ifStarted(started -> started.plannedStop().beginBundleStop());
         }
-        ifStarted(started -> started.plannedStop().await());
+        boolean wasInterrupted = awaitPlannedStop();
         registrations.forEach(ServiceRegistration::unregister);
         statistics.unregister();
         maintenanceRegistration.unregister();
@@ -302,6 +309,14 @@ public final class SamComponent implements Sam {
                     framework.getBundleContext(), started.supervisor().handOver())));
         }
         ifStarted(Supervision::close);
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private boolean awaitPlannedStop() {
+        Supervision started = supervision;
+        return started != null && started.plannedStop().await();
     }
 
     /**
@@ -354,7 +369,9 @@ public final class SamComponent implements Sam {
         }
         if (isNodeStopping()) {
             drain();
-            ifStarted(started -> started.plannedStop().await());
+            if (awaitPlannedStop()) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 

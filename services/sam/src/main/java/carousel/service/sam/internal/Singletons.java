@@ -112,6 +112,7 @@ final class Singletons {
         units = new UnitWatch(
                 loop,
                 hostUnits,
+                supervisor.kills(),
                 supervisor::applications,
                 services.lease()::resetMillis,
                 () -> isLeaving || services.lease().isArmingWatchdog(),

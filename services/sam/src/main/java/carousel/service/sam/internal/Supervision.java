@@ -4,6 +4,9 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ServiceReport;
 import carousel.api.node.NodeNames;
+import carousel.api.sam.Application;
+import carousel.service.sam.internal.application.KillLog;
+import carousel.service.sam.internal.application.SupervisedApplication;
 import carousel.service.sam.internal.application.SupervisorContext;
 import carousel.service.sam.internal.config.ConfigurationSection;
 import carousel.service.sam.internal.host.LocalHost;
@@ -16,6 +19,7 @@ import carousel.service.sam.internal.singleton.PlacementSettings;
 import carousel.service.sam.internal.singleton.TokenFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +43,7 @@ final class Supervision {
         host = new LocalHost(directory, runtimeDirectory);
         probes = new LocalProbes(host);
         userSockets = new UserSockets(host, loop, this::supervisor);
+        KillFile killFile = new KillFile(host.directory());
         supervisor = new Supervisor(
                 new SupervisorContext(
                         loop,
@@ -49,6 +54,7 @@ final class Supervision {
                         services.mayStart(),
                         services.lease()::current,
                         userSockets,
+                        new KillLog(loop, InstantSource.system(), killFile.read(), killFile::write),
                         services.beforeStart(),
                         this::applicationsChanged),
                 host::javaCommand);

@@ -14,6 +14,8 @@ import carousel.common.log.Futures;
 import carousel.service.sam.internal.application.ApplicationSnapshot;
 import carousel.service.sam.internal.application.DeferredApplication;
 import carousel.service.sam.internal.application.Instance;
+import carousel.service.sam.internal.application.KillLog;
+import carousel.service.sam.internal.application.StopTimeouts;
 import carousel.service.sam.internal.application.SupervisedApplication;
 import carousel.service.sam.internal.application.SupervisorContext;
 import carousel.service.sam.internal.application.Ticks;
@@ -49,7 +51,7 @@ final class Supervisor implements ChildAcceptor {
     private final ApplicationKeys.JavaCommand java;
     private final LoopTimer pollTimer;
 
-    /** Concurrent for {@link #longestStopTimeoutMillis}. */
+    /** Concurrent for {@link #stopTimeoutMillis} and {@link #longestStopTimeoutMillis}. */
     private final SortedMap<String, SupervisedApplication> applications = new ConcurrentSkipListMap<>();
 
     /** For each application that is stopping, its replacement, or empty if it is being removed. */
@@ -281,6 +283,7 @@ final class Supervisor implements ChildAcceptor {
     }
 
     void start(String name) {
+        context.kills().clear(name);
         if (startDeferred(name)) {
             return;
         }
@@ -380,7 +383,7 @@ final class Supervisor implements ChildAcceptor {
 
     /** Returns the faults that the state of an application does not show. */
     List<Problem> problems() {
-        List<Problem> problems = new ArrayList<>();
+        List<Problem> problems = new ArrayList<>(context.kills().problems());
         applications.forEach((name, application) -> {
             String reason = rejected.get(name);
             if (reason != null) {
@@ -393,6 +396,7 @@ final class Supervisor implements ChildAcceptor {
                         "Correct this, or the application will not start after the node's next restart."));
             }
             problems.addAll(application.problems());
+            problems.addAll(application.stopNotes());
         });
         return problems;
     }
@@ -452,10 +456,21 @@ final class Supervisor implements ChildAcceptor {
         return running.session();
     }
 
-    /** Returns the longest stop timeout of all applications. Thread-safe. */
+    KillLog kills() {
+        return context.kills();
+    }
+
+    /** Returns the timeout of an application's planned stop, or 0 if there is no such application. Thread-safe. */
+    long stopTimeoutMillis(String name) {
+        return named(name)
+                .map(each -> StopTimeouts.plannedMillis(each.settings()))
+                .orElse(0L);
+    }
+
+    /** Returns the longest {@link #stopTimeoutMillis} of all applications. Thread-safe. */
     long longestStopTimeoutMillis() {
-        return applications.values().stream()
-                .mapToLong(application -> application.settings().stopTimeoutMillis())
+        return applications.keySet().stream()
+                .mapToLong(this::stopTimeoutMillis)
                 .max()
                 .orElse(0);
     }

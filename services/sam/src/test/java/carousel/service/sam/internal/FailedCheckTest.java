@@ -75,7 +75,7 @@ class FailedCheckTest {
     @Test
     void unhealthyUnitGetsItsStopTimeout() {
         failUntilWarned(UNIT);
-        machine.loop.advanceMillis(UNIT.stopTimeoutMillis() - 1);
+        machine.loop.advanceMillis(Application.STOP_TIMEOUT_MILLIS - 1);
         assertEquals(List.of("TERM"), machine.signals);
         machine.loop.advanceMillis(1);
         assertEquals(List.of("TERM", "KILL"), machine.signals);

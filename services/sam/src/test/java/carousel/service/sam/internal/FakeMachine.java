@@ -1,10 +1,12 @@
 package carousel.service.sam.internal;
 
+import carousel.api.diagnosis.Problem;
 import carousel.api.sam.Application;
 import carousel.api.totem.Lease;
 import carousel.itest.doubles.FakeIcmap;
 import carousel.itest.doubles.ManualLoop;
 import carousel.sam.protocol.Frame;
+import carousel.service.sam.internal.application.KillLog;
 import carousel.service.sam.internal.application.SupervisorContext;
 import carousel.service.sam.internal.host.ExitReport;
 import carousel.service.sam.internal.host.HealthProbes;
@@ -14,6 +16,7 @@ import carousel.service.sam.internal.io.Child;
 import carousel.service.sam.internal.io.ChildEndpoints;
 import carousel.service.sam.internal.singleton.Permit;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -55,6 +58,9 @@ final class FakeMachine implements ProcessHost, HealthProbes, ChildEndpoints {
     ExitReport exitReport = ExitReport.NONE;
 
     final FakeUnits units = new FakeUnits();
+    List<Problem> storedKills = List.of();
+    final KillLog kills = new KillLog(
+            loop, () -> Instant.EPOCH.plusNanos(loop.nanoTime()), List.of(), warnings -> storedKills = warnings);
     boolean areUnitsStarting;
     boolean lacksThreads;
 
@@ -79,6 +85,7 @@ final class FakeMachine implements ProcessHost, HealthProbes, ChildEndpoints {
                 () -> mayStart.getAsBoolean(),
                 () -> Lease.NOT_REQUIRED,
                 this,
+                kills,
                 () -> {},
                 () -> {});
     }

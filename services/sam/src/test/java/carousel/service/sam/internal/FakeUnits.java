@@ -6,6 +6,7 @@ import carousel.service.sam.internal.disk.Disk;
 import carousel.service.sam.internal.disk.DiskProbe;
 import carousel.service.sam.internal.disk.Reservations;
 import carousel.service.sam.internal.host.UnitChain;
+import carousel.service.sam.internal.host.UnitKill;
 import carousel.service.sam.internal.host.Units;
 import carousel.service.sam.internal.singleton.EarlierOwners;
 import java.time.Duration;
@@ -29,6 +30,9 @@ final class FakeUnits implements Units, Reservations {
     final Set<String> unreleased = new HashSet<>();
     final Set<String> mounted = new HashSet<>();
     final Map<String, UnitChain> chains = new HashMap<>();
+
+    /** The kills that the scripts have recorded, by application. */
+    final Map<String, UnitKill> kills = new HashMap<>();
 
     /** The unit that cannot be released, or an empty string. */
     String stuck = "";
@@ -74,6 +78,11 @@ final class FakeUnits implements Units, Reservations {
     @Override
     public List<String> mountUsers(String name, Duration maxAge) {
         return mountUsers;
+    }
+
+    @Override
+    public Optional<UnitKill> takeKill(String name) {
+        return Optional.ofNullable(kills.remove(name));
     }
 
     @Override

@@ -10,6 +10,7 @@ import carousel.api.maglev.BalancerStatus;
 import carousel.api.os.HostWatchdog;
 import carousel.api.sam.Application;
 import carousel.service.sam.internal.application.Fitness;
+import carousel.service.sam.internal.application.StopTimeouts;
 import carousel.service.sam.internal.application.SupervisedApplication;
 import carousel.service.sam.internal.application.UnitWatch;
 import carousel.service.sam.internal.config.SamConfiguration;
@@ -17,6 +18,7 @@ import carousel.service.sam.internal.disk.Disk;
 import carousel.service.sam.internal.disk.DiskProbe;
 import carousel.service.sam.internal.disk.Reservations;
 import carousel.service.sam.internal.host.UnitChain;
+import carousel.service.sam.internal.host.UnitKill;
 import carousel.service.sam.internal.singleton.Availability;
 import carousel.service.sam.internal.singleton.FrozenPermits;
 import carousel.service.sam.internal.singleton.InstanceLease;
@@ -47,7 +49,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OwnerFaultsRulesTest implements HostWatchdog {
     private static final Application DB =
             Application.ofUnit("db", "srv.mount db.service").asSingleton();
-    private static final long RESET_MILLIS = DB.stopTimeoutMillis() + OwnerFaults.RESET_MARGIN_MILLIS;
+    private static final long RESET_MILLIS = Application.STOP_TIMEOUT_MILLIS + OwnerFaults.RESET_MARGIN_MILLIS;
 
     private final FakeMachine machine = new FakeMachine();
     private final FakeUnits.FakeDisk disk = machine.units.disk;
@@ -55,7 +57,13 @@ class OwnerFaultsRulesTest implements HostWatchdog {
     private final Supervisor supervisor =
             new Supervisor(machine.context(), (mainClass, classPath, options) -> List.of(mainClass));
     private final UnitWatch units = new UnitWatch(
-            machine.loop, machine.units, supervisor::applications, this::resetMillis, this::isArming, () -> {});
+            machine.loop,
+            machine.units,
+            machine.kills,
+            supervisor::applications,
+            this::resetMillis,
+            this::isArming,
+            () -> {});
     private final SingletonAddresses addresses = new SingletonAddresses(machine.loop, this::balancer, () -> {});
     private final List<BooleanSupplier> holds = new ArrayList<>();
     private boolean isAddressBlocked;
@@ -217,7 +225,7 @@ class OwnerFaultsRulesTest implements HostWatchdog {
         own();
         confirmReservation(1, aborts);
         failWithStuckMount();
-        advance(DB.stopTimeoutMillis() + 1000);
+        advance(Application.STOP_TIMEOUT_MILLIS + 1000);
         assertNotEquals(Resources.Fencing.ABANDONED, fencing());
         advance(2500);
         assertEquals(expected, fencing());
@@ -248,7 +256,7 @@ class OwnerFaultsRulesTest implements HostWatchdog {
         own();
         confirmReservation(1, true);
         failWithStuckMount();
-        advance(DB.stopTimeoutMillis() + InstanceLease.STOP_MILLIS);
+        advance(Application.STOP_TIMEOUT_MILLIS + InstanceLease.STOP_MILLIS);
         assertEquals(0, changes);
         advance(500);
         assertEquals(1, changes);
@@ -381,6 +389,56 @@ class OwnerFaultsRulesTest implements HostWatchdog {
         disk.hangs = true;
         advance(DB.diskTimeoutMillis() + RESET_MILLIS);
         assertTrue(isResetPending());
+    }
+
+    @Test
+    void failedDiskEndsAPlannedStopBeforeTheDisksAreAbandoned() {
+        useReservation();
+        own();
+        confirmReservation(1, true);
+        machine.exitsOnWarning = false;
+        db().revoked(Integer.MAX_VALUE);
+        advance(120_000);
+        Process instance = machine.process(supervisor.status().get(0).processId());
+        assertTrue(instance.isAlive());
+        machine.units.stuck = "srv.mount";
+        disk.hangs = true;
+        advance(DB.diskTimeoutMillis() + 10_000);
+        assertEquals(Resources.Fencing.ABANDONED, fencing());
+        assertFalse(instance.isAlive());
+    }
+
+    @Test
+    void lossOfQuorumCutsAMoveShort() {
+        own();
+        machine.exitsOnWarning = false;
+        long usualMillis = db().progress("").restartMillis();
+        db().revoked(Integer.MAX_VALUE);
+        advance(120_000);
+        assertEquals(
+                usualMillis - Application.STOP_TIMEOUT_MILLIS + StopTimeouts.MAX_UNITS_MILLIS,
+                db().progress("").restartMillis());
+        db().revoked(InstanceLease.STOP_MILLIS);
+        assertEquals(usualMillis, db().progress("").restartMillis());
+        machine.loop.advanceMillis(InstanceLease.STOP_MILLIS - 1);
+        assertTrue(db().isStopping());
+        machine.loop.advanceMillis(1);
+        assertTrue(db().isStandby());
+    }
+
+    @Test
+    void ownerThatGivesWayHasTheShortTimeAndKeepsItsReason() {
+        own();
+        machine.exitsOnWarning = false;
+        db().giveWay("has no address");
+        machine.loop.advanceMillis(Application.STOP_TIMEOUT_MILLIS - 1);
+        assertTrue(db().isStopping());
+        machine.units.kills.put("db", new UnitKill("db.service", false));
+        machine.loop.advanceMillis(1);
+        assertTrue(db().isStandby());
+        assertEquals(
+                "gave way, because its node has no address, and was killed, because db.service did not stop within 5 s",
+                db().progress("").lastFailure());
     }
 
     @Test

@@ -1,10 +1,13 @@
 package carousel.service.sam.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.quorum.QuorumState;
+import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus.State;
+import carousel.service.sam.internal.application.StopTimeouts;
 import carousel.service.sam.internal.config.ApplicationKeys;
 import carousel.service.sam.internal.config.SamConfiguration;
 import carousel.service.sam.internal.singleton.NodeLease;
@@ -68,6 +71,40 @@ class PlannedStopTest {
         advance(1);
         assertEquals(List.of("TERM", "KILL"), machine.signals);
         assertEquals(0, stop.poll());
+    }
+
+    @Test
+    void waitsForAUnitWithoutAStopTimeoutUpToTheLimit() {
+        machine.exitsOnWarning = true;
+        supervisor.configure(new SamConfiguration(List.of(Application.ofUnit("web", "web.service")), new TreeMap<>()));
+        advance(1000);
+        machine.exitsOnWarning = false;
+        stop.beginNodeStop(false);
+        advance(StopTimeouts.MAX_UNITS_MILLIS - 1);
+        assertEquals(PlannedStop.MARGIN_MILLIS + 1, stop.poll());
+        assertFalse(stop.applicationsStopped().isDone());
+        advance(1);
+        assertEquals(0, stop.poll());
+        assertTrue(stop.applicationsStopped().getNow(false));
+    }
+
+    @Test
+    void interruptDoesNotEndTheWait() throws InterruptedException {
+        stop.beginNodeStop(false);
+        advance(1000);
+        CompletableFuture<Boolean> wasInterrupted = new CompletableFuture<>();
+        Thread waiter = new Thread(() -> {
+            Thread.currentThread().interrupt();
+            wasInterrupted.complete(stop.await());
+        });
+        waiter.start();
+        while (waiter.isAlive() && waiter.getState() != Thread.State.TIMED_WAITING) {
+            Thread.onSpinWait();
+        }
+        assertFalse(wasInterrupted.isDone());
+        machine.exitLastInstance(0);
+        waiter.join();
+        assertTrue(wasInterrupted.join());
     }
 
     @Test

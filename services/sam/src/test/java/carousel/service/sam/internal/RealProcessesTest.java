@@ -13,6 +13,7 @@ import carousel.api.sam.Health;
 import carousel.api.sam.Recovery;
 import carousel.api.sam.RestartRules;
 import carousel.api.totem.Lease;
+import carousel.service.sam.internal.application.KillLog;
 import carousel.service.sam.internal.application.SupervisorContext;
 import carousel.service.sam.internal.config.ApplicationKeys;
 import carousel.service.sam.internal.host.HostRequirements;
@@ -33,6 +34,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -84,6 +86,7 @@ class RealProcessesTest {
                             () -> isQuorate,
                             () -> Lease.NOT_REQUIRED,
                             new UserSockets(host, loop, () -> fixture.supervisor),
+                            new KillLog(loop, InstantSource.system(), List.of(), warnings -> {}),
                             () -> {},
                             () -> {}),
                     host::javaCommand);

@@ -143,7 +143,9 @@ class SupervisorTest {
         advance(1);
         assertEquals(List.of("TERM", "KILL"), machine.signals, "it was too late for any word");
         assertEquals(2, status().instance());
-        assertEquals("passed no health check for 1000 ms", status().lastFailure());
+        assertEquals(
+                "passed no health check for 1000 ms, and was killed, because it did not stop within 1 s",
+                status().lastFailure());
     }
 
     @Test

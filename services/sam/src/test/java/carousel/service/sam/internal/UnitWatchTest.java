@@ -5,11 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import carousel.api.diagnosis.Problem;
 import carousel.api.sam.Application;
 import carousel.itest.doubles.ManualLoop;
+import carousel.service.sam.internal.application.KillLog;
+import carousel.service.sam.internal.application.StopTimeouts;
 import carousel.service.sam.internal.application.UnitWatch;
 import carousel.service.sam.internal.config.SamConfiguration;
 import carousel.service.sam.internal.host.UnitChain;
+import carousel.service.sam.internal.host.UnitKill;
 import carousel.service.sam.internal.singleton.Availability;
 import carousel.service.sam.internal.singleton.Resources;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,7 +30,9 @@ class UnitWatchTest {
     private final FakeUnits units = new FakeUnits();
     private long resetMillis = 6000;
     private boolean isArming;
-    private final UnitWatch watch = new UnitWatch(loop, units, List::of, () -> resetMillis, () -> isArming, () -> {});
+    private final KillLog kills = new KillLog(loop, InstantSource.system(), List.of(), warnings -> {});
+    private final UnitWatch watch =
+            new UnitWatch(loop, units, kills, List::of, () -> resetMillis, () -> isArming, () -> {});
 
     private void configure(Application... applications) {
         watch.configure(new SamConfiguration(List.of(applications), new TreeMap<>()));
@@ -46,6 +52,16 @@ class UnitWatchTest {
         assertEquals(Map.of("db", Availability.BUSY), watch.availability());
         assertState(Availability.READY);
         assertEquals(Map.of("db", new Resources(CHAIN.units(), 6000)), watch.resources());
+    }
+
+    @Test
+    void reportsTheKillOfACopyThatRanWithoutTheNode() {
+        units.uncontrolled.add("db");
+        units.kills.put("db", new UnitKill("db.service", true));
+        configure(CHAIN);
+        assertState(Availability.READY);
+        assertEquals(
+                List.of("db"), kills.problems().stream().map(Problem::subject).toList());
     }
 
     @Test
@@ -76,7 +92,7 @@ class UnitWatchTest {
         units.stuck = "srv.mount";
         configure(CHAIN);
         loop.run();
-        assertEquals(CHAIN.stopTimeoutMillis(), units.graceMillis);
+        assertEquals(StopTimeouts.MAX_UNITS_MILLIS, units.graceMillis);
         assertState(Availability.UNCOORDINATED, "mount_not_released");
         units.stuck = "";
         assertState(Availability.READY);

@@ -22,6 +22,9 @@ final class FailureHistory {
     private boolean isCrashLooping;
     private boolean hasGivenUp;
 
+    /** Whether {@link #last} is the reason for which the current instance is stopping. */
+    private boolean isReasonForStop;
+
     FailureHistory(Application settings, Probation probation, ApplicationSnapshot snapshot) {
         this.recovery = settings.recovery();
         this.backoff = new RestartBackoff(settings.restarts(), snapshot.failures());
@@ -53,6 +56,17 @@ final class FailureHistory {
     /** Records why an instance was stopped, without counting it towards the restart limit. */
     void setLast(String reason) {
         last = reason;
+        isReasonForStop = true;
+    }
+
+    /** Records that a stop has ended with a kill. The reason for the stop stays, if that was a failure. */
+    void killed(String predicate) {
+        last = isReasonForStop ? last + ", and " + predicate : predicate;
+        isReasonForStop = false;
+    }
+
+    void instanceStarted() {
+        isReasonForStop = false;
     }
 
     void restarted() {

@@ -43,6 +43,12 @@ public final class Instance {
         /** Returns whether an administrator works on the instance, so that failed health checks must not stop it. */
         boolean isFrozen();
 
+        /** Returns whether the instance is stopping for a fault, and not for planned work. */
+        boolean hasFailed();
+
+        /** Called when a stop has ended with a kill, which the argument describes. */
+        void killed(String predicate);
+
         /** Called when the instance requests to be killed without a restart. */
         void failureRequested();
 
@@ -70,6 +76,7 @@ public final class Instance {
     private final long startedNanos;
     private final ExitWatch exit;
     private final HealthChecks checks;
+    private final StopRecord stopRecord;
 
     private boolean isMonitored;
     private boolean wasReady;
@@ -105,6 +112,7 @@ public final class Instance {
         this.time = new RunningTime(loop);
         this.startedNanos = loop.nanoTime();
         this.checks = new HealthChecks(settings, context, guard.pid(), this::checked);
+        this.stopRecord = context.newStopRecord(settings.name(), owner::killed);
         guard.guard(process);
         this.exit = new ExitWatch(process, context, this::mainExited);
     }
@@ -115,6 +123,9 @@ public final class Instance {
         exit.poll();
         if (process instanceof ReapedProcess reaped && reaped.isAlive() && reaped.hasMainExited()) {
             mainExited(); // the subreaper still waits for other processes
+        }
+        if (isStopping && !settings.unit().isEmpty()) {
+            stopRecord.checkUnits(); // a later part may never be released
         }
     }
 
@@ -135,9 +146,12 @@ public final class Instance {
         hasExitedUnrequested = isUnrequested;
         // When one unit of a chain fails, the others still stop cleanly, unless no guard is left to enforce the lease.
         long leftMillis = isUnrequested
-                ? settings.stopTimeoutMillis()
+                ? StopTimeouts.afterFaultMillis(settings)
                 : Math.max(0, TimeUnit.NANOSECONDS.toMillis(killNanos - loop.nanoTime()));
         long graceMillis = guard.process().isAlive() && !settings.unit().isEmpty() ? leftMillis : 0;
+        if (isUnrequested) {
+            stopRecord.allow(graceMillis, false);
+        }
         beginStop();
         killNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(graceMillis);
         deadline.cancel();
@@ -149,6 +163,12 @@ public final class Instance {
     }
 
     private void allExited(boolean isUnrequested) {
+        if (!settings.unit().isEmpty()) {
+            stopRecord.checkUnits();
+        }
+        if (!isUnrequested) {
+            stopRecord.commandExited(settings, process.exitValue());
+        }
         if (isUnrequested && ExitReason.isBackgrounded(process.exitValue(), report)) {
             LOG.warn(
                     "The command of application {} seems to go into the background: it exited with status 0 and left"
@@ -176,6 +196,15 @@ public final class Instance {
     /** Returns whether the main process has exited, while others may remain. */
     boolean hasMainExited() {
         return cleanup != null;
+    }
+
+    /** Returns a note while a planned stop may still end with a kill. */
+    List<Problem> stopNotes() {
+        return cleanup == null || cleanup.problems().isEmpty() ? stopRecord.notes() : List.of();
+    }
+
+    StopRecord stopRecord() {
+        return stopRecord;
     }
 
     Optional<UnitRelease> blockedUnmount() {
@@ -334,7 +363,8 @@ public final class Instance {
     /** Describes why the exited process counts as failed. */
     String failure() {
         return (fault.isEmpty() ? ExitReason.of(settings, process.exitValue(), report) : fault)
-                + ExitReason.shortage(report);
+                + ExitReason.shortage(report)
+                + (stopRecord.kill().isEmpty() ? "" : ", and " + stopRecord.kill());
     }
 
     /**
@@ -422,8 +452,9 @@ public final class Instance {
     void quorumChanged(boolean isQuorate) {
         session.sendQuorum(isQuorate);
         if (isStopping) {
-            if (!isQuorate && settings.needsQuorum() && !settings.isSingleton() && !fault.isEmpty()) {
-                stop(warningMillis()); // a failed unit must not keep its longer timeout without quorum
+            if (!isQuorate && settings.needsQuorum() && !settings.isSingleton()) {
+                // A unit must not keep its longer timeout without quorum.
+                stop(fault.isEmpty() ? StopTimeouts.afterFaultMillis(settings) : warningMillis());
             }
             return;
         }
@@ -462,14 +493,14 @@ public final class Instance {
             owner.statusPublisher().recordActivity(); // or the watchdog would reset the machine
         } else {
             // A unit is often a database, which needs a recovery if it is killed during its shutdown.
-            long unitMillis = settings.unit().isEmpty() ? 0 : settings.stopTimeoutMillis();
+            long unitMillis = settings.unit().isEmpty() ? 0 : StopTimeouts.afterFaultMillis(settings);
             fail(reason, Math.max(warningMillis(), unitMillis));
         }
     }
 
     /** Returns the time between the warning signal and SIGKILL, which is one interval in libsam. */
     private long warningMillis() {
-        return settings.intervalMillis() > 0 ? settings.intervalMillis() : settings.stopTimeoutMillis();
+        return settings.intervalMillis() > 0 ? settings.intervalMillis() : StopTimeouts.afterFaultMillis(settings);
     }
 
     /** Sends the warning signal, and kills the process if it does not exit in time. */
@@ -488,6 +519,7 @@ public final class Instance {
             LOG.debug("Sending the warning signal to {}", settings.name());
             guard.signal(settings.warningSignal(), process);
         }
+        stopRecord.allow(timeoutMillis, !owner.hasFailed());
         beginStop();
         checks.stop();
         killNanos = untilNanos;
@@ -502,6 +534,7 @@ public final class Instance {
     }
 
     void kill() {
+        stopRecord.allow(0, false);
         beginStop();
         checks.stop();
         killNanos = loop.nanoTime();

@@ -81,6 +81,7 @@ public final class SupervisedApplication implements Instance.Owner {
         this.restartTimer = context.loop().newTimer(this::relaunch);
         this.data = snapshot.data();
         this.lastNumber = snapshot.number();
+        context.newStopRecord(settings.name(), this::killed).checkUnits(); // the guard of a node that has died
     }
 
     public Application settings() {
@@ -137,7 +138,7 @@ public final class SupervisedApplication implements Instance.Owner {
         return instance != null && instance.isStopping();
     }
 
-    /** Returns whether the instance is stopping for a fault, and not for planned work. */
+    @Override
     public boolean hasFailed() {
         return instance != null && (isForcedToStop || instance.hasFailed());
     }
@@ -145,6 +146,11 @@ public final class SupervisedApplication implements Instance.Owner {
     /** Returns whether the stopping instance has survived SIGKILL or an unmount. */
     boolean isStuck() {
         return isStopping() && !problems().isEmpty();
+    }
+
+    /** Returns a note while a planned stop may still end with a kill. */
+    public List<Problem> stopNotes() {
+        return instance == null ? List.of() : instance.stopNotes();
     }
 
     // ---- requests and events
@@ -182,7 +188,7 @@ public final class SupervisedApplication implements Instance.Owner {
 
     /** Stops the application. The future completes when all its processes have exited. */
     public CompletableFuture<Void> stop() {
-        return terminate(State.STOPPED, settings.stopTimeoutMillis());
+        return stopWithin(Long.MAX_VALUE);
     }
 
     /** Stops the application and starts it again. The future completes when the old processes have exited. */
@@ -194,7 +200,7 @@ public final class SupervisedApplication implements Instance.Owner {
 
     /** Stops the application with this timeout or the configured one, whichever is shorter. */
     public CompletableFuture<Void> stopWithin(long millis) {
-        return terminate(State.STOPPED, Math.min(millis, settings.stopTimeoutMillis()));
+        return terminate(State.STOPPED, millis);
     }
 
     /** Kills the application without a restart. The future completes when all its processes have exited. */
@@ -221,7 +227,7 @@ public final class SupervisedApplication implements Instance.Owner {
             present.kill();
         } else {
             statusPublisher.setState(State.STOPPING);
-            present.stop(timeoutMillis);
+            present.stop(Math.min(timeoutMillis, StopTimeouts.plannedMillis(settings)));
         }
         CompletableFuture<Void> end = new CompletableFuture<>();
         pendingStops.add(end);
@@ -284,7 +290,10 @@ public final class SupervisedApplication implements Instance.Owner {
                 .map(problem -> problem.message() + " " + problem.advice())
                 .findFirst()
                 .orElse("");
-        long restartMillis = settings.stopTimeoutMillis() + settings.startTimeoutMillis() + probation.requiredMillis();
+        long stopMillis = instance != null && instance.stopRecord().hasPlannedTime()
+                ? StopTimeouts.plannedMillis(settings)
+                : StopTimeouts.afterFaultMillis(settings);
+        long restartMillis = stopMillis + settings.startTimeoutMillis() + probation.requiredMillis();
         String failure = cannotUnmount() ? moveFailure() : failures.last();
         return new Progress(phase(), restartMillis, failure, blocker, pending, isFrozenStartRequested);
     }
@@ -323,7 +332,6 @@ public final class SupervisedApplication implements Instance.Owner {
     public void granted(Permit next) {
         if (isStandby() && !next.isExpired()) {
             permit = next;
-            isForcedToStop = false;
             failures.ownershipGranted();
             isFrozenStartRequested = false;
             launch();
@@ -335,7 +343,7 @@ public final class SupervisedApplication implements Instance.Owner {
         if (permit != null) {
             isForcedToStop |= timeoutMillis <= InstanceLease.STOP_MILLIS;
             boolean staysCandidate = stateAfter == null || restartRequested;
-            stopSingleton(staysCandidate ? null : stateAfter, Math.min(timeoutMillis, settings.stopTimeoutMillis()));
+            stopSingleton(staysCandidate ? null : stateAfter, timeoutMillis);
         }
     }
 
@@ -375,20 +383,21 @@ public final class SupervisedApplication implements Instance.Owner {
     }
 
     private String moveFailure() {
-        List<String> users = Optional.ofNullable(instance)
-                .flatMap(Instance::blockedUnmount)
-                .map(UnitRelease::mountUsers)
-                .orElse(List.of());
-        return "could not leave this node, because its disk stayed in use by "
-                + (users.isEmpty() ? "" : UnitProblems.list(users) + ", or by ")
-                + "the kernel, as for a loop device or an NFS export";
+        return UnitProblems.moveFailure(Optional.ofNullable(instance).flatMap(Instance::blockedUnmount));
     }
 
     /** Stops a singleton so that another node can serve it. {@code reason} is a predicate about this node. */
     public void giveWay(String reason) {
         failures.setLast("gave way, because its node " + reason);
         isForcedToStop = true;
-        stopSingleton(null, settings.stopTimeoutMillis());
+        stopSingleton(null, StopTimeouts.afterFaultMillis(settings));
+    }
+
+    /** Kills a stopping instance that still has the time of a planned stop. */
+    public void cutStopShort() {
+        if (instance != null && instance.stopRecord().hasPlannedTime()) {
+            instance.kill();
+        }
     }
 
     /** Stops the instance as after failed health checks. */
@@ -458,8 +467,7 @@ public final class SupervisedApplication implements Instance.Owner {
             if (settings.isSingleton()) {
                 stopSingleton(after, 0); // its permit ended with the previous supervisor
             } else if (after != null) {
-                Futures.logFailureAtDebug(
-                        terminate(after, settings.stopTimeoutMillis()), LOG, "Stopping " + settings.name());
+                Futures.logFailureAtDebug(terminate(after, Long.MAX_VALUE), LOG, "Stopping " + settings.name());
             }
         } else if (process != null) { // the application's guard process died while the supervisor was being replaced
             context.host().killLeftovers(settings.name(), 0);
@@ -525,6 +533,8 @@ public final class SupervisedApplication implements Instance.Owner {
         if (permit != null) {
             permit.onExpiry(() -> guard.killAll(process));
         }
+        isForcedToStop = false;
+        failures.instanceStarted();
         lastNumber = nextNumber();
         statusPublisher.setState(State.STARTING);
         Instance next = new Instance(settings, context, process, lastNumber, guard, this);
@@ -556,6 +566,7 @@ public final class SupervisedApplication implements Instance.Owner {
         probation.cancel();
         if (stateAfter == null && permit != null && guards.hasLostLease(permit)) {
             LOG.warn("Singleton {} was stopped, because this node's lease ended.", settings.name());
+            ended.stopRecord().commandExited(settings, ended.process().exitValue());
             stateAfter = State.STANDBY;
         }
         if (stateAfter == null && isFrozen()) {
@@ -631,6 +642,13 @@ public final class SupervisedApplication implements Instance.Owner {
         }
         if (settings.hasSpare() && stateAfter == null) {
             spare.prepare(nextNumber(), guards.pid());
+        }
+    }
+
+    @Override
+    public void killed(String predicate) {
+        if (stateAfter != State.FAILED) { // "was marked as failed" already means a kill
+            failures.killed(predicate);
         }
     }
 

@@ -7,6 +7,7 @@ import carousel.service.sam.internal.host.HealthProbes;
 import carousel.service.sam.internal.host.ProcessHost;
 import carousel.service.sam.internal.io.ChildEndpoints;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param mayStart supplies whether the node is quorate, and no notification of an earlier loss can still arrive
  * @param lease supplies the node's current lease
  * @param endpoints the sockets of applications that run as another user
+ * @param kills records the applications that had to be killed
  * @param beforeStart lets other bundles prepare the host before each start of an instance
  * @param stateChanged called whenever the state of an application has changed
  */
@@ -31,8 +33,14 @@ public record SupervisorContext(
         BooleanSupplier mayStart,
         Supplier<Lease> lease,
         ChildEndpoints endpoints,
+        KillLog kills,
         Runnable beforeStart,
         Runnable stateChanged) {
+    /** Returns a record for the next stop of an application. {@code killed} receives the description of a kill. */
+    StopRecord newStopRecord(String name, Consumer<String> killed) {
+        return new StopRecord(loop, host.units(), kills, name, killed);
+    }
+
     /** Passes a task from another thread to the event loop. Drops it if the event loop has stopped. */
     public void onLoop(Runnable task) {
         loop.tryExecute(task);

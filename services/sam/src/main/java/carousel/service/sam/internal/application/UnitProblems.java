@@ -5,6 +5,7 @@ import carousel.api.diagnosis.Problem.Severity;
 import carousel.service.sam.internal.disk.MountPoints;
 import carousel.text.Printable;
 import java.util.List;
+import java.util.Optional;
 
 /** Describes the problems of applications that consist of systemd units. */
 public final class UnitProblems {
@@ -45,6 +46,14 @@ public final class UnitProblems {
                 "The stop of application " + name + " has ended processes that kept its disk busy: " + list(users)
                         + ".",
                 "Repeat their work if necessary. \"journalctl -t carousel\" lists all of them.");
+    }
+
+    /** Describes a move that could not unmount, as a predicate about the application. */
+    static String moveFailure(Optional<UnitRelease> blocked) {
+        List<String> users = blocked.map(UnitRelease::mountUsers).orElse(List.of());
+        return "could not leave this node, because its disk stayed in use by "
+                + (users.isEmpty() ? "" : list(users) + ", or by ")
+                + "the kernel, as for a loop device or an NFS export";
     }
 
     static String list(List<String> users) {

@@ -57,6 +57,10 @@ public final class UnitWatch {
         @Nullable
         UnitRelease release;
 
+        /** Belongs to the release. */
+        @Nullable
+        StopRecord stopRecord;
+
         /** The exclusive mounts that are active without an instance. */
         List<String> mounted = List.of();
 
@@ -72,6 +76,7 @@ public final class UnitWatch {
 
     private final EventLoop loop;
     private final Units units;
+    private final KillLog kills;
     private final Supplier<List<SupervisedApplication>> supervised;
     private final LongSupplier resetMillis;
     private final BooleanSupplier isWatchdogChanging;
@@ -100,12 +105,14 @@ public final class UnitWatch {
     public UnitWatch(
             EventLoop loop,
             Units units,
+            KillLog kills,
             Supplier<List<SupervisedApplication>> supervised,
             LongSupplier resetMillis,
             BooleanSupplier isWatchdogChanging,
             Runnable changed) {
         this.loop = loop;
         this.units = units;
+        this.kills = kills;
         this.supervised = supervised;
         this.resetMillis = resetMillis;
         this.isWatchdogChanging = isWatchdogChanging;
@@ -265,7 +272,7 @@ public final class UnitWatch {
                         "Stopping {}, which was started although this node does not run application {}.",
                         settings.unit(),
                         settings.name());
-                release(settings.name(), entry, result.chain().parts(), settings.stopTimeoutMillis());
+                release(settings.name(), entry, result.chain().parts(), StopTimeouts.plannedMillis(settings));
             }
         }
         check();
@@ -273,12 +280,22 @@ public final class UnitWatch {
 
     private void release(String name, Entry entry, List<String> parts, long graceMillis) {
         if (entry.release == null) {
+            StopRecord stopRecord = new StopRecord(loop, units, kills, name, predicate -> killed(name, predicate));
+            stopRecord.allow(graceMillis, graceMillis > 0);
+            entry.stopRecord = stopRecord;
             entry.release = new UnitRelease(loop, units, name, parts, () -> {
+                stopRecord.checkUnits();
                 entry.release = null;
                 check();
             });
             entry.release.start(graceMillis);
         }
+    }
+
+    private void killed(String name, String predicate) {
+        supervised.get().stream()
+                .filter(application -> application.settings().name().equals(name))
+                .forEach(application -> application.killed(predicate));
     }
 
     private void publish() {
@@ -379,6 +396,9 @@ public final class UnitWatch {
         for (Entry entry : entries.values()) {
             if (entry.release != null) {
                 problems.addAll(entry.release.problems());
+                if (entry.release.problems().isEmpty() && entry.stopRecord != null) {
+                    problems.addAll(entry.stopRecord.notes());
+                }
             }
         }
         return problems;

@@ -135,7 +135,9 @@ public final class ApplicationKeys {
         keys.put("quorum", application.needsQuorum() ? "yes" : "no");
         keys.put("cmap", application.publishesKeys() ? "yes" : "no");
         keys.put("warn_signal", application.warningSignal());
-        keys.put("stop_timeout", Long.toString(application.stopTimeoutMillis()));
+        if (application.unit().isEmpty() || application.stopTimeoutMillis() != Application.STOP_TIMEOUT_OF_UNITS) {
+            keys.put("stop_timeout", Long.toString(application.stopTimeoutMillis()));
+        }
         RestartRules restarts = application.restarts();
         keys.put("restart_delay", Long.toString(restarts.delayMillis()));
         keys.put("restart_max_delay", Long.toString(restarts.maxDelayMillis()));
@@ -193,7 +195,7 @@ public final class ApplicationKeys {
                 values.flag(SamKeys.QUORUM) && !isSingleton(), // for a singleton, losing quorum is not a failure
                 values.flag(SamKeys.CMAP),
                 signal(),
-                values.longNumber(SamKeys.STOP_TIMEOUT),
+                stopTimeoutMillis(),
                 restarts(),
                 hasSpare(),
                 account(SamKeys.USER.name()),
@@ -216,6 +218,12 @@ public final class ApplicationKeys {
             throw new IllegalArgumentException("the key disk_timeout requires the key unit");
         }
         return application;
+    }
+
+    private long stopTimeoutMillis() {
+        return keys.containsKey(SamKeys.UNIT.name()) && !keys.containsKey(SamKeys.STOP_TIMEOUT.name())
+                ? Application.STOP_TIMEOUT_OF_UNITS
+                : values.longNumber(SamKeys.STOP_TIMEOUT);
     }
 
     private String account(String key) {

@@ -94,9 +94,12 @@ final class SamKeys {
      */
     static final Key WARN_SIGNAL = TABLE.add(Key.text("warn_signal", "TERM"));
 
-    /** The time from {@code warn_signal} to SIGKILL in a stop. It also applies when the node stops cleanly. */
-    static final Key STOP_TIMEOUT =
-            TABLE.add(Key.number("stop_timeout", Application.STOP_TIMEOUT_MILLIS, 1, MAX_MILLIS));
+    /**
+     * The time from {@code warn_signal} to SIGKILL in a stop. It also applies when the node stops cleanly. Without this
+     * key, a planned stop gives each {@code unit} its own {@code TimeoutStopSec}, and all together at most 20 minutes.
+     */
+    static final Key STOP_TIMEOUT = TABLE.add(Key.number("stop_timeout", Application.STOP_TIMEOUT_MILLIS, 1, MAX_MILLIS)
+            .defaultIs("5000, except in a planned stop of a `unit`"));
 
     /** The delay before the second restart. It then doubles. The first restart is immediate. */
     static final Key RESTART_DELAY =

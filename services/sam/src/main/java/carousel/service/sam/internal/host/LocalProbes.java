@@ -29,7 +29,14 @@ public final class LocalProbes implements HealthProbes, AutoCloseable {
 
     @Override
     public CompletableFuture<String> check(Application application, long guardId) {
-        return call(() -> failure(application, guardId));
+        return call(() -> {
+            String failure = failure(application, guardId);
+            if (!failure.isEmpty() && host.isStoppedByShutdown(application)) {
+                // As a failure, the result would make the node kill the units in the middle of their planned stop.
+                throw new IOException("systemd is stopping its units, because the host is shutting down");
+            }
+            return failure;
+        });
     }
 
     private String failure(Application application, long guardId) throws IOException, InterruptedException {

@@ -106,6 +106,17 @@ final class Systemd {
         return Files.isDirectory(Path.of("/run/systemd/system"));
     }
 
+    /** Returns whether the host is shutting down. Returns false if systemd does not respond. */
+    static boolean isShuttingDown() {
+        try {
+            return !properties("shutdown.target", false, "Job")
+                    .getOrDefault("Job", "")
+                    .isEmpty();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     /** Returns properties of a unit. {@code names} are separated by commas. */
     static Map<String, String> properties(String unit, boolean isUserUnit, String names) throws IOException {
         return show(List.of(unit), isUserUnit, names).get(0);

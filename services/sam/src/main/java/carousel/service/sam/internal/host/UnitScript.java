@@ -16,6 +16,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
 record UnitScript(Path script, Path directory) {
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(60);
     private static final String PARTS = ".parts";
+    private static final String KILLS = ".kills";
     private static final int NOT_RELEASED_STATUS = 3;
     private static final int MAX_NAMED_USERS = 4;
     private static final long MILLIS_PER_TICK = 10;
@@ -50,7 +52,15 @@ record UnitScript(Path script, Path directory) {
     /** Deletes the files that remain after the release of an application. */
     void deleteRecords(String name) throws IOException {
         for (String suffix : List.of(
-                ".check", ".earlier", ".excluded", ".foreign", ".lock", ".unenforced", ".unreserved", ".users")) {
+                ".check",
+                ".earlier",
+                ".excluded",
+                ".foreign",
+                KILLS,
+                ".lock",
+                ".unenforced",
+                ".unreserved",
+                ".users")) {
             Files.deleteIfExists(Path.of(record(name) + suffix));
         }
     }
@@ -109,6 +119,17 @@ record UnitScript(Path script, Path directory) {
         } catch (IOException | UncheckedIOException e) {
             return List.of(); // the next instance deletes the file
         }
+    }
+
+    /** Implements {@link Units#takeKill}. */
+    Optional<UnitKill> takeKill(String name) throws IOException {
+        Path file = Path.of(record(name) + KILLS);
+        if (file.toFile().length() == 0) {
+            return Optional.empty(); // a script may just have created the file
+        }
+        String[] fields = Files.readAllLines(file).get(0).split(" ", 2);
+        Files.delete(file);
+        return Optional.of(new UnitKill(fields[fields.length - 1], fields[0].equals("systemd")));
     }
 
     /** Returns whether all units have become active since the current instance started them. */

@@ -8,6 +8,7 @@ import carousel.service.sam.internal.disk.Reservations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -45,6 +46,9 @@ public interface Units {
      * if the last new one was found longer ago than {@code maxAge}.
      */
     List<String> mountUsers(String name, Duration maxAge);
+
+    /** Returns the first unit of an application that has been killed since the last call. It starts no process. */
+    Optional<UnitKill> takeKill(String name);
 
     /** Returns the applications that have started parts and not released them, even before this process started. */
     Set<String> unreleased();

@@ -6,6 +6,7 @@ import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.maintenance.MaintenanceRequest;
 import carousel.api.sam.SingletonStatus;
+import carousel.api.sam.SingletonStatus.Phase;
 import carousel.service.sam.internal.singleton.ChangeOutcome.Stage;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Mode;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Setting;
@@ -20,6 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,6 +91,11 @@ final class MaintenanceChanges {
         private long madeNanos;
         private long allowedMillis;
 
+        /** The longest time that the nodes had reported for a restart when the change was made. */
+        private long usualRestartMillis;
+
+        private boolean isInLongStop;
+
         /** The stage of the slowest singleton; null until the change is stored. */
         private @Nullable Stage stage;
 
@@ -136,7 +143,8 @@ final class MaintenanceChanges {
             MaintenanceRules.check(request, view);
             affected.addAll(MaintenanceRules.affectedSingletons(request, view));
             madeNanos = loop.nanoTime();
-            allowedMillis = EFFECT_TIMEOUT_MILLIS + longestRestartMillis(view);
+            usualRestartMillis = longestRestartMillis(view, progress -> true);
+            allowedMillis = EFFECT_TIMEOUT_MILLIS + usualRestartMillis;
             timeout.start(TimeUnit.MILLISECONDS.toNanos(EFFECT_TIMEOUT_MILLIS));
             if (request.action() == MaintenanceRequest.Action.ENABLE && request.isForced()) {
                 placement.overrideUnknownModes(request.singleton());
@@ -180,6 +188,7 @@ final class MaintenanceChanges {
                     .min(Comparator.comparing(ChangeOutcome::stage))
                     .orElse(ChangeOutcome.DONE);
             long waitedMillis = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - madeNanos);
+            boolean hasNewLimit = followLongStop(waitedMillis);
             if (slowest.stage() == Stage.DONE) {
                 SortedMap<String, SingletonStatus> statuses = new TreeMap<>();
                 affected.forEach(name -> statuses.put(name, placement.status().reported(name)));
@@ -187,10 +196,10 @@ final class MaintenanceChanges {
                 result.complete(statuses);
             } else if (slowest.stage() == Stage.FAILED) {
                 throw incomplete(slowest.explanation() + " The change stays in effect.");
-            } else if (isOverdue) {
+            } else if (isOverdue && !hasNewLimit) {
                 throw incomplete(slowest.explanation() + " The command has waited " + waitedMillis / 1000
                         + " s, and the change stays in effect. Watch it with \"carousel cluster status\".");
-            } else if (slowest.stage() != stage) {
+            } else if (slowest.stage() != stage || hasNewLimit) {
                 stage = slowest.stage();
                 long leftMillis = Math.max(0, allowedMillis - waitedMillis);
                 timeout.start(TimeUnit.MILLISECONDS.toNanos(
@@ -198,9 +207,26 @@ final class MaintenanceChanges {
             }
         }
 
-        private long longestRestartMillis(PlacementView view) {
+        /**
+         * Allows for the planned stop of a unit, whose time the owner reports only while it lasts. The start then gets
+         * the usual time, so that a start which hangs does not block the command for the rest of that long time.
+         *
+         * @return whether the limit has changed
+         */
+        private boolean followLongStop(long waitedMillis) {
+            long restartMillis = longestRestartMillis(placement.view(), progress -> progress.phase() == Phase.STOPPING);
+            if (isInLongStop == (restartMillis > usualRestartMillis)) {
+                return false;
+            }
+            isInLongStop = !isInLongStop;
+            allowedMillis = waitedMillis + EFFECT_TIMEOUT_MILLIS + Math.max(restartMillis, usualRestartMillis);
+            return true;
+        }
+
+        private long longestRestartMillis(PlacementView view, Predicate<Progress> counts) {
             return affected.stream()
                     .flatMap(name -> view.reports().keySet().stream().map(nodeId -> view.progress(name, nodeId)))
+                    .filter(counts)
                     .mapToLong(Progress::restartMillis)
                     .max()
                     .orElse(0);

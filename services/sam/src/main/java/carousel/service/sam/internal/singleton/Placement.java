@@ -84,7 +84,7 @@ final class Placement {
         }
     }
 
-    /** The timeout of a planned stop, which the application's own {@code stop_timeout} shortens. */
+    /** The timeout of a planned stop, which the application's own timeout shortens. */
     static final long PLANNED_STOP_MILLIS = Integer.MAX_VALUE;
 
     private static final Logger LOG = LoggerFactory.getLogger("SAM");

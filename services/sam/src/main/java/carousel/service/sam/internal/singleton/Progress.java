@@ -11,7 +11,8 @@ import java.util.stream.Stream;
  * that excludes a second instance depends on it.
  *
  * @param phase the state of the node's instance
- * @param restartMillis how long a stop and a start may take together, according to the node's settings
+ * @param restartMillis how long a stop and a start may take together, according to the node's settings. The
+ *     longer time that units have for a planned stop counts only during that stop
  * @param lastFailure why the application last failed or cannot run on the node; empty if there is no such reason
  * @param blocker a sentence about a fault that keeps the instance from ending; empty if there is none
  * @param pending a sentence about what the node lacks for the service, such as its address; empty if it lacks nothing

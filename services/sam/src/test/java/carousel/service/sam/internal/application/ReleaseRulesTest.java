@@ -12,6 +12,7 @@ import carousel.service.sam.internal.host.Units;
 import carousel.service.sam.internal.io.ChildEndpoints;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -108,6 +109,7 @@ class ReleaseRulesTest {
                 () -> true,
                 () -> Lease.NOT_REQUIRED,
                 returningZero(ChildEndpoints.class),
+                new KillLog(loop, InstantSource.system(), List.of(), warnings -> {}),
                 () -> {},
                 () -> {});
         new Cleanup(Application.of("db", List.of("cat")), context, reaper, () -> 0, 0, () -> completions++).run();

@@ -9,6 +9,7 @@ import carousel.service.sam.internal.host.ScriptHost.Bug;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -63,6 +64,64 @@ class ReleaseScriptsTest {
                 new Bug("parts", "read -r ticks _ < /proc/uptime", "ticks=1.00"),
                 new Bug("parts", "$1))\n    forbid_starts", "$1))"),
                 new Bug("parts", "rm -f \"${record%/*}/$unit.env\"", ""));
+    }
+
+    @Test
+    void killOfARunningUnitIsRecordedOnce() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    started(host, "service", "ActiveState=deactivating\nSubState=stop-sigterm\n");
+                    assertHeld(host);
+                    assertEquals("node part\n", host.read("db.kills"));
+                    UnitScript script = new UnitScript(host.path(".unit.sh"), host.path(""));
+                    assertEquals(Optional.of(new UnitKill("part", false)), script.takeKill("db"));
+                    assertEquals(Optional.empty(), script.takeKill("db"));
+                },
+                new Bug("parts", " | stop-sigterm)", ")"),
+                new Bug("parts", "is_marked noted || ", ""));
+    }
+
+    @Test
+    void timeoutOfSystemdIsRecordedUnlessItWasThatOfAStart() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    started(host, "service", FAILED + "Result=timeout\n");
+                    assertReleased(host);
+                    assertEquals("", host.read("db.kills"));
+                    started(host, "service", "ActiveState=active\nSubState=running\n");
+                    host.write("systemd/part.stopped", FAILED + "Result=timeout\n");
+                    assertEquals(0, host.run("unit release ./db 120000"));
+                    assertEquals("systemd part\n", host.read("db.kills"));
+                },
+                new Bug("parts", "    done\n    note_timeout", "    done"),
+                new Bug("parts", "[ \"$polls\" != 0 ] || is_marked active", "true"));
+    }
+
+    @Test
+    void unitThatStopsInTimeIsNotRecordedAsKilled() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    started(host, "service", "ActiveState=active\nSubState=running\n");
+                    host.write("systemd/part.stopped", INACTIVE + "Result=success\n");
+                    assertEquals(0, host.run("unit release ./db 120000"));
+                    assertEquals("", host.read("db.kills"));
+                },
+                new Bug("parts", "[ \"$result\" = timeout ] && ", ""));
+    }
+
+    @Test
+    void processesThatOutlastTheStopAreReportedBeforeTheGraceTimeEnds() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    started(host, "service", FAILED + "ControlGroup=/part\n");
+                    host.write("sys/fs/cgroup/part/cgroup.procs", "7\n");
+                    assertEquals(3, host.run("unit release ./db 120000"));
+                },
+                new Bug("parts", "give_up=$((ticks + WAIT_TICKS))", "true"));
     }
 
     @Test

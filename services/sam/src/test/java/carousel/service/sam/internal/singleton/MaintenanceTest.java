@@ -256,6 +256,21 @@ class MaintenanceTest {
     }
 
     @Test
+    void moveWaitsForTheLongStopOfAUnitButNotAsLongForTheStart() {
+        cluster.node(1).stops = false;
+        cluster.node(2).started = progress(Phase.STARTING, 0, "", "");
+        var result = begin(3, Action.MOVE, 2);
+        cluster.advance(1000);
+        cluster.node(1).report("web", progress(Phase.STOPPING, 1_200_000, "", ""));
+        cluster.advance(600_000);
+        exit(1, READY);
+        cluster.advance(55_000);
+        assertFalse(result.isDone());
+        cluster.advance(10_000);
+        assertTrue(result.isCompletedExceptionally());
+    }
+
+    @Test
     void requestsFailIfTheStartHangsOrTheAddressStaysAway() {
         cluster.node(2).started = progress(Phase.STARTING, 20_000, "", "");
         assertFails("web is starting on n2 (id 2). The command has waited 60 s", begin(3, Action.MOVE, 2));

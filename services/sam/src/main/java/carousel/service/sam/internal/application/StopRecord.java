@@ -1,0 +1,130 @@
+package carousel.service.sam.internal.application;
+
+import carousel.api.diagnosis.Problem;
+import carousel.api.diagnosis.Problem.Severity;
+import carousel.api.loop.EventLoop;
+import carousel.api.sam.Application;
+import carousel.service.sam.internal.host.UnitKill;
+import carousel.service.sam.internal.host.Units;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Follows one stop of an application, and reports it if it ends with a kill. The evidence is the result, and not the
+ * node's own signal, because the guard and systemd kill too. Use only on the supervisor's event loop.
+ */
+final class StopRecord {
+    /** Java reports a process that SIGKILL has ended with this status. */
+    private static final int KILLED_STATUS = 137;
+
+    /** The guard and the scripts have their own clocks, and may kill a little before the node's deadline. */
+    private static final long EARLY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final EventLoop loop;
+    private final Units units;
+    private final KillLog log;
+    private final String name;
+    private final Consumer<String> killed;
+
+    private boolean hasBegun;
+    private boolean isPlanned;
+    private long beginNanos;
+    private long firstTimeoutMillis;
+    private long timeoutMillis;
+    private String kill = "";
+
+    /** {@code killed} receives {@link #kill} when it becomes known. */
+    StopRecord(EventLoop loop, Units units, KillLog log, String name, Consumer<String> killed) {
+        this.loop = loop;
+        this.units = units;
+        this.log = log;
+        this.name = name;
+        this.killed = killed;
+    }
+
+    /** Records that the application has this much time from now. Only the first call decides whether that is planned. */
+    void allow(long millis, boolean isPlannedStop) {
+        if (!hasBegun) {
+            hasBegun = true;
+            isPlanned = isPlannedStop;
+            beginNanos = loop.nanoTime();
+            firstTimeoutMillis = millis;
+            timeoutMillis = millis;
+        }
+        timeoutMillis = Math.min(timeoutMillis, TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - beginNanos) + millis);
+    }
+
+    /** Returns whether a planned stop has begun, and no fault has shortened it. */
+    boolean hasPlannedTime() {
+        return isPlanned && timeoutMillis == firstTimeoutMillis;
+    }
+
+    /** Returns the note for which commands wait, if this is a planned stop. */
+    List<Problem> notes() {
+        return isPlanned
+                ? List.of(new Problem(
+                        Severity.NOTE,
+                        KillLog.STOPPING,
+                        name,
+                        "Application " + name + " is still stopping, and may take up to " + describe(firstTimeoutMillis)
+                                + " in all.",
+                        "\"carousel cluster status\" will show whether it had to be killed."))
+                : List.of();
+    }
+
+    /** Examines the exit status of an instance that was to stop. For units, it is only that of their script. */
+    void commandExited(Application settings, int status) {
+        if (status == KILLED_STATUS
+                && settings.unit().isEmpty()
+                && !settings.warningSignal().equals("KILL")) {
+            killedByNode("it");
+        }
+    }
+
+    /** Examines what the scripts have observed. Call it at least once after the release of the units. */
+    void checkUnits() {
+        Optional<UnitKill> found = units.takeKill(name);
+        if (found.isEmpty()) {
+            return;
+        }
+        String unit = found.get().unit();
+        if (found.get().isBySystemd()) {
+            report(
+                    Severity.WARNING,
+                    "was killed by systemd, because " + unit + " did not stop within its TimeoutStopSec",
+                    "Raise TimeoutStopSec in that unit.");
+        } else {
+            killedByNode(unit);
+        }
+    }
+
+    private void killedByNode(String subject) {
+        long leftNanos = beginNanos + TimeUnit.MILLISECONDS.toNanos(timeoutMillis) - loop.nanoTime();
+        boolean hasTimedOut = timeoutMillis > 0 && leftNanos <= EARLY_NANOS;
+        report(
+                isPlanned ? Severity.WARNING : Severity.NOTE,
+                hasTimedOut
+                        ? "was killed, because " + subject + " did not stop within " + describe(timeoutMillis)
+                        : "was killed before " + subject + " had stopped",
+                hasTimedOut && hasPlannedTime() ? "Set a longer stop_timeout." : "The node's log has the cause.");
+    }
+
+    private void report(Severity severity, String predicate, String remedy) {
+        if (kill.isEmpty()) {
+            kill = predicate;
+            log.add(name, severity, predicate, remedy);
+            killed.accept(predicate);
+        }
+    }
+
+    /** Returns the first kill as a predicate about the application, or an empty string. */
+    String kill() {
+        return kill;
+    }
+
+    private static String describe(long millis) {
+        return millis % 1000 == 0 ? millis / 1000 + " s" : millis + " ms";
+    }
+}
