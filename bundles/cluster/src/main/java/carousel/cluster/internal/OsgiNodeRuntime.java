@@ -12,6 +12,7 @@ import carousel.api.crypto.ClusterSecret;
 import carousel.api.diagnosis.Diagnosis;
 import carousel.api.internal.ClusterAssessment;
 import carousel.api.internal.StopImpact;
+import carousel.api.internal.ApplicationStops;
 import carousel.api.maintenance.Maintenance;
 import carousel.api.maintenance.MaintenanceRequest;
 import carousel.api.node.Node;
@@ -31,6 +32,7 @@ import carousel.cluster.internal.store.Revision;
 import carousel.common.log.Futures;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +50,7 @@ record OsgiNodeRuntime(NodeServices services, NodeStore store) implements NodeRu
     private static final Logger LOG = LoggerFactory.getLogger("CFG");
     private static final Duration RING_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration QUORUM_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration KILL_REPORT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
     @Override
@@ -190,13 +193,22 @@ record OsgiNodeRuntime(NodeServices services, NodeStore store) implements NodeRu
             return;
         }
         MaintenanceRequest standby = new MaintenanceRequest(MaintenanceRequest.Action.STANDBY, "", nodeId, true);
+        ApplicationStops.Watch kills = services.find(ApplicationStops.class, null)
+                .map(ApplicationStops::watchCluster)
+                .orElse(ApplicationStops.Watch.NONE);
+        List<String> faults = new ArrayList<>();
         try {
             services.get(Maintenance.class).change(standby).get(); // The singletons' own timeouts limit the wait.
         } catch (ExecutionException e) {
-            throw new ClusterException(String.valueOf(Futures.cause(e).getMessage()));
+            faults.add(String.valueOf(Futures.cause(e).getMessage()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ClusterException("The operation was interrupted. The node is in standby, and was not removed.");
+        }
+        // The removal takes the node's problems out of the status, so this is the only report of a kill.
+        kills.await(KILL_REPORT_TIMEOUT).forEach(problem -> faults.add(problem.message()));
+        if (!faults.isEmpty()) {
+            throw new ClusterException(String.join(" ", faults));
         }
     }
 

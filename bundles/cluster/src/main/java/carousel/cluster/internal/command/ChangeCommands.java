@@ -1,5 +1,6 @@
 package carousel.cluster.internal.command;
 
+import carousel.api.internal.ApplicationStops;
 import carousel.cluster.internal.ManagedNode;
 import carousel.cluster.internal.preview.SettingsDiff;
 import carousel.cluster.internal.protocol.Change;
@@ -22,6 +23,7 @@ import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -32,6 +34,9 @@ import org.slf4j.LoggerFactory;
 final class ChangeCommands {
     private static final Logger LOG = LoggerFactory.getLogger("CFG");
     private static final String NOTHING_CHANGED = "Nothing was changed.";
+
+    /** Longer than any stop of an application, which its supervisor limits itself. */
+    private static final Duration STOP_TIMEOUT = Duration.ofDays(2);
 
     private final CommandContext context;
     private final CommandLine line;
@@ -54,10 +59,14 @@ final class ChangeCommands {
         options = new ChangeOptions(line.has("--dry-run"), line.has("--force"), line.has("--overwrite"));
     }
 
-    /** @param modeNotes describe the maintenance modes, which matter to a change of the applications */
-    void run(List<String> modeNotes) throws ClusterException, CommandFailure {
+    /** @param maintenance knows the modes and the stops, which matter to a change of the applications */
+    void run(MaintenanceCommand maintenance) throws ClusterException, CommandFailure {
+        ApplicationStops.Watch kills = ApplicationStops.Watch.NONE;
         if (List.of("apply", "edit", "rollback").contains(line.subcommand())) {
-            modeNotes.forEach(this::print);
+            maintenance.previewNotes().forEach(this::print);
+            if (!options.isDryRun()) {
+                kills = maintenance.watch(ApplicationStops::watchConfiguration);
+            }
         }
         List<String> operands = line.operands();
         int localId = node.participant().nodeId();
@@ -82,8 +91,11 @@ final class ChangeCommands {
             }
             default -> throw new IllegalStateException("No code handles the subcommand " + line.subcommand());
         };
+        StopWarnings warnings = new StopWarnings(kills.await(STOP_TIMEOUT));
         if (line.isJson()) {
-            context.print(json(result));
+            context.print(warnings.addTo(json(result)).text());
+        } else {
+            warnings.lines().forEach(context::print);
         }
     }
 
@@ -168,7 +180,7 @@ final class ChangeCommands {
         }
     }
 
-    private String json(ChangeResult result) {
+    private JsonObject json(ChangeResult result) {
         JsonObject json = new JsonObject()
                 .with("result", result.state().name().toLowerCase(Locale.ROOT))
                 .with("previous_config_version", result.base().text().version())
@@ -183,7 +195,6 @@ final class ChangeCommands {
                                         .with("description", effect.description())
                                         .with("disruptive", effect.isDisruptive()))
                                 .toList())
-                .with("messages", messages)
-                .text();
+                .with("messages", messages);
     }
 }

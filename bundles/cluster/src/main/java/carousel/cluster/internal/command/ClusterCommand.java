@@ -69,7 +69,7 @@ public final class ClusterCommand {
                 case "history" -> new HistoryCommands(context).history();
                 case "diff" -> new HistoryCommands(context).diff();
                 case "backup" -> new HistoryCommands(context).backup(maintenance.modesForBackup());
-                default -> new ChangeCommands(context).run(maintenance.previewNotes());
+                default -> new ChangeCommands(context).run(maintenance);
             }
         } catch (ClusterException e) {
             throw new CommandFailure(ClusterSyntax.printable(e.reason()));

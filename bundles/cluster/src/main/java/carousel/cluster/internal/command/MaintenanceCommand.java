@@ -3,6 +3,7 @@ package carousel.cluster.internal.command;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.internal.ClusterAssessment;
 import carousel.api.internal.StopImpact;
+import carousel.api.internal.ApplicationStops;
 import carousel.api.maintenance.Maintenance;
 import carousel.api.maintenance.MaintenanceRequest;
 import carousel.api.maintenance.MaintenanceRequest.Action;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -46,6 +48,13 @@ public final class MaintenanceCommand {
     /** Longer than any timeout of the service, which depends on the singleton's settings and has a better message. */
     private static final Duration CHANGE_TIMEOUT = Duration.ofDays(30);
 
+    /** The change has waited for the stops, but a node can answer with problems that it collected just before. */
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(5);
+
+    /** The actions that stop a singleton. Unfreezing one applies its changed settings. */
+    private static final Set<Action> STOPPING_ACTIONS =
+            Set.of(Action.STANDBY, Action.MOVE, Action.DISABLE, Action.UNFREEZE);
+
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
     volatile @Nullable Node node;
 
@@ -54,6 +63,9 @@ public final class MaintenanceCommand {
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     volatile ClusterAssessment.@Nullable Source health;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    volatile @Nullable ApplicationStops stops;
 
     /**
      * Runs a subcommand that is named after an {@link Action}, and returns its output.
@@ -84,8 +96,26 @@ public final class MaintenanceCommand {
         LOG.info(
                 "Running \"cluster {}\"",
                 Printable.of((line.subcommand() + " " + String.join(" ", line.operands())).strip()));
-        Map<String, SingletonStatus> singletons = await(service.change(request), CHANGE_TIMEOUT);
-        return line.isJson() ? json(request, singletons, names) : text(request, singletons, names);
+        ApplicationStops.Watch kills = STOPPING_ACTIONS.contains(request.action())
+                ? watch(ApplicationStops::watchCluster)
+                : ApplicationStops.Watch.NONE;
+        Map<String, SingletonStatus> singletons;
+        try {
+            singletons = await(service.change(request), CHANGE_TIMEOUT);
+        } catch (CommandFailure e) {
+            // The stop may have succeeded only by a kill, before the start has failed.
+            throw new CommandFailure(new StopWarnings(kills.await(Duration.ZERO)).appendTo(e.message()));
+        }
+        StopWarnings stopWarnings = new StopWarnings(kills.await(REPORT_TIMEOUT));
+        return line.isJson()
+                ? stopWarnings.addTo(json(request, singletons, names)).text()
+                : stopWarnings.appendTo(text(request, singletons, names));
+    }
+
+    /** Opens a watch for the kills that a command causes. */
+    ApplicationStops.Watch watch(Function<ApplicationStops, ApplicationStops.Watch> open) {
+        ApplicationStops service = stops;
+        return service == null ? ApplicationStops.Watch.NONE : open.apply(service);
     }
 
     private StopImpact impactOfStandby(int nodeId) throws CommandFailure {
@@ -154,7 +184,8 @@ public final class MaintenanceCommand {
         return text.toString();
     }
 
-    private static String json(MaintenanceRequest request, Map<String, SingletonStatus> singletons, NodeNames names) {
+    private static JsonObject json(
+            MaintenanceRequest request, Map<String, SingletonStatus> singletons, NodeNames names) {
         return new JsonObject()
                 .with("action", request.action().name().toLowerCase(Locale.ROOT))
                 .with("singleton", request.singleton())
@@ -164,8 +195,7 @@ public final class MaintenanceCommand {
                         "singletons",
                         singletons.entrySet().stream()
                                 .map(singleton -> json(singleton.getKey(), singleton.getValue(), names))
-                                .toList())
-                .text();
+                                .toList());
     }
 
     private static JsonObject json(String name, SingletonStatus status, NodeNames names) {

@@ -11,6 +11,8 @@ import carousel.api.diagnosis.HealthReport;
 import carousel.api.internal.ClusterAssessment;
 import carousel.api.internal.StopImpact;
 import carousel.api.knet.ConnectivityView;
+import carousel.api.diagnosis.Problem;
+import carousel.api.internal.ApplicationStops;
 import carousel.api.maintenance.Maintenance;
 import carousel.api.maintenance.MaintenanceRequest;
 import carousel.api.maintenance.MaintenanceRequest.Action;
@@ -19,6 +21,7 @@ import carousel.api.node.NodeNames;
 import carousel.api.sam.SingletonStatus;
 import carousel.api.totem.FailoverStatus;
 import carousel.text.command.CommandFailure;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +76,46 @@ class MaintenanceCommandTest {
 
     private String failure(String line) {
         return assertThrows(CommandFailure.class, () -> run(line)).message();
+    }
+
+    @Test
+    void printsAKillAsTextAsJsonAndAfterAFailure() throws CommandFailure {
+        Problem kill =
+                new Problem(Problem.Severity.WARNING, "application_killed", "web", List.of(2), "Killed.", "Wait.");
+        command.stops = new ApplicationStops() {
+            @Override
+            public Duration stopTimeout(String name) {
+                throw new AssertionError("the maintenance service has the timeouts");
+            }
+
+            @Override
+            public Watch watchNode() {
+                throw new AssertionError("the owner may be another node");
+            }
+
+            @Override
+            public Watch watchShutdown() {
+                throw new AssertionError("the node keeps running");
+            }
+
+            @Override
+            public Watch watchCluster() {
+                int earlierRequests = requests.size();
+                return timeout -> requests.size() > earlierRequests ? List.of(kill) : List.of();
+            }
+
+            @Override
+            public Watch watchConfiguration() {
+                throw new AssertionError("the file stays the same");
+            }
+        };
+        for (String line : List.of("standby", "move web gamma", "disable web", "unfreeze web")) {
+            assertTrue(run(line).endsWith("\nWarning: Killed. Wait."), line);
+        }
+        String json = run("disable web --json");
+        assertTrue(json.contains("\"kind\": \"application_killed\"") && !json.contains("Warning:"), json);
+        result = CompletableFuture.failedFuture(new IllegalStateException("It has not started."));
+        assertEquals("It has not started.\nWarning: Killed. Wait.", failure("move web gamma"));
     }
 
     @Test

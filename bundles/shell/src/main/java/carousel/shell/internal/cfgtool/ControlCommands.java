@@ -5,6 +5,7 @@ import carousel.api.cfg.ReloadResult;
 import carousel.api.cfg.ShutdownMode;
 import carousel.api.config.ConfigurationProblem;
 import carousel.api.config.ConfigurationReader;
+import carousel.api.internal.ApplicationStops;
 import carousel.api.node.Node;
 import carousel.api.node.NodeNames;
 import carousel.shell.internal.command.Responses;
@@ -12,8 +13,10 @@ import carousel.shell.internal.command.Usage;
 import carousel.text.Printable;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.felix.service.command.Descriptor;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +42,12 @@ public final class ControlCommands {
     private static final String TIMEOUT_MESSAGE =
             "No response within " + Responses.TIMEOUT_SECONDS + " seconds. The ring may be re-forming or congested.";
 
+    /** It covers systemd's default of 90 s for a stop, and ends before "systemctl reload" gives up after 120 s. */
+    private static final Duration RELOAD_STOP_TIMEOUT = Duration.ofSeconds(100);
+
+    /** Longer than any stop, which the supervisor limits itself. */
+    private static final Duration SHUTDOWN_STOP_TIMEOUT = Duration.ofDays(2);
+
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Cfg cfg;
 
@@ -47,6 +56,9 @@ public final class ControlCommands {
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable ConfigurationReader reader;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+    volatile @Nullable ApplicationStops stops;
 
     private final BundleContext context;
 
@@ -72,6 +84,7 @@ public final class ControlCommands {
         if (line.has("--strict")) {
             checkSections();
         }
+        ApplicationStops.Watch kills = watch(ApplicationStops::watchConfiguration);
         ReloadResult result = Responses.await(
                 cfg().reload(),
                 Responses.RELOAD_TIMEOUT_SECONDS,
@@ -90,7 +103,12 @@ public final class ControlCommands {
         if (lines.isEmpty()) {
             lines.add("No changes: the file matches the running configuration.");
         }
-        return String.join("\n", lines);
+        return Responses.withWarnings(String.join("\n", lines), kills.await(RELOAD_STOP_TIMEOUT));
+    }
+
+    private ApplicationStops.Watch watch(Function<ApplicationStops, ApplicationStops.Watch> open) {
+        ApplicationStops service = stops;
+        return service == null ? ApplicationStops.Watch.NONE : open.apply(service);
     }
 
     private void checkSections() throws CommandFailure, InterruptedException {
@@ -142,7 +160,8 @@ public final class ControlCommands {
             return Usage.SHUTDOWN;
         }
         boolean force = line.has("--force");
+        ApplicationStops.Watch kills = watch(ApplicationStops::watchShutdown);
         Responses.await(cfg().tryShutdown(force ? ShutdownMode.IMMEDIATE : ShutdownMode.REQUEST), TIMEOUT_MESSAGE);
-        return "The node is shutting down.";
+        return Responses.withWarnings("The node is shutting down.", kills.await(SHUTDOWN_STOP_TIMEOUT));
     }
 }

@@ -1,11 +1,15 @@
 package carousel.shell.internal.command;
 
 import carousel.api.CorosyncException;
+import carousel.api.diagnosis.Problem;
+import carousel.api.internal.ApplicationStops;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
 import carousel.common.log.Futures;
+import carousel.text.Printable;
 import carousel.text.command.CommandFailure;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -69,6 +73,13 @@ public final class Responses {
     public static <T> Optional<T> optional(CompletableFuture<T> future, int timeoutSeconds)
             throws InterruptedException {
         return Futures.tryAwait(future, Duration.ofSeconds(timeoutSeconds));
+    }
+
+    /** Appends a line to a command's output for each result of an {@link ApplicationStops.Watch}. */
+    public static String withWarnings(String output, List<Problem> problems) {
+        StringBuilder text = new StringBuilder(output);
+        problems.forEach(problem -> text.append('\n').append(Printable.of(ApplicationStops.Watch.warning(problem))));
+        return text.toString();
     }
 
     /** Returns Corosync's name for the reason of a rejection, such as {@code CS_ERR_ACCESS}. */

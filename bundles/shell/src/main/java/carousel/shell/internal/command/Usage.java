@@ -265,6 +265,8 @@ public final class Usage {
             Usage:
               reload [--strict]
 
+            It waits up to 100 s for the applications that the change stops, and prints a warning for each kill.
+
             Options:
               --strict  Change nothing if this node's file has a mistake in a section such as sam or maglev.
                         "systemctl reload corosync" uses this option.
@@ -290,6 +292,7 @@ public final class Usage {
               shutdown [--force]
 
             Clients such as Pacemaker can veto the shutdown.
+            The command waits until the supervised applications have stopped, and prints a warning for each kill.
 
             Options:
               --force  Do not ask the clients.

@@ -1,6 +1,7 @@
 package carousel.shell.internal.view;
 
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.internal.ApplicationStops;
 import carousel.api.maintenance.Maintenance;
 import carousel.api.node.Node;
 import carousel.api.node.NodeNames;
@@ -9,10 +10,9 @@ import carousel.api.sam.Sam;
 import carousel.shell.internal.command.Responses;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.felix.service.command.Descriptor;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +42,8 @@ public final class SamCommand {
             Each action affects only this node, so stop and fail move a singleton to another node.
             "cluster move", "cluster disable" and "cluster freeze" act on all nodes, and survive restarts.
             On the last owner of a frozen singleton, start and restart run one instance; other nodes reject them.
-            Start also clears the warning that this node gave a singleton up.
+            Stop and restart print a warning if the application had to be killed.
+            Start also clears the warnings that this node gave a singleton up, or killed the application.
             Use takeover only if you know that the other node is down.
 
             Options:
@@ -59,6 +60,9 @@ public final class SamCommand {
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Maintenance maintenance;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+    volatile @Nullable ApplicationStops stops;
 
     @Descriptor(HELP)
     public String sam(String[] arguments) throws CommandFailure, InterruptedException {
@@ -85,28 +89,21 @@ public final class SamCommand {
         boolean isFrozen = modes != null && modes.state().frozen().contains(name);
         String scope = isSingleton && !isFrozen ? " on this node; another node may run it" : "";
         String started = isSingleton && isFrozen ? " starts on this node, and stays frozen" : " may run on this node";
-        int seconds =
-                timeoutSeconds(configuration().map(ClusterConfiguration::keys).orElse(new TreeMap<>()), name);
+        ApplicationStops watches = stops;
+        ApplicationStops.Watch kills = watches == null ? ApplicationStops.Watch.NONE : watches.watchNode();
+        int seconds = Responses.TIMEOUT_SECONDS
+                + (watches == null ? 0 : (int) watches.stopTimeout(name).toSeconds());
         return switch (line.subcommand()) {
             case "start" -> confirm(service.start(name), seconds, name + (isSingleton ? started : " is started"));
-            case "stop" -> confirm(service.stop(name), seconds, name + " is stopped" + scope);
-            case "restart" -> confirm(service.restart(name), seconds, name + " is restarted");
+            case "stop" ->
+                Responses.withWarnings(
+                        confirm(service.stop(name), seconds, name + " is stopped" + scope), kills.await(Duration.ZERO));
+            case "restart" ->
+                Responses.withWarnings(
+                        confirm(service.restart(name), seconds, name + " is restarted"), kills.await(Duration.ZERO));
             case "takeover" -> confirm(service.takeOver(name), seconds, name + " may start without the other node");
             default -> confirm(service.markFailed(name), seconds, name + " is marked as failed" + scope);
         };
-    }
-
-    /** Returns how long an action may take: the usual time, plus the application's stop_timeout in corosync.conf. */
-    static int timeoutSeconds(Map<String, String> keys, String name) {
-        return Responses.TIMEOUT_SECONDS
-                + keys.keySet().stream()
-                        .filter(key -> key.matches("sam\\.application\\.[0-9]+\\.name") && name.equals(keys.get(key)))
-                        .map(key -> keys.getOrDefault(key.replaceFirst("name$", "stop_timeout"), "")
-                                .strip())
-                        .filter(millis -> millis.matches("[0-9]{1,9}"))
-                        .mapToInt(millis -> Integer.parseInt(millis) / 1000)
-                        .max()
-                        .orElse(0);
     }
 
     /** Returns the configuration, or nothing while the engine is being replaced. Supervision continues meanwhile. */

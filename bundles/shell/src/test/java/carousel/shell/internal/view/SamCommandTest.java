@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
+import carousel.api.diagnosis.Problem;
+import carousel.api.internal.ApplicationStops;
 import carousel.api.node.NodeNames;
 import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus;
@@ -14,6 +16,7 @@ import carousel.api.sam.DiskStatus;
 import carousel.api.sam.Sam;
 import carousel.api.sam.SingletonStatus;
 import carousel.text.command.CommandFailure;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -135,13 +138,41 @@ class SamCommandTest {
     }
 
     @Test
-    void waitsForTheStopTimeoutOfTheNamedApplication() {
-        Map<String, String> keys = Map.of(
-                "sam.application.0.name", "db",
-                "sam.application.0.stop_timeout", "120000",
-                "sam.application.1.name", "web");
-        assertEquals(130, SamCommand.timeoutSeconds(keys, "db"));
-        assertEquals(10, SamCommand.timeoutSeconds(keys, "web"));
+    void stopAndRestartWaitForTheApplicationsTimeoutAndPrintAKill() throws Exception {
+        List<String> timedNames = new ArrayList<>();
+        command.sam = new FakeSam();
+        command.stops = new ApplicationStops() {
+            @Override
+            public Duration stopTimeout(String name) {
+                timedNames.add(name);
+                return Duration.ofMinutes(20);
+            }
+
+            @Override
+            public Watch watchNode() {
+                int earlierOrders = orders.size();
+                Problem kill = new Problem(Problem.Severity.WARNING, "application_killed", "clock", "Killed.", "Wait.");
+                return timeout -> orders.size() > earlierOrders ? List.of(kill) : List.of();
+            }
+
+            @Override
+            public Watch watchShutdown() {
+                throw new AssertionError("the node keeps running");
+            }
+
+            @Override
+            public Watch watchCluster() {
+                throw new AssertionError("the command acts on one node");
+            }
+
+            @Override
+            public Watch watchConfiguration() {
+                throw new AssertionError("the file stays the same");
+            }
+        };
+        assertEquals("clock is stopped\nWarning: Killed. Wait.", run("stop", "clock"));
+        assertEquals("clock is restarted\nWarning: Killed. Wait.", run("restart", "clock"));
+        assertEquals(List.of("clock", "clock"), timedNames);
     }
 
     @Test
