@@ -1,7 +1,7 @@
 package carousel.service.sam.internal;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.config.ChangeEffect;
 import carousel.api.config.ClusterConfiguration;
@@ -90,7 +90,8 @@ class SamEffectsTest {
     @Test
     void removingANodeNamesTheUnitsThatStayBlockedThere() {
         ClusterConfiguration running = file("unit=web.service singleton=yes");
-        String effects = SamEffects.of(running, running.withNodes(NODES.subList(0, 1))).toString();
+        String effects =
+                SamEffects.of(running, running.withNodes(NODES.subList(0, 1))).toString();
         assertTrue(effects.contains("On b, systemd keeps skipping every start of web.service"), effects);
         assertEquals(List.of(), SamEffects.of(running, running));
     }
