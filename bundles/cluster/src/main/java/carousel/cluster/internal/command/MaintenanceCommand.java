@@ -1,9 +1,9 @@
 package carousel.cluster.internal.command;
 
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.internal.ApplicationStops;
 import carousel.api.internal.ClusterAssessment;
 import carousel.api.internal.StopImpact;
-import carousel.api.internal.ApplicationStops;
 import carousel.api.maintenance.Maintenance;
 import carousel.api.maintenance.MaintenanceRequest;
 import carousel.api.maintenance.MaintenanceRequest.Action;

@@ -6,6 +6,7 @@ import carousel.api.diagnosis.ClusterHealth;
 import carousel.api.diagnosis.HealthReport;
 import carousel.api.diagnosis.Problem;
 import carousel.api.node.Node;
+import carousel.service.sam.internal.stop.StopWatches;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -97,7 +97,8 @@ class SingletonProcessesTest {
                 .contains("does not run on this node"));
         node.setQuorate(true);
         assertTrue(tokenOf(2) > first);
-        assertEquals("", node.status().lastFailure());
+        assertTrue(node.status().lastFailure().startsWith("was killed"), node.status()::lastFailure);
+        assertEquals(0, node.status().restarts());
     }
 
     @Test

@@ -11,6 +11,8 @@ import carousel.api.sam.Recovery;
 import carousel.service.sam.internal.host.ExitReport;
 import carousel.service.sam.internal.host.Guard;
 import carousel.service.sam.internal.host.ReapedProcess;
+import carousel.service.sam.internal.stop.StopRecord;
+import carousel.service.sam.internal.stop.StopTimeouts;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -363,8 +365,7 @@ public final class Instance {
     /** Describes why the exited process counts as failed. */
     String failure() {
         return (fault.isEmpty() ? ExitReason.of(settings, process.exitValue(), report) : fault)
-                + ExitReason.shortage(report)
-                + (stopRecord.kill().isEmpty() ? "" : ", and " + stopRecord.kill());
+                + ExitReason.shortage(report);
     }
 
     /**

@@ -18,6 +18,7 @@ import carousel.service.sam.internal.singleton.InstanceLease;
 import carousel.service.sam.internal.singleton.LocalState;
 import carousel.service.sam.internal.singleton.Permit;
 import carousel.service.sam.internal.singleton.Progress;
+import carousel.service.sam.internal.stop.StopTimeouts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -589,7 +590,8 @@ public final class SupervisedApplication implements Instance.Owner {
             if (settings.recovery() == Recovery.QUIT && ended.hasStoppedCleanlyWhenWarned()) {
                 statusPublisher.unregister();
             }
-            recover(failures.instanceFailed(ended.failure(), ended.healthyMillis(), ended.hasFinalStatus()));
+            String failure = ended.stopRecord().addKillTo(ended.failure());
+            recover(failures.instanceFailed(failure, ended.healthyMillis(), ended.hasFinalStatus()));
         }
         List<CompletableFuture<Void>> awaiting = List.copyOf(pendingStops);
         pendingStops.clear();

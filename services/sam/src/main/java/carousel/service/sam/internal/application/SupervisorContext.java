@@ -6,6 +6,8 @@ import carousel.api.totem.Lease;
 import carousel.service.sam.internal.host.HealthProbes;
 import carousel.service.sam.internal.host.ProcessHost;
 import carousel.service.sam.internal.io.ChildEndpoints;
+import carousel.service.sam.internal.stop.KillLog;
+import carousel.service.sam.internal.stop.StopRecord;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -38,7 +40,7 @@ public record SupervisorContext(
         Runnable stateChanged) {
     /** Returns a record for the next stop of an application. {@code killed} receives the description of a kill. */
     StopRecord newStopRecord(String name, Consumer<String> killed) {
-        return new StopRecord(loop, host.units(), kills, name, killed);
+        return new StopRecord(loop, each -> host.units().takeKill(each), kills, name, killed);
     }
 
     /** Passes a task from another thread to the event loop. Drops it if the event loop has stopped. */

@@ -13,6 +13,9 @@ import carousel.service.sam.internal.host.Units.Restriction;
 import carousel.service.sam.internal.singleton.Availability;
 import carousel.service.sam.internal.singleton.Resources;
 import carousel.service.sam.internal.singleton.Resources.Fencing;
+import carousel.service.sam.internal.stop.KillLog;
+import carousel.service.sam.internal.stop.StopRecord;
+import carousel.service.sam.internal.stop.StopTimeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -280,7 +283,8 @@ public final class UnitWatch {
 
     private void release(String name, Entry entry, List<String> parts, long graceMillis) {
         if (entry.release == null) {
-            StopRecord stopRecord = new StopRecord(loop, units, kills, name, predicate -> killed(name, predicate));
+            StopRecord stopRecord =
+                    new StopRecord(loop, units::takeKill, kills, name, predicate -> killed(name, predicate));
             stopRecord.allow(graceMillis, graceMillis > 0);
             entry.stopRecord = stopRecord;
             entry.release = new UnitRelease(loop, units, name, parts, () -> {

@@ -8,6 +8,7 @@ import carousel.service.sam.internal.disk.Disk;
 import carousel.service.sam.internal.disk.DiskProbe;
 import carousel.service.sam.internal.disk.MountPoints;
 import carousel.service.sam.internal.disk.Reservations;
+import carousel.service.sam.internal.stop.UnitKill;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

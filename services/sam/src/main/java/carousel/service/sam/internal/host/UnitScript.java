@@ -5,6 +5,7 @@ import carousel.common.process.Program;
 import carousel.service.sam.internal.disk.DeviceStack;
 import carousel.service.sam.internal.disk.Disk;
 import carousel.service.sam.internal.disk.MountPoints;
+import carousel.service.sam.internal.stop.UnitKill;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

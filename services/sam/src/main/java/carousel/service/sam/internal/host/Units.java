@@ -5,6 +5,7 @@ import carousel.api.sam.Application;
 import carousel.service.sam.internal.disk.Disk;
 import carousel.service.sam.internal.disk.DiskProbe;
 import carousel.service.sam.internal.disk.Reservations;
+import carousel.service.sam.internal.stop.UnitKill;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

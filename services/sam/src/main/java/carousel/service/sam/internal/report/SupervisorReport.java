@@ -15,6 +15,7 @@ import carousel.api.sam.ApplicationStatus.State;
 import carousel.api.sam.SingletonStatus;
 import carousel.api.sam.SingletonStatus.Phase;
 import carousel.service.sam.internal.application.UnitProblems;
+import carousel.service.sam.internal.stop.KillLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -60,6 +61,7 @@ public final class SupervisorReport {
     public void exclude(Predicate<String> isExcluded) {
         own.removeIf(problem -> problem.severity() == WARNING
                 && !problem.kind().equals(UnitProblems.STARTS_BY_ITSELF)
+                && !problem.kind().equals(KillLog.KILLED)
                 && isExcluded.test(problem.subject()));
     }
 
@@ -204,7 +206,10 @@ public final class SupervisorReport {
 
     /** Adds a problem of this node, unless another fault of the same subject explains it. */
     private void addUnexplained(Problem problem) {
-        if (own.stream().noneMatch(other -> other.isFault() && other.subject().equals(problem.subject()))) {
+        if (own.stream()
+                .noneMatch(other -> other.isFault()
+                        && !other.kind().equals(KillLog.KILLED)
+                        && other.subject().equals(problem.subject()))) {
             own.add(problem);
         }
     }

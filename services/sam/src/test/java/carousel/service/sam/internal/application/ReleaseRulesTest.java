@@ -10,6 +10,7 @@ import carousel.service.sam.internal.host.HealthProbes;
 import carousel.service.sam.internal.host.ProcessHost;
 import carousel.service.sam.internal.host.Units;
 import carousel.service.sam.internal.io.ChildEndpoints;
+import carousel.service.sam.internal.stop.KillLog;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.time.InstantSource;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.service.sam.internal.host.ScriptHost.Bug;
+import carousel.service.sam.internal.stop.UnitKill;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -147,6 +147,17 @@ class SupervisorReportTest {
     }
 
     @Test
+    void earlierKillDoesNotHideThatASingletonCannotStart() {
+        Problem kill = new Problem(Problem.Severity.WARNING, "application_killed", "web", "", "");
+        SupervisorReport report = report(List.of(kill), singleton(State.STANDBY, 2));
+        Map<String, Candidacy> unfit = Map.of("web", new Candidacy(Candidacy.State.UNFIT, "No."));
+        report.addOffers(new SingletonOffers(unfit, hostProblems, name -> earlierFailure), name -> true);
+        assertEquals(
+                List.of("WARNING application_killed web", "WARNING singleton_cannot_start web"),
+                summary(report.build().own()));
+    }
+
+    @Test
     void offerNeedsACheckedHostAndNoEarlierFailure() {
         ApplicationStatus spare = singleton(State.STANDBY, 2);
         hostProblems = Map.of("web", "There is no program.");
@@ -211,6 +222,7 @@ class SupervisorReportTest {
                         new Problem(Problem.Severity.WARNING, "disk_unavailable", "web", "", ""),
                         new Problem(Problem.Severity.WARNING, "disk_unavailable", "other", "", ""),
                         new Problem(Problem.Severity.WARNING, "unit_starts_by_itself", "web", "", ""),
+                        new Problem(Problem.Severity.WARNING, "application_killed", "web", "", ""),
                         new Problem(Problem.Severity.CRITICAL, "mount_without_singleton", "web", "", "")),
                 singleton(State.FAILED, 2));
         report.exclude("web"::equals);
@@ -218,6 +230,7 @@ class SupervisorReportTest {
                 List.of(
                         "WARNING disk_unavailable other",
                         "WARNING unit_starts_by_itself web",
+                        "WARNING application_killed web",
                         "CRITICAL mount_without_singleton web"),
                 summary(report.build().own()));
     }

@@ -1,8 +1,7 @@
-package carousel.service.sam.internal;
+package carousel.service.sam.internal.stop;
 
 import carousel.api.diagnosis.Problem;
 import carousel.common.file.AtomicFiles;
-import carousel.service.sam.internal.application.KillLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,18 +16,18 @@ import org.slf4j.LoggerFactory;
  * Stores the warnings of the {@link KillLog}. Each line has the application, the message and the advice, separated by
  * tabs. The log has the same facts, so an error of the file is only logged.
  */
-final class KillFile {
+public final class KillFile {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
     private static final int FIELDS = 3;
 
     private final Path file;
 
     /** Uses a file in the supervisor's directory. Its name starts with a dot, unlike that of an application. */
-    KillFile(Path directory) {
+    public KillFile(Path directory) {
         file = directory.resolve(".kills");
     }
 
-    List<Problem> read() {
+    public List<Problem> read() {
         try {
             return Files.readAllLines(file).stream()
                     .map(line -> line.split("\t", -1))
@@ -44,7 +43,7 @@ final class KillFile {
         }
     }
 
-    void write(List<Problem> warnings) {
+    public void write(List<Problem> warnings) {
         String content = warnings.stream()
                 .map(warning -> warning.subject() + "\t" + warning.message() + "\t" + warning.advice() + "\n")
                 .collect(Collectors.joining());

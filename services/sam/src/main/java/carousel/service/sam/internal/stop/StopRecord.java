@@ -1,21 +1,20 @@
-package carousel.service.sam.internal.application;
+package carousel.service.sam.internal.stop;
 
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.Problem.Severity;
 import carousel.api.loop.EventLoop;
 import carousel.api.sam.Application;
-import carousel.service.sam.internal.host.UnitKill;
-import carousel.service.sam.internal.host.Units;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Follows one stop of an application, and reports it if it ends with a kill. The evidence is the result, and not the
  * node's own signal, because the guard and systemd kill too. Use only on the supervisor's event loop.
  */
-final class StopRecord {
+public final class StopRecord {
     /** Java reports a process that SIGKILL has ended with this status. */
     private static final int KILLED_STATUS = 137;
 
@@ -23,7 +22,7 @@ final class StopRecord {
     private static final long EARLY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final EventLoop loop;
-    private final Units units;
+    private final Function<String, Optional<UnitKill>> takeKill;
     private final KillLog log;
     private final String name;
     private final Consumer<String> killed;
@@ -35,17 +34,27 @@ final class StopRecord {
     private long timeoutMillis;
     private String kill = "";
 
-    /** {@code killed} receives {@link #kill} when it becomes known. */
-    StopRecord(EventLoop loop, Units units, KillLog log, String name, Consumer<String> killed) {
+    /**
+     * Creates the record of a stop that has not begun.
+     *
+     * @param takeKill returns a kill that the scripts have recorded for an application, once
+     * @param killed receives the first kill as a predicate about the application
+     */
+    public StopRecord(
+            EventLoop loop,
+            Function<String, Optional<UnitKill>> takeKill,
+            KillLog log,
+            String name,
+            Consumer<String> killed) {
         this.loop = loop;
-        this.units = units;
+        this.takeKill = takeKill;
         this.log = log;
         this.name = name;
         this.killed = killed;
     }
 
     /** Records that the application has this much time from now. Only the first call decides whether that is planned. */
-    void allow(long millis, boolean isPlannedStop) {
+    public void allow(long millis, boolean isPlannedStop) {
         if (!hasBegun) {
             hasBegun = true;
             isPlanned = isPlannedStop;
@@ -57,12 +66,12 @@ final class StopRecord {
     }
 
     /** Returns whether a planned stop has begun, and no fault has shortened it. */
-    boolean hasPlannedTime() {
+    public boolean hasPlannedTime() {
         return isPlanned && timeoutMillis == firstTimeoutMillis;
     }
 
     /** Returns the note for which commands wait, if this is a planned stop. */
-    List<Problem> notes() {
+    public List<Problem> notes() {
         return isPlanned
                 ? List.of(new Problem(
                         Severity.NOTE,
@@ -75,7 +84,7 @@ final class StopRecord {
     }
 
     /** Examines the exit status of an instance that was to stop. For units, it is only that of their script. */
-    void commandExited(Application settings, int status) {
+    public void commandExited(Application settings, int status) {
         if (status == KILLED_STATUS
                 && settings.unit().isEmpty()
                 && !settings.warningSignal().equals("KILL")) {
@@ -84,8 +93,8 @@ final class StopRecord {
     }
 
     /** Examines what the scripts have observed. Call it at least once after the release of the units. */
-    void checkUnits() {
-        Optional<UnitKill> found = units.takeKill(name);
+    public void checkUnits() {
+        Optional<UnitKill> found = takeKill.apply(name);
         if (found.isEmpty()) {
             return;
         }
@@ -119,9 +128,9 @@ final class StopRecord {
         }
     }
 
-    /** Returns the first kill as a predicate about the application, or an empty string. */
-    String kill() {
-        return kill;
+    /** Adds the kill, if there was one, to a predicate about the application. */
+    public String addKillTo(String failure) {
+        return kill.isEmpty() ? failure : failure + ", and " + kill;
     }
 
     private static String describe(long millis) {

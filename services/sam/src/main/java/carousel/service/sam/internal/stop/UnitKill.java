@@ -1,4 +1,4 @@
-package carousel.service.sam.internal.host;
+package carousel.service.sam.internal.stop;
 
 /**
  * A unit that was killed before it had stopped.

@@ -1,4 +1,4 @@
-package carousel.service.sam.internal.application;
+package carousel.service.sam.internal.stop;
 
 import carousel.api.sam.Application;
 

@@ -1,9 +1,8 @@
-package carousel.service.sam.internal;
+package carousel.service.sam.internal.stop;
 
 import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ApplicationStops;
 import carousel.common.log.Futures;
-import carousel.service.sam.internal.application.KillLog;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +16,7 @@ import java.util.function.LongSupplier;
  * problems already reaches every node and every kind of application, so the watches need no messages of their own. The
  * time in its message distinguishes a kill from an earlier one. Thread-safe.
  */
-final class StopWatches implements ApplicationStops {
+public final class StopWatches implements ApplicationStops {
     static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     /** A member that does not respond delays the list of problems by 4 s. */
@@ -36,7 +35,7 @@ final class StopWatches implements ApplicationStops {
             "Check \"carousel cluster status\".");
 
     /** What the watches read from the node. No method blocks. */
-    interface Sources {
+    public interface Sources {
         long stopTimeoutMillis(String name);
 
         List<Problem> localKills();
@@ -53,7 +52,7 @@ final class StopWatches implements ApplicationStops {
     }
 
     @FunctionalInterface
-    interface Sleeper {
+    public interface Sleeper {
         void sleep(long millis) throws InterruptedException;
     }
 
@@ -61,7 +60,7 @@ final class StopWatches implements ApplicationStops {
     private final LongSupplier nanoTime;
     private final Sleeper sleeper;
 
-    StopWatches(Sources sources, LongSupplier nanoTime, Sleeper sleeper) {
+    public StopWatches(Sources sources, LongSupplier nanoTime, Sleeper sleeper) {
         this.sources = sources;
         this.nanoTime = nanoTime;
         this.sleeper = sleeper;

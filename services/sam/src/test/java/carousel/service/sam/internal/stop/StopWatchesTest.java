@@ -1,10 +1,9 @@
-package carousel.service.sam.internal;
+package carousel.service.sam.internal.stop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ApplicationStops.Watch;
-import carousel.service.sam.internal.application.KillLog;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
