@@ -5,6 +5,7 @@ For an outage, the test must keep its client unserved meanwhile. Exit status: 0 
 """
 
 import contextlib
+import re
 import subprocess
 import sys
 import time
@@ -28,6 +29,16 @@ def local_cluster(command: Sequence[str | Path]) -> Cluster:
         return result.returncode, result.stdout + result.stderr
 
     return run
+
+
+def end_kill_warnings(check_output: str, run: Callable[[str, str], object]) -> None:
+    """Follows the advice for each reported kill, whose warning would last an hour. run takes a host and a command.
+
+    A fault that overlaps a planned stop causes such a kill. Only a test that checks the data itself may call this.
+    """
+    for nodes, name in re.findall(r"^WARNING: (.+?): At \S+, application (\S+) was killed", check_output, re.MULTILINE):
+        for node in nodes.split(", "):
+            run(node.split()[0], f"carousel sam start {name}")
 
 
 class Judge:

@@ -17,7 +17,7 @@ from database import (
     Database,
 )
 from hosts import Result
-from judge import Judge
+from judge import Judge, end_kill_warnings
 from package import install
 
 MOUNT_UNIT = "srv-db.mount"
@@ -141,7 +141,13 @@ class Nodes:
         self._tasks.until(
             "all nodes vote", lambda: re.search(rf"Total votes: +{len(ADDRESSES)}", votes().output), 0.5, state=votes
         )
-        self.judge(SERVERS[0]).await_ok()
+
+        def check(arguments: str) -> Result:
+            result = self._hosts.attempt(SERVERS[0], f"carousel cluster {arguments}")
+            end_kill_warnings(result.output, self._hosts.attempt)
+            return result
+
+        Judge(self._tasks, check).await_ok()
 
     def judge(self, host: str) -> Judge:
         return Judge(self._tasks, lambda arguments: self._hosts.attempt(host, f"carousel cluster {arguments}"))

@@ -3,7 +3,7 @@
 import unittest
 from unittest import mock
 
-from judge import Judge
+from judge import Judge, end_kill_warnings
 from tasks import Failed, Tasks
 
 
@@ -24,6 +24,12 @@ class JudgeTest(unittest.TestCase):
     def test_alarm_after_the_repair_fails(self):
         self.assertRaises(Failed, judge(*[1] * 9).await_ok)
         self.assertRaises(Failed, judge(1).expect_ok)
+
+    def test_ends_only_the_warnings_of_kills(self):
+        run = mock.Mock()
+        kill = "At 2027-01-04T12:44:48Z, application db was killed, because it did not stop within 3 s."
+        end_kill_warnings(f"WARNING: a (id 1): {kill}\nWARNING: b, c: {kill}\nWARNING: d: It is stopped.", run)
+        self.assertEqual([mock.call(host, "carousel sam start db") for host in "abc"], run.mock_calls)
 
     def test_service_must_return_only_after_a_safe_stop(self):
         with judge(2).stopping(lambda: False):

@@ -8,6 +8,7 @@ from pathlib import Path
 import package
 from hosts import Hosts, Result, despite_probe
 from iscsi import MULTIPATH_DEVICE, IscsiServers
+from judge import end_kill_warnings
 from records import Client, DataDamaged, Record
 from stacks import DEFAULT_STACK, Stack
 from tasks import Failed
@@ -166,7 +167,9 @@ class Cluster:
                 if server.was_reset() or not server.is_on():
                     self.tasks.log(f"  booting {name}")
                     self.boot(name)
-            return self.attempt("status --check").status == 0
+            check = self.attempt("status --check")
+            end_kill_warnings(check.output, lambda name, command: self.servers[name].attempt(command))
+            return check.status == 0
 
         self.tasks.until("the cluster has recovered", is_healthy, 1, state=self._status)
         record = self.client.await_record("the singleton serves")
