@@ -146,6 +146,9 @@ final class ParentCluster {
 
     /** Combines the offers as the engine does. */
     boolean mayStop(int id) {
+        if (parent(id).report().offers().stream().noneMatch(ServiceOffer::isUsable)) {
+            return true;
+        }
         List<ServiceOffer> others = parents.values().stream()
                 .filter(parent -> parent.id != id)
                 .flatMap(parent -> parent.report().offers().stream())

@@ -99,10 +99,25 @@ class SuccessorChoiceTest {
         cluster.runSeconds(30);
         assertEquals(0, cluster.disconnects);
         assertFalse(cluster.mayStop(1));
+        assertTrue(cluster.mayStop(2));
 
         cluster.faults = (parent, satellite) -> parent == 2 ? Fault.REFUSED : Fault.NONE;
         cluster.runSeconds(15);
         assertEquals(3, cluster.parentOf(FIRST));
+        assertTrue(cluster.mayStop(1));
+    }
+
+    @Test
+    void drainedParentThatKeepsOneSatelliteIsNoSuccessorForOthers() {
+        ParentCluster cluster = new ParentCluster(2, 2);
+        cluster.faults = (parent, satellite) -> parent == 2 && satellite == FIRST ? Fault.REFUSED : Fault.NONE;
+        cluster.start(1, 2);
+        cluster.runSeconds(15);
+        cluster.parent(1).submit(Kind.DRAIN, 1);
+        cluster.runSeconds(1);
+        assertEquals(List.of(1, 2), List.of(cluster.parentOf(FIRST), cluster.parentOf(FIRST + 1)));
+        assertFalse(cluster.mayStop(1));
+        assertFalse(cluster.mayStop(2));
     }
 
     @Test

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 /** Creates a parent's problems and its offer to take over satellites. Use it on the event loop only. */
 public final class ParentHealth {
     private static final String UNREACHABLE_KIND = "satellites_unreachable";
+    private static final String DRAINED = "It is drained.";
     private static final int MAX_NAMED_SATELLITES = 5;
 
     /** A parent serves its satellites without quorum too. They are then not quorate, like its own clients. */
@@ -57,13 +58,27 @@ public final class ParentHealth {
         if (roster.satellites().isEmpty()) {
             return ServiceReport.NONE;
         }
+        if (roster.isDraining(nodeId) && roster.heldCount(nodeId) > 0) {
+            return new ServiceReport(List.of(), lost(), List.of(offerDuringDrain()));
+        }
         if (!hasCredentials || !successors.accepts(nodeId)) {
-            String reason = roster.isDraining(nodeId) ? "It is drained." : "It is not a parent yet.";
+            String reason = roster.isDraining(nodeId) ? DRAINED : "It is not a parent yet.";
             ServiceOffer offer = ServiceOffer.unusable(ServiceId.SATELLITES, 0, NEEDS_QUORUM, reason);
             return new ServiceReport(List.of(), lost(), List.of(offer));
         }
         List<Satellite> missing = successors.unconfirmed();
         return new ServiceReport(isWitness ? List.of() : unreachable(missing), lost(), List.of(offer(missing)));
+    }
+
+    /**
+     * Returns the offer of a drained parent that still serves satellites, and takes no others. The engine would allow the
+     * stop of a node whose offer is unusable, although these satellites may have no successor.
+     */
+    private ServiceOffer offerDuringDrain() {
+        Set<Integer> ofOthers = roster.satellites().keySet().stream()
+                .filter(id -> roster.holder(id) != 0 && roster.holder(id) != nodeId)
+                .collect(Collectors.toSet());
+        return new ServiceOffer(ServiceId.SATELLITES, 0, NEEDS_QUORUM, true, ofOthers, DRAINED);
     }
 
     private ServiceOffer offer(List<Satellite> missing) {
