@@ -104,8 +104,9 @@ final class MaglevEffects {
         if (!old.interfaces().equals(now.interfaces())) {
             effects.add(disruptive(subject + " may move to another interface."));
         }
+        // Whether the address survives the removal of a node depends on the spares, so the offers answer that.
         for (int node : nodesBefore) {
-            if (old.priority(node) > 0 && (now.priority(node) == 0 || !nodesAfter.contains(node))) {
+            if (old.priority(node) > 0 && now.priority(node) == 0 && nodesAfter.contains(node)) {
                 effects.add(disruptive(subject + " moves if " + names.name(node) + " owns it."));
             }
         }

@@ -123,9 +123,7 @@ class MaglevValidatorTest {
                         ChangeEffect.disruptive("Floating address web (192.0.2.20) is released."),
                         ChangeEffect.disruptive("Virtual address shop (192.0.2.30, TCP) stops.")),
                 validator.effects(file(VALID), file(Map.of())));
-        assertEquals(
-                List.of(ChangeEffect.disruptive("Floating address web moves if b owns it.")),
-                validator.effects(file(VALID), file(VALID).withNodes(NODES.subList(0, 1))));
+        assertEquals(List.of(), validator.effects(file(VALID), file(VALID).withNodes(NODES.subList(0, 1))));
     }
 
     @Test
