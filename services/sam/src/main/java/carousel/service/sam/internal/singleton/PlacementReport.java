@@ -21,7 +21,7 @@ import java.util.Set;
  * @param maintenance the sender's maintenance modes
  * @param progress the details of the sender's applications, by name
  * @param resources what the sender's singletons occupy, by name
- * @param hostId the sender's {@link TakeoverDelay#reported host id}; 0 for release 0.6.0
+ * @param hostId the sender's {@link TakeoverDelay#reported host id}; 0 if it has none
  */
 record PlacementReport(
         long highestToken,
@@ -34,7 +34,7 @@ record PlacementReport(
         long hostId) {
     private static final int VERSION = 1;
 
-    /** Creates a report as release 0.6.0 sends it. */
+    /** Creates a report without a host id. */
     PlacementReport(
             long highestToken,
             boolean isLeaving,
