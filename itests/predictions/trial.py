@@ -11,6 +11,8 @@ from table import KINDS, ROWS, Row
 from tasks import Failed
 from verdict import Answer, Prediction, Verdict, compare, predict
 
+# The maximum age of the evidence about a successor. The prediction may follow the status by this long.
+EVIDENCE_SECONDS = 7
 # A service has returned when its client has been served without interruption for this long.
 STEADY_SECONDS = 3
 # A service that should be lost is observed for this long. A successor needs a few seconds after a clean stop.
@@ -118,19 +120,23 @@ class Trial:
         return any(service.has_part_named_in(stopped) for service in self._services.values())
 
     def _await_detection(self) -> list[dict[str, Any]]:
-        """Waits until the status names each fault on each of its spares, or its detection time has passed.
+        """Waits until each fault has been in the status for EVIDENCE_SECONDS, or its detection time has passed.
 
         Returns the faults of the last status.
         """
         start_seconds = time.monotonic()
+        deadlines = {row: start_seconds + row.fault.detection_seconds for row in self._services}
         while True:
-            waited_seconds = time.monotonic() - start_seconds
+            now_seconds = time.monotonic()
             problems = self._problems()
-            unnamed = [row for row in self._services if not self._is_named(row, problems)]
-            if all(waited_seconds >= row.fault.detection_seconds for row in unnamed):
+            named = [row for row in deadlines if self._is_named(row, problems)]
+            for row in named:
+                deadlines[row] = min(deadlines[row], time.monotonic() + EVIDENCE_SECONDS)
+            if now_seconds >= max(deadlines.values()):
                 for problem in problems:
                     self._tasks.log(f"  {problem}")
-                self._tasks.log(f"Not named after {waited_seconds:.0f} s: {[row.name for row in unnamed]}")
+                unnamed = [row.name for row in deadlines if row not in named]
+                self._tasks.log(f"Not named after {now_seconds - start_seconds:.0f} s: {unnamed}")
                 return problems
             self._tasks.sleep(1)
 
