@@ -243,16 +243,35 @@ class ParentOfferTest {
     }
 
     @Test
-    void drainedParentIsNoSuccessor() {
+    void drainedParentIsASuccessorOnlyIfNoOtherParentIsLeft() {
         ParentCluster cluster = startAll(1);
         cluster.parent(1).submit(Kind.DRAIN, 2);
-        cluster.crash(3);
-        cluster.runSeconds(1);
+        cluster.runSeconds(5);
         assertEquals(
                 ServiceOffer.unusable(ServiceId.SATELLITES, 0, false, "It is drained."),
                 cluster.parent(2).offer());
+        cluster.parent(1).submit(Kind.DRAIN, 3);
+        cluster.runSeconds(5);
+        assertHealthy(cluster);
+        cluster.crash(1);
+        cluster.runSeconds(2);
+        assertEquals(
+                1,
+                cluster.parent(2).admitted.size() + cluster.parent(3).admitted.size());
+    }
+
+    @Test
+    void drainedParentsAreNoSuccessorsWhileOneOfThemIsBroken() {
+        ParentCluster cluster = startAll(1);
+        cluster.parent(1).submit(Kind.DRAIN, 2);
+        cluster.parent(1).submit(Kind.DRAIN, 3);
+        cluster.faults = (parent, satellite) -> parent == 2 ? Fault.DROPPED : Fault.NONE;
+        cluster.runSeconds(60);
         assertFalse(cluster.mayStop(1));
         assertTrue(cluster.mayStop(2));
+        cluster.faults = (parent, satellite) -> Fault.NONE;
+        cluster.runSeconds(30);
+        assertTrue(cluster.mayStop(1));
     }
 
     @Test

@@ -108,7 +108,7 @@ class SuccessorChoiceTest {
     }
 
     @Test
-    void drainedParentThatKeepsOneSatelliteIsNoSuccessorForOthers() {
+    void drainedParentThatKeepsOneSatelliteMustStayAndIsTheOnlySuccessorForOthers() {
         ParentCluster cluster = new ParentCluster(2, 2);
         cluster.faults = (parent, satellite) -> parent == 2 && satellite == FIRST ? Fault.REFUSED : Fault.NONE;
         cluster.start(1, 2);
@@ -117,7 +117,10 @@ class SuccessorChoiceTest {
         cluster.runSeconds(1);
         assertEquals(List.of(1, 2), List.of(cluster.parentOf(FIRST), cluster.parentOf(FIRST + 1)));
         assertFalse(cluster.mayStop(1));
-        assertFalse(cluster.mayStop(2));
+        assertTrue(cluster.mayStop(2));
+        cluster.crash(2);
+        cluster.runSeconds(1);
+        assertEquals(1, cluster.parentOf(FIRST + 1));
     }
 
     @Test

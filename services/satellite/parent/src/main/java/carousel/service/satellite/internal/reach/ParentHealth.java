@@ -58,12 +58,12 @@ public final class ParentHealth {
         if (roster.satellites().isEmpty()) {
             return ServiceReport.NONE;
         }
-        if (roster.isDraining(nodeId) && roster.heldCount(nodeId) > 0) {
+        if (roster.isDraining(nodeId)) {
             return new ServiceReport(List.of(), lost(), List.of(offerDuringDrain()));
         }
         if (!hasCredentials || !successors.accepts(nodeId)) {
-            String reason = roster.isDraining(nodeId) ? DRAINED : "It is not a parent yet.";
-            ServiceOffer offer = ServiceOffer.unusable(ServiceId.SATELLITES, 0, NEEDS_QUORUM, reason);
+            ServiceOffer offer =
+                    ServiceOffer.unusable(ServiceId.SATELLITES, 0, NEEDS_QUORUM, "It is not a parent yet.");
             return new ServiceReport(List.of(), lost(), List.of(offer));
         }
         List<Satellite> missing = successors.unconfirmed();
@@ -71,14 +71,18 @@ public final class ParentHealth {
     }
 
     /**
-     * Returns the offer of a drained parent that still serves satellites, and takes no others. The engine would allow the
-     * stop of a node whose offer is unusable, although these satellites may have no successor.
+     * Returns the offer of a drained parent, which takes a satellite only if no other parent is left. It also counts as
+     * usable while it still has satellites, because the engine would otherwise allow its stop without a successor.
      */
     private ServiceOffer offerDuringDrain() {
-        Set<Integer> ofOthers = roster.satellites().keySet().stream()
-                .filter(id -> roster.holder(id) != 0 && roster.holder(id) != nodeId)
+        Set<Integer> confirmed = successors.confirmedAsLastResort();
+        if (confirmed.isEmpty() && roster.heldCount(nodeId) == 0) {
+            return ServiceOffer.unusable(ServiceId.SATELLITES, 0, NEEDS_QUORUM, DRAINED);
+        }
+        Set<Integer> missing = roster.satellites().keySet().stream()
+                .filter(id -> roster.holder(id) != 0 && roster.holder(id) != nodeId && !confirmed.contains(id))
                 .collect(Collectors.toSet());
-        return new ServiceOffer(ServiceId.SATELLITES, 0, NEEDS_QUORUM, true, ofOthers, DRAINED);
+        return new ServiceOffer(ServiceId.SATELLITES, 0, NEEDS_QUORUM, true, missing, missing.isEmpty() ? "" : DRAINED);
     }
 
     private ServiceOffer offer(List<Satellite> missing) {

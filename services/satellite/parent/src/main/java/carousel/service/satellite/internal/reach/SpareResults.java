@@ -66,13 +66,19 @@ public final class SpareResults {
             }
         }
         failures.forEach((satellite, failure) -> {
-            if (roster.holder(satellite) != 0 && !roster.isDraining(nodeId)) {
+            if (isTested(satellite)) {
                 failure.ageSeconds++;
             } else { // no attempt is made now, so the cause may end unnoticed
                 failure.ageSeconds = 0;
                 failure.retryAtSeconds = nowSeconds;
             }
         });
+    }
+
+    /** A drained parent connects only to a satellite whose successors are all drained. */
+    private boolean isTested(int satellite) {
+        int holder = roster.holder(satellite);
+        return holder != 0 && (!roster.isDraining(nodeId) || roster.areAllDrainedExcept(holder));
     }
 
     /** Records that both ends have accepted a spare connection. */

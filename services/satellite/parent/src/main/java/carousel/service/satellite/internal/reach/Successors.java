@@ -11,7 +11,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 
 /**
  * Steers satellites to the parents that can connect to them. Use it on the event loop only.
@@ -63,6 +65,30 @@ public final class Successors {
                 .toList();
     }
 
+    /** Returns the satellites of other parents that the roster would give to a drained parent, for lack of any other. */
+    private List<Satellite> withOnlyDrainedSuccessors() {
+        if (!roster.isParent(nodeId)) {
+            return List.of();
+        }
+        return roster.satellites().values().stream()
+                .filter(satellite -> {
+                    int holder = roster.holder(satellite.nodeId());
+                    return holder != 0 && holder != nodeId && roster.areAllDrainedExcept(holder);
+                })
+                .toList();
+    }
+
+    /**
+     * Returns the ids of the satellites that this drained parent would take over. The roster picks any of the drained
+     * parents, so each of them must have evidence.
+     */
+    Set<Integer> confirmedAsLastResort() {
+        return withOnlyDrainedSuccessors().stream()
+                .map(Satellite::nodeId)
+                .filter(id -> roster.parents().stream().allMatch(parent -> reach(parent, id) == Reach.CONFIRMED))
+                .collect(Collectors.toSet());
+    }
+
     /** Returns the satellites of other parents for which this parent is the first usable successor, or has failed. */
     public List<Satellite> neededSpares() {
         return spares(0, satellite -> false);
@@ -81,7 +107,7 @@ public final class Successors {
     private List<Satellite> spares(int sampleSize, IntPredicate hasSpare) {
         List<Satellite> wanted = new ArrayList<>();
         if (!accepts(nodeId)) {
-            return wanted;
+            return withOnlyDrainedSuccessors();
         }
         List<Integer> others = otherAcceptingParents();
         int withParent = 0;

@@ -194,6 +194,11 @@ public final class Roster {
         return parents.contains(node);
     }
 
+    /** Returns whether only drained parents would be left without this one. They then take its satellites. */
+    public boolean areAllDrainedExcept(int parent) {
+        return parents.stream().allMatch(other -> other == parent || draining.contains(other));
+    }
+
     /** Returns whether the parent has reported its state. */
     boolean isKnown(int parent) {
         return known.contains(parent);
