@@ -160,11 +160,10 @@ public final class LocalHost implements ProcessHost {
     /** Works like {@link #problem}, but also looks for the faults that only a start would show otherwise. Thread-safe. */
     @Nullable
     String takeoverProblem(Application application) throws IOException {
-        String problem = problem(
-                application,
-                new UnitRequirements(
-                        units.mounts(application),
-                        (user, group) -> Account.find(user, group).userId()));
+        String problem = problem(application, new UnitRequirements(units.mounts(application), (user, group) -> {
+            Account account = Account.find(user, group);
+            return new UnitRequirements.User(account.userId(), account.home());
+        }));
         return problem != null
                 ? problem
                 : HostRequirements.executionProblem(

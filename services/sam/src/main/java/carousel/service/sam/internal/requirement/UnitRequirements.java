@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Checks that this host has the programs, accounts, working directories and environment files of a chain of units. It
+ * Checks that this host has the programs, accounts, working directories and required files of a chain of units. It
  * reports only what is certain to fail, so it skips each path that the start itself may provide. Use an object once.
  */
 public final class UnitRequirements {
@@ -23,7 +23,7 @@ public final class UnitRequirements {
     public static final String PROPERTIES = "Type,ExecStartEx,ExecStartPreEx,ExecSearchPath,User,Group,"
             + "SupplementaryGroups,DynamicUser,WorkingDirectory,EnvironmentFiles,RootDirectory,RootImage,BindPaths,"
             + "BindReadOnlyPaths,MountImages,ExtensionImages,ExtensionDirectories,StateDirectory,CacheDirectory,"
-            + "LogsDirectory,ConfigurationDirectory";
+            + "LogsDirectory,ConfigurationDirectory,Requires,Wants,BindsTo,FragmentPath,DropInPaths";
 
     /** With one of these, the service sees other files than the host. */
     private static final List<String> OWN_FILE_SYSTEM = List.of(
@@ -45,7 +45,7 @@ public final class UnitRequirements {
     /** Other units create files in the first directory, and the node has private copies of the others. */
     private static final List<Path> VOLATILE = paths("/run", "/tmp", "/var/tmp");
 
-    private static final List<Path> OF_PACKAGES = paths("/usr", "/bin", "/sbin", "/lib", "/etc");
+    private static final List<Path> OF_PACKAGES = paths("/usr", "/bin", "/sbin", "/lib");
     private static final List<Path> SEARCH_PATH =
             paths("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin");
 
@@ -55,8 +55,14 @@ public final class UnitRequirements {
 
     /** Looks accounts up in the host's user database. */
     public interface Accounts {
-        /** Returns the user's id. Throws with the reason if the user or the group is unknown; the group may be empty. */
-        int userId(String user, String group) throws IOException;
+        /** Throws with the reason if the user or the group is unknown. The group may be empty. */
+        User find(String user, String group) throws IOException;
+    }
+
+    /** An account. Its {@code home} is empty if it is not known. */
+    public record User(int id, String home) {
+        /** Stands for root, and for a user that exists only after the start. */
+        private static final User UNRESTRICTED = new User(0, "");
     }
 
     private final Accounts accounts;
@@ -65,7 +71,7 @@ public final class UnitRequirements {
     /** Whether the last step before the service is a script, which may mount or create anything. */
     private boolean followsScript;
 
-    /** @param mounts the mount units that a start of the chain activates */
+    /** Prepares the check of a chain whose start activates these mount units. */
     public UnitRequirements(List<String> mounts, Accounts accounts) {
         this.accounts = accounts;
         mounts.forEach(mount -> path(MountPoints.of(mount)).ifPresent(provided::add));
@@ -93,59 +99,68 @@ public final class UnitRequirements {
     }
 
     private Optional<String> serviceProblem(Map<String, String> unit) {
-        int userId;
+        User user;
         try {
-            userId = lookUpAccounts(unit);
+            user = lookUpAccounts(unit);
         } catch (IOException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
         CREATED_BELOW.forEach((property, parent) -> words(unit, property)
                 .forEach(name -> path(parent + "/" + name.split("[/:]", -1)[0]).ifPresent(provided::add)));
-        Optional<String> problem = environmentProblem(unit);
+        Optional<String> problem = settingsProblem(unit);
         if (problem.isPresent() || OWN_FILE_SYSTEM.stream().anyMatch(property -> isSet(unit, property))) {
             return problem;
         }
-        return directoryProblem(unit, userId)
-                .or(() -> commandProblem(unit, "ExecStartPreEx", userId, true))
-                .or(() -> commandProblem(unit, "ExecStartEx", userId, isOneshot(unit)));
+        return directoryProblem(unit, user)
+                .or(() -> commandProblem(unit, "ExecStartPreEx", user.id(), true))
+                .or(() -> commandProblem(unit, "ExecStartEx", user.id(), isOneshot(unit)));
     }
 
-    /** Returns the id of the service's user, or 0 if that is root or is not known before the start. */
-    private int lookUpAccounts(Map<String, String> unit) throws IOException {
+    private User lookUpAccounts(Map<String, String> unit) throws IOException {
         if ("yes".equals(unit.get("DynamicUser"))) {
-            return 0;
+            return User.UNRESTRICTED;
         }
-        String user = named(unit.getOrDefault("User", ""));
-        String group = named(unit.getOrDefault("Group", ""));
-        for (String other : words(unit, "SupplementaryGroups")) {
-            if (!named(other).isEmpty()) {
-                accounts.userId("0", other);
-            }
+        for (String group : words(unit, "SupplementaryGroups")) {
+            accounts.find("0", group);
         }
-        return user.isEmpty() && group.isEmpty() ? 0 : accounts.userId(user.isEmpty() ? "0" : user, group);
+        String user = unit.getOrDefault("User", "");
+        String group = unit.getOrDefault("Group", "");
+        return user.isEmpty() && group.isEmpty()
+                ? User.UNRESTRICTED
+                : accounts.find(user.isEmpty() ? "0" : user, group);
     }
 
-    /** A numeric id needs no entry in the user database. */
-    private static String named(String account) {
-        return account.matches("[0-9]+") ? "" : account;
-    }
-
-    private Optional<String> environmentProblem(Map<String, String> unit) {
-        return lines(unit, "EnvironmentFiles", REQUIRED_FILE)
-                .flatMap(file -> checkable(file.group(1)).stream())
-                .filter(file -> !Files.exists(file))
+    /** Checks the files that systemd itself needs for the service. */
+    private Optional<String> settingsProblem(Map<String, String> unit) {
+        // A service that starts with this one often writes such a file, for example from a store of secrets.
+        if (Stream.of("Requires", "Wants", "BindsTo")
+                .flatMap(property -> words(unit, property).stream())
+                .anyMatch(name -> name.contains(".service"))) {
+            return Optional.empty();
+        }
+        Stream<String> environment =
+                lines(unit, "EnvironmentFiles", REQUIRED_FILE).map(file -> file.group(1));
+        return firstMissing(environment)
                 .map(file -> "there is no environment file " + file)
+                .or(() -> firstMissing(UnitConditions.requiredPaths(unit).stream())
+                        .map(file -> "it requires " + file + ", which does not exist"));
+    }
+
+    private Optional<Path> firstMissing(Stream<String> names) {
+        return names.flatMap(name -> checkable(name).stream())
+                .filter(file -> !Files.exists(file))
                 .findFirst();
     }
 
     /** systemd prints an optional directory with a leading "!", and the user's home as "~". */
-    private Optional<String> directoryProblem(Map<String, String> unit, int userId) {
-        return checkable(unit.getOrDefault("WorkingDirectory", "")).flatMap(directory -> {
+    private Optional<String> directoryProblem(Map<String, String> unit, User user) {
+        String name = unit.getOrDefault("WorkingDirectory", "");
+        return checkable(name.equals("~") ? user.home() : name).flatMap(directory -> {
             if (!Files.isDirectory(directory)) {
                 return Optional.of("its working directory " + directory + " does not exist");
             }
             // A command before the start may run as root, and change the directory's owner.
-            return !isSet(unit, "ExecStartPreEx") && ProgramFiles.deniesExecution(directory, userId)
+            return !isSet(unit, "ExecStartPreEx") && ProgramFiles.deniesExecution(directory, user.id())
                     ? Optional.of("the user " + unit.get("User") + " may not enter " + directory)
                     : Optional.empty();
         });

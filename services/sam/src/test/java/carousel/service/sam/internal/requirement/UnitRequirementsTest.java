@@ -59,18 +59,18 @@ class UnitRequirementsTest {
                 + " ; start_time=[n/a] ; stop_time=[n/a] ; pid=0 ; code=(null) ; status=0/0 }";
     }
 
-    private static int userId(String user, String group) throws IOException {
+    private UnitRequirements.User user(String user, String group) throws IOException {
         if (user.equals("absent") || group.equals("absent")) {
             throw new IOException("unknown account");
         }
-        return user.equals("shop") ? 47_110 : 0;
+        return new UnitRequirements.User(user.equals("shop") ? 47_110 : 0, directory + "/home");
     }
 
     private String problem() {
-        return new UnitRequirements(mounts, UnitRequirementsTest::userId)
+        return new UnitRequirements(mounts, this::user)
                 .problem(chain)
                 .orElse("")
-                .replace("its unit shop.service would fail: ", "")
+                .replaceFirst("its unit shop.*service would fail: ", "")
                 .replace(directory.toString(), "DIR");
     }
 
@@ -100,11 +100,10 @@ class UnitRequirementsTest {
         "User, absent, unknown account",
         "Group, absent, unknown account",
         "SupplementaryGroups, 12 absent, unknown account",
-        "User, 4711, ''",
         "WorkingDirectory, DIR/absent, its working directory DIR/absent does not exist",
         "WorkingDirectory, DIR/closed, the user shop may not enter DIR/closed",
         "WorkingDirectory, !DIR/absent, ''",
-        "WorkingDirectory, ~, ''",
+        "WorkingDirectory, ~, its working directory DIR/home does not exist",
         "EnvironmentFiles, DIR/absent (ignore_errors=no), there is no environment file DIR/absent",
         "EnvironmentFiles, DIR/absent (ignore_errors=yes), ''",
         "EnvironmentFiles, DIR/data (ignore_errors=no), ''"
@@ -122,6 +121,38 @@ class UnitRequirementsTest {
         assertEquals("", problem());
         unit.putAll(Map.of("ExecStartEx", command("DIR/absent", ""), "RootDirectory", "/srv/root"));
         assertEquals("", problem());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "AssertPathExists=DIR/%I/shop.conf, '', 'it requires DIR/15/main/shop.conf, which does not exist'",
+        "ConditionFileNotEmpty = DIR/%i, AssertPathExists=, 'it requires DIR/15-main, which does not exist'",
+        "ConditionPathExists=DIR/absent, ConditionHost=, ''",
+        "ConditionPathExists=DIR/data, ConditionPathExists=/run/permit, ''",
+        "ConditionPathExists=!DIR/absent, ConditionPathExists=|DIR/absent, ''",
+        "ConditionPathExists=DIR/%H, #AssertPathExists=DIR/absent, ''"
+    })
+    void checksThePathsOfConditions(String inUnit, String inDropIn, String expected) throws IOException {
+        write("unit", "[Unit]\r\n" + inUnit.replace("DIR", directory.toString()) + " \r\n", "rw-r--r--");
+        write("drop-in", "[Unit]\n" + inDropIn.replace("DIR", directory.toString()), "rw-r--r--");
+        unit.putAll(Map.of(
+                "Id",
+                "shop@15-main.service",
+                "FragmentPath",
+                directory + "/unit",
+                "DropInPaths",
+                directory + "/drop-in"));
+        assertEquals(expected, problem());
+    }
+
+    @Test
+    void requiredServiceMayWriteTheEnvironmentButNotTheProgram() {
+        unit.putAll(Map.of("EnvironmentFiles", "/etc/no-such.env (ignore_errors=no)", "Requires", "sysinit.target"));
+        assertEquals("there is no environment file /etc/no-such.env", problem());
+        unit.put("Requires", "sysinit.target secrets.service");
+        assertEquals("", problem());
+        unit.put("ExecStartEx", command("DIR/absent", ""));
+        assertEquals("there is no program DIR/absent", problem());
     }
 
     @Test
