@@ -50,6 +50,7 @@ final class SingletonAddresses {
     private final Map<String, AddressFitness> sections = new TreeMap<>();
     private final RunningTime time;
     private Map<String, AddressFitness.Role> roles = Map.of();
+    private CompletableFuture<Void> applied = new CompletableFuture<>();
     private boolean isPolling;
     private long polledMillis;
     private long changedMillis;
@@ -110,6 +111,13 @@ final class SingletonAddresses {
         changedMillis = time.millis();
     }
 
+    /** Queries the load balancer now. The future completes when its report, or the lack of one, has been applied. */
+    CompletableFuture<Void> refresh() {
+        CompletableFuture<Void> next = applied;
+        poll();
+        return next;
+    }
+
     Fitness fitness(String name) {
         return sectionsOf(name).map(AddressFitness::fitness).reduce(Fitness.FIT, Fitness::worse);
     }
@@ -142,6 +150,7 @@ final class SingletonAddresses {
 
     private void poll() {
         if (sections.isEmpty()) {
+            completeRefresh();
             return;
         }
         nextPoll.start(Ticks.nanosUntilNext(loop));
@@ -182,5 +191,12 @@ final class SingletonAddresses {
                         && fitness(name).level() == Fitness.Level.DOUBTFUL)) {
             nextPoll.start(TimeUnit.MILLISECONDS.toNanos(MISSING_POLL_MILLIS));
         }
+        completeRefresh();
+    }
+
+    private void completeRefresh() {
+        CompletableFuture<Void> awaited = applied;
+        applied = new CompletableFuture<>();
+        awaited.complete(null);
     }
 }

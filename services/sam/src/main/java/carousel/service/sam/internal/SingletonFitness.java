@@ -64,8 +64,9 @@ record SingletonFitness(
         return check(checked().stream().filter(settings -> settings.name().equals(name)), START_WAIT_MILLIS);
     }
 
+    /** Checks the host and the addresses of all singletons, so that an offer does not lag behind the problems. */
     CompletableFuture<Void> checkForQuery() {
-        return check(checked().stream(), QUERY_WAIT_MILLIS);
+        return CompletableFuture.allOf(check(checked().stream(), QUERY_WAIT_MILLIS), addresses.refresh());
     }
 
     private CompletableFuture<Void> check(Stream<Application> singletons, long timeoutMillis) {

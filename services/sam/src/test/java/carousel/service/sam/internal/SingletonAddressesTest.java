@@ -1,6 +1,7 @@
 package carousel.service.sam.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.maglev.BalancerStatus;
 import carousel.itest.doubles.ManualLoop;
@@ -51,6 +52,20 @@ class SingletonAddressesTest {
         addresses.balancerChanged();
         loop.advanceMillis(1000 + AddressFitness.BLOCKED_MILLIS);
         assertEquals(Fitness.Level.UNFIT, addresses.fitness("db").level());
+    }
+
+    @Test
+    void refreshSeesAnObstacleImmediatelyAndEndsEvenIfTheBalancerHangs() {
+        response = status("blocked");
+        CompletableFuture<Void> refreshed = addresses.refresh();
+        loop.run();
+        assertEquals(
+                List.of(true, Fitness.Level.DOUBTFUL),
+                List.of(refreshed.isDone(), addresses.fitness("db").level()));
+        response = new CompletableFuture<>();
+        refreshed = addresses.refresh();
+        loop.advanceMillis(2000);
+        assertTrue(refreshed.isDone());
     }
 
     @Test
