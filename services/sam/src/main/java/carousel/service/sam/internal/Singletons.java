@@ -331,12 +331,19 @@ final class Singletons {
         return reason.isEmpty() ? "" : "That node " + reason + ".";
     }
 
+    /** An excluded node need not have the program, so it reports its exclusion instead of a failure. */
+    private Progress deferredProgress(String name, String reason) {
+        return fitness.isExcluded(name)
+                ? new Progress(Phase.DOWN, 0, "", "", pending(name), false)
+                : Progress.unavailable(reason);
+    }
+
     private Map<String, LocalState> localStates() {
         Map<String, LocalState> states = new HashMap<>();
         supervisor
                 .deferredSingletons()
                 .forEach((name, reason) -> states.put(
-                        name, new LocalState(Availability.UNAVAILABLE, false, Progress.unavailable(reason), 0)));
+                        name, new LocalState(Availability.UNAVAILABLE, false, deferredProgress(name, reason), 0)));
         for (SupervisedApplication application : supervisor.applications()) {
             String name = application.settings().name();
             LocalState state = application.localState();

@@ -124,6 +124,9 @@ final class Supervision {
     private SupervisorReport problemReport(ServiceReport.Query query) {
         SupervisorReport report = new SupervisorReport(query, singletons.status(), problems());
         report.exclude(singletons::isExcluded);
+        if (plannedStop.isNodeStopping()) {
+            report.nodeIsStopping();
+        }
         return report;
     }
 

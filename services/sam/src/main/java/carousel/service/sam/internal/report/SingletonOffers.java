@@ -50,6 +50,9 @@ public record SingletonOffers(
                 || modes.disabled().contains(name)) {
             return Optional.empty();
         }
+        if (candidacy(name).state() == Candidacy.State.BUSY && !hostProblems.containsKey(name)) {
+            return Optional.empty(); // the node has just started, or reports the failure after which it waits
+        }
         String verb = application.state() == ApplicationStatus.State.RUNNING ? "restart" : "start";
         return obstacle(name)
                 .map(reason -> new Problem(

@@ -41,7 +41,7 @@ public final class SupervisorReport {
     private final List<Problem> shared = new ArrayList<>();
     private final List<ServiceOffer> offers = new ArrayList<>();
 
-    /** @param faults the problems that the states of the applications do not show */
+    /** Derives the problems from the states of the applications, and adds the faults that those do not show. */
     public SupervisorReport(ServiceReport.Query query, List<ApplicationStatus> applications, List<Problem> faults) {
         localId = query.localId();
         names = query.names();
@@ -55,6 +55,11 @@ public final class SupervisorReport {
 
     public ServiceReport build() {
         return new ServiceReport(List.copyOf(own), List.copyOf(shared), List.copyOf(offers));
+    }
+
+    /** Drops the warnings about stopped applications, because a shutdown has stopped them, and none can be started. */
+    public void nodeIsStopping() {
+        own.removeIf(problem -> problem.severity() == WARNING && problem.kind().equals("application_down"));
     }
 
     /** Drops the warnings that this node could not run a singleton, if it is not meant to. Dangers to data remain. */

@@ -160,11 +160,14 @@ final class MaintenanceRules {
         }
         String refusal = "The singleton " + name + " cannot move to " + view.describe(nodeId) + ", because ";
         Entry entry = view.entries(name).get(nodeId);
+        PlacementReport report = view.reports().get(nodeId);
         if (view.modes().isStandby(nodeId)) {
             throw conflict(refusal + "that node is in standby. Run \"carousel cluster unstandby "
                     + view.settings().names().name(nodeId) + "\" first.");
-        } else if (!view.reports().containsKey(nodeId)) {
+        } else if (report == null) {
             throw conflict(refusal + "that node is not reachable. Start it first.");
+        } else if (report.isLeaving()) {
+            throw conflict(refusal + "that node is shutting down, or is stopping its supervisor.");
         } else if (entry != null && entry.isStarted()) {
             return;
         }

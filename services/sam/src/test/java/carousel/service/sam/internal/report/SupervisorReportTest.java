@@ -132,7 +132,7 @@ class SupervisorReportTest {
     @ParameterizedTest
     @CsvSource({
         "USABLE, true, false",
-        "BUSY, false, true",
+        "BUSY, false, false",
         "DOUBTFUL, false, true",
         "UNFIT, false, true",
         "UNAVAILABLE, false, true",
@@ -211,6 +211,15 @@ class SupervisorReportTest {
                     List.of(id, state == State.RUNNING, true),
                     List.of(offer.service(), offer.isUsable(), offer.needsQuorum()));
         }
+    }
+
+    @Test
+    void shutdownExplainsAStoppedApplicationButNoOutage() {
+        SupervisorReport report = report(List.of(), singleton(State.STOPPED, 0));
+        report.nodeIsStopping();
+        assertEquals(List.of(), report.build().own());
+        assertEquals(
+                List.of("CRITICAL singleton_down web"), summary(report.build().shared()));
     }
 
     @Test

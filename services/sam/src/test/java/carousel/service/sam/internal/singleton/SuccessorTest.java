@@ -10,6 +10,7 @@ import carousel.api.maintenance.MaintenanceRequest;
 import carousel.api.maintenance.MaintenanceRequest.Action;
 import carousel.api.sam.SingletonStatus.Phase;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -57,11 +58,8 @@ class SuccessorTest {
     }
 
     private String predicted(int nodeId) {
-        return cluster.node(nodeId)
-                .placement()
-                .status()
-                .candidacies()
-                .get("web")
+        return Objects.requireNonNull(
+                        cluster.node(nodeId).placement().status().candidacies().get("web"))
                 .state()
                 .name();
     }
@@ -121,9 +119,21 @@ class SuccessorTest {
         CompletableFuture<?> move = request(Action.MOVE, 2);
         assertSettlesOn(1);
         assertTrue(assertThrows(CompletionException.class, () -> move.getNow(null))
-                .getMessage()
+                .toString()
                 .contains("cannot move to n2"));
         assertEquals(token, cluster.node(1).placement().slot("web").claimToken);
+    }
+
+    @Test
+    void nodeThatIsShuttingDownIsNoSuccessor() {
+        cluster.node(2).placement().leave(true);
+        cluster.advance(500);
+        assertEquals("OUT_OF_SERVICE", predicted(2));
+        CompletableFuture<?> move = request(Action.MOVE, 2);
+        assertSettlesOn(1);
+        assertTrue(assertThrows(CompletionException.class, () -> move.getNow(null))
+                .toString()
+                .contains("shutting down"));
     }
 
     @Test
