@@ -1,6 +1,7 @@
 package carousel.cluster.internal.command;
 
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ApplicationStops;
 import carousel.api.internal.ClusterAssessment;
 import carousel.api.internal.StopImpact;
@@ -87,10 +88,18 @@ public final class MaintenanceCommand {
         if (service == null) {
             throw new CommandFailure("Maintenance modes are not available. Start the bundle carousel.service.sam.");
         }
+        List<Problem> problems = new ArrayList<>();
         if (request.action() == Action.STANDBY) {
             StopImpact impact = impactOfStandby(request.nodeId());
             if (!impact.isSafe()) {
                 warnings.accept("Warning: " + impact.message());
+                problems.add(new Problem(
+                        Problem.Severity.WARNING,
+                        "no_redundancy",
+                        names.name(request.nodeId()),
+                        List.of(request.nodeId()),
+                        impact.message(),
+                        ""));
             }
         }
         LOG.info(
@@ -106,10 +115,13 @@ public final class MaintenanceCommand {
             // The stop may have succeeded only by a kill, before the start has failed.
             throw new CommandFailure(new StopWarnings(kills.await(Duration.ZERO)).appendTo(e.message()));
         }
-        StopWarnings stopWarnings = new StopWarnings(kills.await(REPORT_TIMEOUT));
+        List<Problem> killed = kills.await(REPORT_TIMEOUT);
+        problems.addAll(killed);
         return line.isJson()
-                ? stopWarnings.addTo(json(request, singletons, names)).text()
-                : stopWarnings.appendTo(text(request, singletons, names));
+                ? new StopWarnings(problems)
+                        .addTo(json(request, singletons, names))
+                        .text()
+                : new StopWarnings(killed).appendTo(text(request, singletons, names));
     }
 
     /** Opens a watch for the kills that a command causes. */

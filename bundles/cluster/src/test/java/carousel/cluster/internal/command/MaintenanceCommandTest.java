@@ -161,7 +161,9 @@ class MaintenanceCommandTest {
                         "The cluster would lose singleton db."),
                 Map.of(),
                 0));
-        assertTrue(run("standby alpha --json").startsWith("{"));
+        String json = run("standby alpha --json");
+        assertTrue(
+                json.startsWith("{") && json.contains("\"message\": \"The cluster would lose singleton db.\""), json);
         run("standby gamma");
         command.health = () -> CompletableFuture.failedFuture(new IllegalStateException());
         run("standby gamma");
