@@ -19,7 +19,7 @@ all seeds. CLASS selects among them, and may contain the wildcard *.
   --repeat N     runs the tests N times (1 to 9999), counts the failed runs and keeps their logs
   -DNAME=VALUE   sets a property for the tests; -PPROFILE activates a Maven profile
   --mutations    checks with PIT that the tests of the safety rules notice changes to the code; the areas are lease,
-                 singletons, raft, changes, modes, release, watchdog, deployment and system (default: all)
+                 singletons, raft, changes, modes, release, prediction, watchdog, deployment and system (default: all)
 
 A test is skipped if it needs root, Corosync daemons or another program that is missing. The last lines of the output
 give the reasons. Exit status: 0 all tests passed, 1 a test or the build failed, 2 usage error.
