@@ -13,6 +13,7 @@ import carousel.api.internal.ServiceId.Kind;
 import carousel.api.internal.ServiceOffer;
 import carousel.api.internal.StopImpact;
 import carousel.api.knet.ConnectivityView;
+import carousel.api.knet.KnetStatistics;
 import carousel.api.knet.NodeReport;
 import carousel.api.knet.PathReport;
 import carousel.api.knet.PathState;
@@ -33,6 +34,7 @@ import carousel.common.wire.Encoder;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -68,7 +70,18 @@ class RedundancyTest {
     private static NodeStatus status(RingState state, boolean isSynchronised, List<Integer> members) {
         RingStatus ring = new RingStatus(state, new RingId(1, 4), members, 0, 0, 0, 0, 0, 0, 0);
         return new NodeStatus(
-                "", 3, "three", new TreeMap<>(), ring, isSynchronised, new TreeMap<>(), List.of(), null, 0, "", "");
+                "",
+                3,
+                "three",
+                new TreeMap<>(),
+                ring,
+                isSynchronised,
+                new TreeMap<>(),
+                List.of(),
+                KnetStatistics.NONE,
+                0,
+                "",
+                "");
     }
 
     private void report(int id, NodeHealth health) {
@@ -77,17 +90,21 @@ class RedundancyTest {
         reports.put(id, NodeHealth.read(new Decoder(out.toBuffer())));
     }
 
+    private NodeHealth reportOf(int id) {
+        return Objects.requireNonNull(reports.get(id));
+    }
+
     private void offer(int id, ServiceOffer... offers) {
         report(id, HEALTHY.withOffers("0.8.0", new NodeOffers(List.of(offers), true, false)));
     }
 
     private void beginShutdown(int id) {
-        report(id, reports.get(id).whileStopping());
+        report(id, reportOf(id).whileStopping());
     }
 
     private ClusterAssessment assess() {
         Diagnosis diagnosis = new Diagnosis(3, NAMES.byId(), members, ConnectivityView.NONE, FailoverStatus.OFF);
-        LocalHealth.Snapshot own = new LocalHealth.Snapshot(List.of(), BalancerStatus.NONE, modes, reports.get(3));
+        LocalHealth.Snapshot own = new LocalHealth.Snapshot(List.of(), BalancerStatus.NONE, modes, reportOf(3));
         return new Evidence(diagnosis, own, new HealthGroup.Responses(reports, Set.of()).expecting(members), true)
                 .assess(
                         gone -> new RemainingQuorum(members.size() - gone.size() >= neededVotes, "Votes."),
@@ -218,7 +235,7 @@ class RedundancyTest {
     void predictsNothingIfTheVotesMayBeOutdated(String kind) {
         offer(1, READY);
         offer(2, BROKEN);
-        report(2, reports.get(2).plus(List.of(new Problem(Problem.Severity.WARNING, kind, "", "", "")), List.of()));
+        report(2, reportOf(2).plus(List.of(new Problem(Problem.Severity.WARNING, kind, "", "", "")), List.of()));
         assertResult(List.of(), kind);
     }
 
@@ -236,7 +253,7 @@ class RedundancyTest {
     void absentNodeOrCriticalProblemReplacesTheWarningAboutRedundancy() {
         offer(1, READY);
         offer(2, BROKEN);
-        report(3, reports.get(3).plus(List.of(new Problem(Problem.Severity.CRITICAL, "x", "", "", "")), List.of()));
+        report(3, reportOf(3).plus(List.of(new Problem(Problem.Severity.CRITICAL, "x", "", "", "")), List.of()));
         assertResult(List.of(2, 3), "x");
         offer(3, BROKEN);
         offer(2, READY);
