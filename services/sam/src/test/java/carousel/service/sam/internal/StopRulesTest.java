@@ -152,6 +152,15 @@ class StopRulesTest {
     }
 
     @Test
+    void killAfterAShortenedStopNamesTheFaultInsteadOfATimeout() {
+        configure(db("command=db stop_timeout=60000"));
+        stop();
+        Futures.ignore(supervisor.stopAll(1000));
+        machine.loop.advanceMillis(2000);
+        assertEquals("was killed before it had stopped, because a fault cut the planned stop short", lastFailure());
+    }
+
+    @Test
     void failureOfTheNodeCutsAPlannedStopShort() {
         configure(db(UNIT));
         stop();

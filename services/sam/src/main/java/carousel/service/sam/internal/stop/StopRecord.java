@@ -112,6 +112,13 @@ public final class StopRecord {
     private void killedByNode(String subject) {
         long leftNanos = beginNanos + TimeUnit.MILLISECONDS.toNanos(timeoutMillis) - loop.nanoTime();
         boolean hasTimedOut = timeoutMillis > 0 && leftNanos <= EARLY_NANOS;
+        if (isPlanned && !hasPlannedTime()) {
+            report(
+                    Severity.WARNING,
+                    "was killed before " + subject + " had stopped, because a fault cut the planned stop short",
+                    "Look for a loss of quorum or a failed disk at that time.");
+            return;
+        }
         report(
                 isPlanned ? Severity.WARNING : Severity.NOTE,
                 hasTimedOut
