@@ -177,7 +177,7 @@ public final class SupervisorReport {
                 "singleton_down",
                 name,
                 ("Singleton " + name + " " + singleton.describe(owner) + ". " + singleton.waitReason()).strip(),
-                singleton.waitReason().contains("\"carousel ") ? "" : advice);
+                advice);
     }
 
     private Problem problemOf(ApplicationStatus application) {
