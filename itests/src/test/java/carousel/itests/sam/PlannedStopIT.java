@@ -108,6 +108,7 @@ class PlannedStopIT {
     @Test
     void unitGetsTheTimeOfSystemdAndEveryKillIsReported() throws Exception {
         boot();
+        savesWhenAPackageRestartsIt();
         savesInAMove();
         timeoutOfSystemdIsReportedOnTheOtherNode();
         savesAtAReboot("");
@@ -115,6 +116,12 @@ class PlannedStopIT {
         savesWhenItsSettingsChange();
         shutdownReportsAKillThatTheNextStartStillShows();
         reloadReportsAKillAndGivesTheUnitBack();
+    }
+
+    private void savesWhenAPackageRestartsIt() throws Exception {
+        hosts.done(owner, "systemctl", "restart", "ledger");
+        assertSaved(owner, true);
+        awaitHealthy();
     }
 
     private void savesInAMove() throws Exception {

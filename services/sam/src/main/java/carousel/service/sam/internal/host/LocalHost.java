@@ -147,11 +147,6 @@ public final class LocalHost implements ProcessHost {
         return units.script().isReady(application, guardId);
     }
 
-    /** Implements {@link SystemdUnits#isStoppedByShutdown}. Thread-safe. */
-    boolean isStoppedByShutdown(Application application) {
-        return !application.unit().isEmpty() && units.isStoppedByShutdown(application.name());
-    }
-
     @Override
     public @Nullable String problem(Application application) {
         return problem(application, null);

@@ -4,6 +4,7 @@ import carousel.api.process.ThreadPools;
 import carousel.api.sam.Application;
 import carousel.api.sam.Health;
 import carousel.common.process.Program;
+import carousel.service.sam.internal.stop.StopTimeouts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -30,19 +31,21 @@ public final class LocalProbes implements HealthProbes, AutoCloseable {
     @Override
     public CompletableFuture<String> check(Application application, long guardId) {
         return call(() -> {
+            if (!application.unit().isEmpty() && !host.areUnitsReady(application, guardId)) {
+                return UNITS_STARTING;
+            }
             String failure = failure(application, guardId);
-            if (!failure.isEmpty() && host.isStoppedByShutdown(application)) {
-                // As a failure, the result would make the node kill the units in the middle of their planned stop.
-                throw new IOException("systemd is stopping its units, because the host is shutting down");
+            if (!failure.isEmpty()
+                    && !application.unit().isEmpty()
+                    && Systemd.isStoppingOnRequest(application.units(), StopTimeouts.plannedMillis(application))) {
+                // As a failure, the result would make the node kill a unit that saves its data for a package's upgrade.
+                throw new IOException("systemd is stopping its unit for a restart, a stop or a shutdown");
             }
             return failure;
         });
     }
 
     private String failure(Application application, long guardId) throws IOException, InterruptedException {
-        if (!application.unit().isEmpty() && !host.areUnitsReady(application, guardId)) {
-            return UNITS_STARTING;
-        }
         if (application.health() instanceof Health.Command command) {
             return commandFailure(application, command.commandLine(), guardId);
         }

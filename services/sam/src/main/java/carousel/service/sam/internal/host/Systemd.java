@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -106,15 +107,26 @@ final class Systemd {
         return Files.isDirectory(Path.of("/run/systemd/system"));
     }
 
-    /** Returns whether the host is shutting down. Returns false if systemd does not respond. */
-    static boolean isShuttingDown() {
+    /**
+     * Returns whether systemd is stopping one of the units on request, as for {@code systemctl restart} or a shutdown,
+     * and began less than this time ago. Returns false if systemd does not respond.
+     */
+    static boolean isStoppingOnRequest(List<String> units, long limitMillis) {
         try {
-            return !properties("shutdown.target", false, "Job")
-                    .getOrDefault("Job", "")
-                    .isEmpty();
+            return properties(units, "ActiveState,Job,ActiveExitTimestampMonotonic").stream()
+                    .anyMatch(unit -> isStoppingOnRequest(unit, System.nanoTime(), limitMillis));
         } catch (IOException e) {
             return false;
         }
+    }
+
+    /** A unit whose process has crashed also deactivates, but has no job. Both times are those of CLOCK_MONOTONIC. */
+    static boolean isStoppingOnRequest(Map<String, String> unit, long nowNanos, long limitMillis) {
+        String sinceMicros = unit.getOrDefault("ActiveExitTimestampMonotonic", "");
+        return "deactivating".equals(unit.get("ActiveState"))
+                && !unit.getOrDefault("Job", "").isEmpty()
+                && sinceMicros.matches("[0-9]{1,18}")
+                && TimeUnit.NANOSECONDS.toMillis(nowNanos) - Long.parseLong(sinceMicros) / 1000 < limitMillis;
     }
 
     /** Returns properties of a unit. {@code names} are separated by commas. */

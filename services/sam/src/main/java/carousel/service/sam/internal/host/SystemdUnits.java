@@ -43,9 +43,6 @@ final class SystemdUnits implements Units {
     /** The latest chain of each restricted application. */
     private final Map<String, UnitChain> chains = new ConcurrentHashMap<>();
 
-    /** The applications whose latest instance has {@link UnitChain#stoppedBeforeNode}. */
-    private final Set<String> stoppedBeforeNode = ConcurrentHashMap.newKeySet();
-
     private interface Task<T> {
         T run() throws IOException;
     }
@@ -73,11 +70,6 @@ final class SystemdUnits implements Units {
     /** Returns the chain of an instance that starts now, and restricts the units that are new in it. */
     synchronized UnitChain prepareStart(Application application) throws IOException {
         UnitChain chain = discover(application, dropIns.applications());
-        if (chain.stoppedBeforeNode().isEmpty()) {
-            stoppedBeforeNode.remove(application.name());
-        } else {
-            stoppedBeforeNode.add(application.name());
-        }
         if (UnitChain.isRestricted(application)) {
             try {
                 install(application.name(), chain);
@@ -232,11 +224,6 @@ final class SystemdUnits implements Units {
             LOG.warn("Cannot find out whether a unit of application {} was killed: {}", name, e.toString());
             return Optional.empty();
         }
-    }
-
-    /** Returns whether systemd is stopping an application's units itself, because it does so before it stops the node. */
-    boolean isStoppedByShutdown(String name) {
-        return stoppedBeforeNode.contains(name) && Systemd.isShuttingDown();
     }
 
     @Override

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SystemdTest {
     private static @Nullable String problem(String property, String value) {
@@ -35,6 +37,19 @@ class SystemdTest {
         assertNotNull(Systemd.problem("postgresql.service", properties, false));
         properties.put("ExecStop", "{ path=/usr/sbin/rpc.nfsd }");
         assertNull(Systemd.problem("nfs-server.service", properties, false));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "deactivating, 812, 4999, true",
+        "deactivating, 812, 5000, false",
+        "deactivating, '', 1, false",
+        "active, 812, 1, false",
+        "activating, 812, 1, false"
+    })
+    void stopCountsAsRequestedOnlyWithAJobAndWithinTheLimit(String state, String job, long millis, boolean expected) {
+        Map<String, String> unit = Map.of("ActiveState", state, "Job", job, "ActiveExitTimestampMonotonic", "7000000");
+        assertEquals(expected, Systemd.isStoppingOnRequest(unit, (7000 + millis) * 1_000_000, 5000));
     }
 
     @Test
