@@ -38,7 +38,7 @@ final class SpareChecks {
     private static final String REMEDY =
             " If the check can pass only where the singleton runs, make it the singleton's health check instead.";
 
-    /** What shows that a command or a local check does not need the singleton. */
+    /** The evidence that a command or a local check does not need the singleton. */
     private static final class Independence {
         private final long aftereffectNanos;
 

@@ -34,7 +34,7 @@ public final class StopWatches implements ApplicationStops {
             "The node could not find out whether an application had to be killed.",
             "Check \"carousel cluster status\".");
 
-    /** What the watches read from the node. No method blocks. */
+    /** The node's state, as the watches read it. No method blocks. */
     public interface Sources {
         long stopTimeoutMillis(String name);
 

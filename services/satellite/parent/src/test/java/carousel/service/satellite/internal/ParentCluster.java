@@ -57,7 +57,7 @@ final class ParentCluster {
 
     private static final QuorumState QUORATE = new QuorumState(true, true, RingId.NONE, List.of());
 
-    /** What happens between a parent and a satellite. */
+    /** The state of the path between a parent and a satellite. */
     enum Fault {
         NONE,
         /** New connections fail immediately. Open connections continue. */

@@ -1,6 +1,6 @@
 package carousel.service.satellite.internal.roster;
 
-/** What is known about a parent's ability to connect to a satellite. */
+/** A parent's known ability to connect to a satellite. */
 public enum Reach {
     /** The parent has an authenticated connection, or has just closed one on purpose. */
     CONFIRMED,
