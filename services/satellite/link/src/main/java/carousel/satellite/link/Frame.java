@@ -14,6 +14,7 @@ import java.util.List;
  * parent                                   satellite
  * Standby                             -->  (if the caller is not the parent yet)
  * ParentHello                         -->
+ * IdleTimeout                         -->  (also when the token timeout changes)
  *                                     <--  Rejection, or SatelliteHello, its processes' joins (Multicast), Ready
  * Ring, Delivered (members), RingDone -->  (once the ring knows those processes, and for each new ring)
  * Delivered, Quorum, Membership       -->
@@ -81,6 +82,9 @@ public sealed interface Frame {
 
     /** A keepalive. */
     record Ping() implements Frame {}
+
+    /** Sets how long the satellite waits for input from its parent. Release 0.7.0 reads it as a {@link Ping}. */
+    record IdleTimeout(long millis) implements Frame {}
 
     /** The parent's quorum state. */
     record Quorum(QuorumState state) implements Frame {}

@@ -34,6 +34,9 @@ public final class FrameCodec {
     private static final int STANDBY = 16;
     private static final int DATAGRAM = 17;
 
+    // These kinds follow the kind PING. Release 0.7.0 ignores the rest of a keepalive, but rejects an unknown kind.
+    private static final int PING_IDLE_TIMEOUT = 1;
+
     private FrameCodec() {}
 
     /** Encodes a frame into a new buffer, which the caller must release. The JDK encrypts heap memory fastest. */
@@ -109,6 +112,8 @@ public final class FrameCodec {
             FrameFields.putText(out, event.key());
             putOptional(out, event.newValue());
             putOptional(out, event.oldValue());
+        } else if (frame instanceof Frame.IdleTimeout timeout) {
+            out.writeByte(PING).writeByte(PING_IDLE_TIMEOUT).writeLong(timeout.millis());
         } else if (frame instanceof Frame.Standby) {
             out.writeByte(STANDBY);
         } else if (frame instanceof Frame.Ready) {
@@ -158,7 +163,7 @@ public final class FrameCodec {
             case RING -> new Frame.Ring(FrameFields.numbers(in), FrameFields.numbers(in), FrameFields.ring(in));
             case RING_DONE -> new Frame.RingDone();
             case RESEND_STATE -> new Frame.ResendState();
-            case PING -> new Frame.Ping();
+            case PING -> in.isReadable() ? extendedPing(in) : new Frame.Ping();
             case QUORUM -> new Frame.Quorum(VoteFields.state(in));
             case MEMBERSHIP ->
                 new Frame.Membership(new MembershipChange(
@@ -176,6 +181,13 @@ public final class FrameCodec {
                         track, new CmapEvent(change, FrameFields.text(in), optional(in), optional(in)));
             }
             default -> throw new IllegalArgumentException("unknown frame kind " + kind);
+        };
+    }
+
+    private static Frame extendedPing(ByteBuf in) {
+        return switch (in.readByte()) {
+            case PING_IDLE_TIMEOUT -> new Frame.IdleTimeout(in.readLong());
+            default -> new Frame.Ping();
         };
     }
 

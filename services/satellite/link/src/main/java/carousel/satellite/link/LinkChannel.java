@@ -69,7 +69,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     /** A keepalive is sent after this time without any other frame. */
     private static final long PING_INTERVAL_MILLIS = 1000;
 
-    /** The connection is closed after this time without input. */
+    /** The connection is closed after this time without input, unless {@link #setIdleTimeout} sets a longer one. */
     public static final long IDLE_TIMEOUT_MILLIS = 5000;
 
     /** Datagrams are dropped while more than this is queued for the peer. */
@@ -104,6 +104,8 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     private boolean isSocketFull;
 
     private final KeepaliveTimer keepalive;
+    private boolean isStandingBy;
+    private long idleTimeoutMillis = IDLE_TIMEOUT_MILLIS;
     private IdleStateHandler idleHandler = idleHandler(IDLE_TIMEOUT_MILLIS);
     /** Whether reading was paused recently, in which case a lack of input is not the peer's fault. */
     private boolean wasReadingPaused;
@@ -133,8 +135,8 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
                         ChannelOption.WRITE_BUFFER_WATER_MARK,
                         new WriteBufferWaterMark(backlogBytes / 2, backlogBytes));
         ChannelPipeline pipeline = channel.pipeline();
+        pipeline.addLast(link.idleHandler); // before TLS, because a slow link can need long for a whole record
         pipeline.addLast(security);
-        pipeline.addLast(link.idleHandler);
         pipeline.addLast(new LengthFieldBasedFrameDecoder(
                 MAX_FRAME_BYTES, 0, FrameCodec.LENGTH_BYTES, 0, FrameCodec.LENGTH_BYTES));
         pipeline.addLast(link);
@@ -150,11 +152,27 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
 
     /** Switches between the keepalive intervals of a standby connection and those of an active one. */
     public void setStandingBy(boolean standingBy) {
+        isStandingBy = standingBy;
+        restartTimers();
+    }
+
+    /** Sets the idle timeout of the active connection, to at least {@link #IDLE_TIMEOUT_MILLIS}. */
+    public void setIdleTimeout(long millis) {
+        idleTimeoutMillis = Math.max(IDLE_TIMEOUT_MILLIS, millis);
+        restartTimers();
+    }
+
+    /** Returns the idle timeout of the active connection. */
+    public long idleTimeoutMillis() {
+        return idleTimeoutMillis;
+    }
+
+    private void restartTimers() {
         if (channel.isOpen()) {
-            IdleStateHandler next = idleHandler(standingBy ? STANDBY_IDLE_TIMEOUT_MILLIS : IDLE_TIMEOUT_MILLIS);
+            IdleStateHandler next = idleHandler(isStandingBy ? STANDBY_IDLE_TIMEOUT_MILLIS : idleTimeoutMillis);
             channel.pipeline().replace(idleHandler, null, next);
             idleHandler = next;
-            keepalive.start(standingBy ? STANDBY_PING_INTERVAL_MILLIS : PING_INTERVAL_MILLIS);
+            keepalive.start(isStandingBy ? STANDBY_PING_INTERVAL_MILLIS : PING_INTERVAL_MILLIS);
         }
     }
 

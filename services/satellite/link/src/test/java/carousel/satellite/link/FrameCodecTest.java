@@ -74,6 +74,7 @@ class FrameCodecTest {
                                 new Frame.ResendState(),
                                 new Frame.Ping(),
                                 new Frame.Standby(),
+                                new Frame.IdleTimeout(30_000),
                                 new Frame.Quorum(new QuorumState(true, false, RING, List.of(1, 2))),
                                 new Frame.Membership(new MembershipChange(RING, List.of(1, 2), List.of(2), List.of(3))),
                                 new Frame.MapChange(

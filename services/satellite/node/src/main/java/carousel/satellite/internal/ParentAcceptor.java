@@ -176,7 +176,7 @@ final class ParentAcceptor implements LinkChannel.Listener {
     @Override
     public void received(LinkChannel channel, Frame frame) {
         if (parent.isCurrent(channel)) {
-            parent.received(frame);
+            receivedFromParent(channel, frame);
         } else if (frame instanceof Frame.Standby && pending.remove(channel)) {
             channel.setStandingBy(true);
             standbys.add(channel);
@@ -201,6 +201,14 @@ final class ParentAcceptor implements LinkChannel.Listener {
             }
         } else {
             channel.close("it sent an unexpected frame instead of its greeting");
+        }
+    }
+
+    private void receivedFromParent(LinkChannel channel, Frame frame) {
+        if (frame instanceof Frame.IdleTimeout timeout) {
+            channel.setIdleTimeout(timeout.millis());
+        } else {
+            parent.received(frame);
         }
     }
 

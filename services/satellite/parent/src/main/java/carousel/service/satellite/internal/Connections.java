@@ -17,6 +17,7 @@ import carousel.api.service.ServiceContext;
 import carousel.api.totem.RingId;
 import carousel.satellite.link.CertificateExpiry;
 import carousel.satellite.link.Frame;
+import carousel.satellite.link.LinkChannel;
 import carousel.service.satellite.internal.config.Satellite;
 import carousel.service.satellite.internal.config.SatelliteSettings;
 import carousel.service.satellite.internal.reach.Handovers;
@@ -105,6 +106,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     private @Nullable SatelliteOverview overview;
 
     private int recentJoins;
+    private long idleTimeoutMillis;
 
     private boolean draining;
     private boolean isSpreadWanted;
@@ -138,6 +140,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         list = new SatelliteStatuses(roster, this::names);
         rebalancer = new Rebalancer(node.nodeId(), roster, standbys, settings.rebalance(), events, this);
         relay.setListener(new FanOut(node.loop(), connections));
+        updateIdleTimeout();
         poll = node.loop().newTimer(this::poll);
         poll.start(POLL_NANOS);
         parents = new ParentGroup(node.nodeId(), node.loop(), cpg, roster, this);
@@ -299,6 +302,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         connecting.stream().map(connections::get).filter(Objects::nonNull).toList().stream()
                 .filter(SatelliteConnection::isOverdue)
                 .forEach(connection -> connection.close(Reason.NODEDOWN, "the connection setup timed out"));
+        updateIdleTimeout();
         standbys.updateResults();
         handovers.flush(parents);
         changed();
@@ -327,6 +331,24 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         list.flush(parents::send);
         reaches.flush(parents::send);
         keys.publish(services.icmap(), overview());
+    }
+
+    /**
+     * Follows the token timeout, which a reload or cmap can change. TCP doubles its delay for each retransmission, so an
+     * outage can silence a connection for twice its length.
+     */
+    private void updateIdleTimeout() {
+        long tokenMillis = node.control().configuration().totem().tokenMillis();
+        long millis = Math.max(LinkChannel.IDLE_TIMEOUT_MILLIS, 2 * tokenMillis);
+        if (millis != idleTimeoutMillis) {
+            idleTimeoutMillis = millis;
+            connections.values().forEach(SatelliteConnection::updateIdleTimeout);
+        }
+    }
+
+    @Override
+    public long idleTimeoutMillis() {
+        return idleTimeoutMillis;
     }
 
     @Override

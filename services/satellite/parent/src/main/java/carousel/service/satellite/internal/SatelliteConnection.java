@@ -27,6 +27,11 @@ final class SatelliteConnection implements LinkChannel.Listener {
     interface Owner {
         Frame.ParentHello hello(int satelliteId);
 
+        /** Returns how long either end may be silent. */
+        default long idleTimeoutMillis() {
+            return LinkChannel.IDLE_TIMEOUT_MILLIS;
+        }
+
         /** Signals that a standby connection has completed its handshake. */
         void standingBy(SatelliteConnection connection);
 
@@ -291,6 +296,17 @@ final class SatelliteConnection implements LinkChannel.Listener {
     private void sendHello(LinkChannel link) {
         state = State.GREETING;
         link.send(owner.hello(satellite.nodeId()));
+        updateIdleTimeout();
+    }
+
+    /** Applies the owner's idle timeout to both ends. A connection that is not greeted yet does that later. */
+    void updateIdleTimeout() {
+        long millis = owner.idleTimeoutMillis();
+        boolean isGreeted = state != State.CONNECTING && state != State.STANDING_BY;
+        if (channel != null && isGreeted && channel.idleTimeoutMillis() != millis) {
+            channel.setIdleTimeout(millis);
+            enqueue(new Frame.IdleTimeout(millis));
+        }
     }
 
     @Override

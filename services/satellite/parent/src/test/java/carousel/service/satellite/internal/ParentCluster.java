@@ -73,6 +73,9 @@ final class ParentCluster {
     /** The fault of each pair of parent and satellite. */
     BiFunction<Integer, Integer, Fault> faults = (parent, satellite) -> Fault.NONE;
 
+    /** The token timeout of all parents. */
+    long tokenMillis = 1000;
+
     /** How often a satellite has lost its parent. */
     int disconnects;
 
@@ -193,7 +196,7 @@ final class ParentCluster {
                 new TreeMap<>(keys),
                 new TreeMap<>(Map.of("nodelist.node.0.nodeid", CmapValue.unsigned32(id))),
                 "cluster",
-                TotemSettings.defaults(id, 1000),
+                TotemSettings.defaults(id, tokenMillis),
                 KnetSettings.defaults(id),
                 new TreeMap<>(),
                 List.of(new NodeConfiguration(id, "node" + id, new TreeMap<>())),
@@ -220,7 +223,12 @@ final class ParentCluster {
             this.id = id;
             configuration = configuration(id);
             service = new SatelliteService(group.cpg(id), this, () -> QUORATE, (unused, listener) -> this);
-            service.attach(new FakeNode(id, configuration, loop));
+            service.attach(new FakeNode(id, configuration, loop) {
+                @Override
+                public ClusterConfiguration configuration() {
+                    return ParentCluster.this.configuration(id);
+                }
+            });
         }
 
         ServiceReport report() {
