@@ -1,4 +1,4 @@
-package carousel.service.satellite.internal;
+package carousel.service.satellite.internal.move;
 
 import carousel.service.satellite.internal.config.Satellite;
 import carousel.service.satellite.internal.roster.Roster;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Unreachable satellites are not part of the load, because the parents take turns to retry them.
  */
-final class MovePlanner {
+public final class MovePlanner {
     /** How well a parent suits a satellite, in ascending order. */
     private enum Rank {
         DRAINING,
@@ -39,7 +39,7 @@ final class MovePlanner {
      * @param receivers the parents that may take satellites
      * @param pins the parent of each pinned satellite
      */
-    MovePlanner(Roster roster, Set<Integer> receivers, Map<Integer, Integer> pins) {
+    public MovePlanner(Roster roster, Set<Integer> receivers, Map<Integer, Integer> pins) {
         this.roster = roster;
         this.receivers = receivers;
         this.pins = pins;
@@ -56,7 +56,7 @@ final class MovePlanner {
     }
 
     /** Counts a move that is planned or in progress as if it were complete. */
-    void assumeMove(int satellite, int target) {
+    public void assumeMove(int satellite, int target) {
         if (moved.add(satellite)) {
             load.merge(parentOf(satellite), -1, Integer::sum);
             load.merge(target, 1, Integer::sum);
@@ -64,8 +64,7 @@ final class MovePlanner {
     }
 
     /** Returns the satellite that the target should take next, or null if no allowed move is an improvement. */
-    @Nullable
-    Satellite next(int target, Predicate<Satellite> isAllowed) {
+    public @Nullable Satellite next(int target, Predicate<Satellite> isAllowed) {
         // The weight makes parents that choose at the same time choose different satellites.
         return roster.satellites().values().stream()
                 .filter(satellite -> isAllowed.test(satellite) && improves(satellite, target))
@@ -76,18 +75,18 @@ final class MovePlanner {
     }
 
     /** Returns whether the target lacks more than a few satellites that come and go can explain. */
-    boolean exceedsTolerance(int target) {
+    public boolean exceedsTolerance(int target) {
         return roster.satellites().values().stream()
                 .anyMatch(satellite -> improves(satellite, target)
                         && difference(satellite, target) > 2 + share(satellite, target) / TOLERANCE_DIVISOR);
     }
 
     /** Returns whether the target suits the satellite better than its parent, whatever their loads are. */
-    boolean prefers(Satellite satellite, int target) {
+    public boolean prefers(Satellite satellite, int target) {
         return compareToHolder(satellite, target) > 0;
     }
 
-    boolean improves(Satellite satellite, int target) {
+    public boolean improves(Satellite satellite, int target) {
         int id = satellite.nodeId();
         if (roster.holder(id) == 0 || moved.contains(id) || !receivers.contains(target)) {
             return false;

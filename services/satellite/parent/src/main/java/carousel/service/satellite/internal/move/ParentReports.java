@@ -1,4 +1,4 @@
-package carousel.service.satellite.internal;
+package carousel.service.satellite.internal.move;
 
 import carousel.api.node.NodeNames;
 import carousel.api.satellite.SatelliteOverview.Rebalancing;
@@ -17,7 +17,7 @@ import java.util.TreeSet;
  * Tracks which parents take part in rebalancing, and creates this parent's {@link Notice.Report}. A parent that has
  * restarted does not know that it is flapping, so the others count its departures and report them.
  */
-final class ParentReports {
+public final class ParentReports {
     private final int nodeId;
     private final Roster roster;
     private final Map<Integer, Notice.Report> reports = new TreeMap<>();
@@ -31,23 +31,23 @@ final class ParentReports {
     private long availableSeconds;
     private boolean isQuorate;
 
-    ParentReports(int nodeId, Roster roster) {
+    public ParentReports(int nodeId, Roster roster) {
         this.nodeId = nodeId;
         this.roster = roster;
     }
 
     /** Stores a report, and returns whether the parent has started or stopped taking part. */
-    boolean received(int parent, Notice.Report report) {
+    public boolean received(int parent, Notice.Report report) {
         return report.changesParticipation(reports.put(parent, report));
     }
 
-    void parentsLeft(Collection<Integer> parents) {
+    public void parentsLeft(Collection<Integer> parents) {
         parents.forEach(reports::remove);
         departed.addAll(parents);
     }
 
     /** Pins a satellite to a parent, or removes its pin if {@code parent} is 0. */
-    void pin(int satellite, int parent) {
+    public void pin(int satellite, int parent) {
         if (parent == nodeId) {
             pinnedHere.add(satellite);
         } else {
@@ -55,12 +55,12 @@ final class ParentReports {
         }
     }
 
-    void unpinAll() {
+    public void unpinAll() {
         pinnedHere.clear();
     }
 
     /** Advances the time by one second, and returns this parent's current report. */
-    Notice.Report poll(RebalanceSettings settings, boolean hasQuorum) {
+    public Notice.Report poll(RebalanceSettings settings, boolean hasQuorum) {
         isQuorate = hasQuorum;
         departures.poll(settings);
         if (hasQuorum) { // without quorum, it is probably this node that was cut off
@@ -82,7 +82,7 @@ final class ParentReports {
     }
 
     /** Returns the parents that may take satellites. */
-    Set<Integer> receivers() {
+    public Set<Integer> receivers() {
         Set<Integer> receivers = new TreeSet<>();
         reports.forEach((parent, report) -> {
             if (report.isReady() && !roster.isDraining(parent)) {
@@ -93,14 +93,14 @@ final class ParentReports {
     }
 
     /** Returns the parent of each pinned satellite. If both sides of a partition pinned it, the lower id wins. */
-    Map<Integer, Integer> pins() {
+    public Map<Integer, Integer> pins() {
         Map<Integer, Integer> pins = new HashMap<>();
         reports.forEach((parent, report) -> report.pinned().forEach(satellite -> pins.putIfAbsent(satellite, parent)));
         return pins;
     }
 
     /** Returns the state of rebalancing, with the given number of moves. */
-    Rebalancing status(long moves, NodeNames names) {
+    public Rebalancing status(long moves, NodeNames names) {
         for (Map.Entry<Integer, Notice.Report> report : reports.entrySet()) {
             if (!report.getValue().isEnabled()) {
                 return new Rebalancing(State.OFF, "it is turned off on " + names.name(report.getKey()), moves);

@@ -1,4 +1,4 @@
-package carousel.service.satellite.internal;
+package carousel.service.satellite.internal.move;
 
 import static carousel.service.satellite.internal.roster.TestRosters.FIRST;
 import static org.junit.jupiter.api.Assertions.assertEquals;
