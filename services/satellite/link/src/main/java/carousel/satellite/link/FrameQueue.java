@@ -9,7 +9,11 @@ import java.util.ArrayDeque;
  * stored once until it is encrypted. Not thread-safe.
  */
 final class FrameQueue {
-    private final ArrayDeque<ByteBuf> buffers = new ArrayDeque<>(2);
+    /** A deque never shrinks, so one that has held more buffers than this is replaced when it is empty again. */
+    private static final int MAX_KEPT_CAPACITY = 64;
+
+    private ArrayDeque<ByteBuf> buffers = new ArrayDeque<>(2);
+    private boolean hasGrown;
 
     /** The bytes of the first buffer that have been taken. */
     private int offset;
@@ -20,6 +24,7 @@ final class FrameQueue {
     void add(ByteBuf frames) {
         buffers.add(frames.retain());
         bytes += frames.readableBytes();
+        hasGrown |= buffers.size() > MAX_KEPT_CAPACITY;
     }
 
     boolean isEmpty() {
@@ -59,12 +64,21 @@ final class FrameQueue {
         if (offset == buffers.element().readableBytes()) {
             offset = 0;
             buffers.remove().release();
+            shrinkIfEmpty();
+        }
+    }
+
+    private void shrinkIfEmpty() {
+        if (hasGrown && buffers.isEmpty()) {
+            buffers = new ArrayDeque<>(2);
+            hasGrown = false;
         }
     }
 
     void clear() {
         buffers.forEach(ByteBuf::release);
         buffers.clear();
+        shrinkIfEmpty();
         offset = 0;
         bytes = 0;
     }

@@ -103,6 +103,9 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     /** Whether the socket has not accepted all of the last record that {@link #flush} wrote. */
     private boolean isSocketFull;
 
+    /** Whether the peer may have received only part of a frame. It would take further bytes for the rest of it. */
+    private boolean isTruncated;
+
     private final KeepaliveTimer keepalive;
     private boolean isStandingBy;
     private long idleTimeoutMillis = IDLE_TIMEOUT_MILLIS;
@@ -231,10 +234,20 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         return !queued.isEmpty() && !isSocketFull;
     }
 
+    /** Returns whether the socket has taken all frames. */
+    public boolean isDrained() {
+        return queued.isEmpty() && !isSocketFull;
+    }
+
+    /** Returns why frames are queued. It needs a system call. */
+    public Bottleneck bottleneck() {
+        return isSocketFull ? Bottleneck.ofFullSocket(channel) : Bottleneck.SENDER;
+    }
+
     /** Sends a frame immediately, unless more than a TLS record is queued before it. */
     public void send(Frame frame) {
         ByteBuf bytes = FrameCodec.encode(channel.alloc(), frame);
-        if (queued.isEmpty()) {
+        if (queued.isEmpty() && !isTruncated) {
             keepalive.sent();
             Futures.ignore(channel.writeAndFlush(bytes));
         } else {
@@ -246,18 +259,29 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
 
     /** Sends a datagram like {@link #send}. Drops it if the peer has fallen behind, to leave capacity for other frames. */
     public void sendDatagram(ByteBuffer datagram) {
-        long backlogBytes =
-                queued.bytes() + channel.config().getWriteBufferHighWaterMark() - channel.bytesBeforeUnwritable();
-        if (reason == null && channel.isWritable() && backlogBytes <= MAX_DATAGRAM_BACKLOG_BYTES) {
+        if (hasCapacityForDatagrams()) {
             send(new Frame.Datagram(datagram));
         }
     }
 
+    /** Returns false if the peer has fallen so far behind that datagrams are to be dropped. */
+    public boolean hasCapacityForDatagrams() {
+        long backlogBytes =
+                queuedBytes() + channel.config().getWriteBufferHighWaterMark() - channel.bytesBeforeUnwritable();
+        return reason == null && channel.isWritable() && backlogBytes <= MAX_DATAGRAM_BACKLOG_BYTES;
+    }
+
     /** Queues encoded frames until {@link #flush}. Retains the buffer, whose content and indexes must no longer change. */
     public void write(ByteBuf frames) {
-        if (channel.isOpen()) {
+        if (channel.isOpen() && !isTruncated) {
             queued.add(frames);
         }
+    }
+
+    /** Frees the queued frames. The connection sends nothing more, and must be closed. */
+    public void discardQueued() {
+        isTruncated |= !queued.isEmpty();
+        queued.clear();
     }
 
     /**
@@ -282,7 +306,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     public void reject(String message) {
         recordReason(PeerText.printable(message));
         flush(1);
-        if (queued.isEmpty()) {
+        if (queued.isEmpty() && !isTruncated) {
             Futures.ignore(channel.writeAndFlush(FrameCodec.encode(channel.alloc(), new Frame.Rejection(message)))
                     .addListener(ChannelFutureListener.CLOSE));
         } else {
@@ -294,7 +318,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     public void close(String message) {
         recordReason(message);
         flush(1);
-        queued.clear();
+        discardQueued();
         // TLS would wait to send its closing message through a full socket, and then log a warning.
         ChannelHandlerContext tls = isSocketFull ? channel.pipeline().context(SslHandler.class) : null;
         Futures.ignore(tls == null ? channel.close() : tls.close());

@@ -74,7 +74,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     private final GroupRelay relay;
     private final OtherServices services;
     private final Pacer pacer;
-    private final Congestion congestion;
+    private final Outbox.Shared sending;
     private final Roster roster;
     private final ParentGroup parents;
     private final Standbys standbys;
@@ -129,7 +129,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
                 node.loop()::nanoTime, (level, line) -> LOG.atLevel(level).log("{}", line));
         log = new ConnectionLog(node.loop()::nanoTime, events, LOG::warn);
         pacer = new Pacer(node.loop());
-        congestion = new Congestion(relay);
+        sending = new Outbox.Shared(pacer, new Congestion(relay), SendBudget.ofHeap());
         keys = new SatelliteKeys(pacer);
         roster = new Roster(settings.satellites());
         reaches = new ReachTable(node.nodeId(), roster);
@@ -139,7 +139,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         standbys = new Standbys(this::newConnection, dialler, spareResults);
         list = new SatelliteStatuses(roster, this::names);
         rebalancer = new Rebalancer(node.nodeId(), roster, standbys, settings.rebalance(), events, this);
-        relay.setListener(new FanOut(node.loop(), connections));
+        relay.setListener(new FanOut(node.loop(), connections, sending.budget()));
         updateIdleTimeout();
         poll = node.loop().newTimer(this::poll);
         poll.start(POLL_NANOS);
@@ -286,7 +286,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     }
 
     private SatelliteConnection newConnection(Satellite satellite) {
-        return new SatelliteConnection(satellite, relay, pacer, congestion, this);
+        return new SatelliteConnection(satellite, relay, sending, this);
     }
 
     private void connect(int id) {

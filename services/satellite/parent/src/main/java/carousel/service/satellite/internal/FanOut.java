@@ -35,13 +35,15 @@ final class FanOut implements RelayListener {
 
     private final EventLoop loop;
     private final Map<Integer, SatelliteConnection> connections;
+    private final SendBudget budget;
     private @Nullable Batch batch;
     private boolean isWriteScheduled;
 
     /** @param connections a live view of the connections by satellite id */
-    FanOut(EventLoop loop, Map<Integer, SatelliteConnection> connections) {
+    FanOut(EventLoop loop, Map<Integer, SatelliteConnection> connections, SendBudget budget) {
         this.loop = loop;
         this.connections = connections;
+        this.budget = budget;
     }
 
     @Override
@@ -93,8 +95,10 @@ final class FanOut implements RelayListener {
         Batch full = batch;
         if (full != null) {
             batch = null;
-            full.receivers.forEach(connection -> connection.write(full.frames, full.receivers.size()));
+            ByteBuf shared = budget.copy(full.frames);
             full.frames.release();
+            full.receivers.forEach(connection -> connection.write(shared));
+            shared.release();
         }
     }
 

@@ -32,8 +32,8 @@ record NettyDialler(NettyEventLoop loop, LinkCredentials credentials) implements
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
     private static final int CONNECT_TIMEOUT_MILLIS = 2000;
 
-    /** A satellite is disconnected when more than this many bytes are queued for it. */
-    private static final int BACKLOG_BYTES = 8 << 20;
+    /** Netty's own buffer stays far below this, because frames wait in the {@link Outbox}. */
+    private static final int BACKLOG_BYTES = 1 << 20;
 
     static Dialler of(EventLoop loop, LinkCredentials.Listener listener) throws IOException {
         if (!(loop instanceof NettyEventLoop netty)) {

@@ -1,7 +1,11 @@
 package carousel.service.satellite.internal;
 
+import carousel.satellite.link.Frame;
+import carousel.satellite.link.FrameCodec;
 import carousel.satellite.link.LinkChannel;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Writes to one satellite and closes its socket, in the turns of the {@link Pacer}. Use it on the event loop only. */
@@ -9,45 +13,83 @@ final class Outbox implements Pacer.Task {
     /** A connection lags while more than this waits for the parent rather than for the satellite. */
     static final int LAG_BYTES = 2 << 20;
 
-    /**
-     * The receivers of a buffer may together refer to this many buffers. Although they share the content, each reference
-     * needs heap, which a long backlog of short messages would exhaust.
-     */
-    static final int MAX_REFERENCES = 4_000_000;
+    /** A connection also lags with this many buffers, because short messages to many satellites fill the budget. */
+    static final int LAG_BUFFERS = 1000;
+
+    /** What all connections of a parent share. */
+    record Shared(Pacer pacer, Congestion congestion, SendBudget budget) {}
 
     private final LinkChannel channel;
     private final Pacer pacer;
     private final Congestion congestion;
+    private final SendBudget budget;
 
     /** The pending closing of the socket, or null while the connection is in use. */
     private @Nullable Runnable closing;
 
-    private int maxBuffers = MAX_REFERENCES;
+    private int countedReferences;
     private boolean isScheduled;
     private boolean isLagging;
 
-    Outbox(LinkChannel channel, Pacer pacer, Congestion congestion) {
+    Outbox(LinkChannel channel, Shared shared) {
         this.channel = channel;
-        this.pacer = pacer;
-        this.congestion = congestion;
+        pacer = shared.pacer();
+        congestion = shared.congestion();
+        budget = shared.budget();
+        budget.add(this);
     }
 
-    /**
-     * Queues encoded frames. A satellite that does not read is disconnected, so that the ring never waits for it.
-     *
-     * @param receivers the number of connections that share the buffer
-     */
-    void write(ByteBuf frames, int receivers) {
-        if (closing != null || !channel.isOpen()) {
-            return;
-        }
-        maxBuffers = MAX_REFERENCES / receivers;
-        if (channel.isWritable() && channel.queuedBuffers() < maxBuffers) {
+    /** Queues encoded frames from {@link SendBudget#copy}, and retains their buffer. */
+    void write(ByteBuf frames) {
+        if (closing == null && channel.isOpen()) {
             channel.write(frames);
-        } else {
-            closing = () -> channel.close("it is not reading its messages fast enough");
+            update();
+            budget.enforce();
         }
+    }
+
+    /** Queues a copy of encoded frames that no other satellite receives. */
+    void writeCopy(ByteBuf frames) {
+        ByteBuf counted = budget.copy(frames);
+        write(counted);
+        counted.release();
+    }
+
+    /** Sends a datagram immediately. Drops it rather than adding to a backlog that could cost a connection. */
+    void sendDatagram(ByteBuffer datagram) {
+        if (closing == null && channel.hasCapacityForDatagrams() && (channel.isDrained() || !budget.isHalfUsed())) {
+            ByteBuf frame = FrameCodec.encode(ByteBufAllocator.DEFAULT, new Frame.Datagram(datagram));
+            writeCopy(frame);
+            frame.release();
+            channel.flush(1);
+            update();
+        }
+    }
+
+    /** Returns the heap that the backlog would take if no other satellite shared it. */
+    long heapBytes() {
+        return channel.queuedBytes()
+                + (long) channel.queuedBuffers() * (SendBudget.BUFFER_BYTES + SendBudget.REFERENCE_BYTES);
+    }
+
+    /** Frees the backlog now, and closes the socket in a later turn. */
+    void overflow() {
+        if (closing == null) {
+            String backlog = "; " + (channel.queuedBytes() >> 10) + " KiB were queued for it when the parent reached its"
+                    + " limit of " + (budget.maxBytes() >> 10) + " KiB for all satellites, which grows with -Xmx";
+            closing = () -> channel.close(cause() + backlog);
+        }
+        channel.discardQueued();
         update();
+    }
+
+    private String cause() {
+        return switch (channel.bottleneck()) {
+            case SENDER -> "this parent cannot forward its messages fast enough";
+            case NETWORK -> "its link is too slow for its messages, or is interrupted";
+            case RECEIVER -> "it is not reading its messages fast enough";
+            case UNKNOWN -> "it is not receiving its messages fast enough";
+        };
     }
 
     /** Sends the satellite a reason and closes the socket, in a later turn. */
@@ -58,14 +100,22 @@ final class Outbox implements Pacer.Task {
         }
     }
 
-    /** Schedules the remaining work. Call it when the channel has drained or closed. */
+    /** Leaves the budget, after the channel has closed. */
+    void closed() {
+        budget.remove(this);
+        update();
+    }
+
+    /** Schedules the remaining work. Call it when the channel has drained. */
     void update() {
+        budget.referencesChanged(channel.queuedBuffers() - countedReferences);
+        countedReferences = channel.queuedBuffers();
         boolean canFlush = closing == null && channel.canFlush();
         if (!isScheduled && (canFlush || closing != null)) {
             isScheduled = true;
             pacer.add(this);
         }
-        boolean hasBacklog = channel.queuedBytes() > LAG_BYTES || channel.queuedBuffers() > maxBuffers / 4;
+        boolean hasBacklog = channel.queuedBytes() > LAG_BYTES || channel.queuedBuffers() > LAG_BUFFERS;
         if (isLagging != (canFlush && hasBacklog)) {
             isLagging = !isLagging;
             congestion.lagging(isLagging);

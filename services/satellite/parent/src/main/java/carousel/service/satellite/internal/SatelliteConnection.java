@@ -84,8 +84,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
 
     private final Satellite satellite;
     private final GroupRelay relay;
-    private final Pacer pacer;
-    private final Congestion congestion;
+    private final Outbox.Shared shared;
     private final Owner owner;
     private volatile State state = State.CONNECTING;
     private int polls;
@@ -103,11 +102,10 @@ final class SatelliteConnection implements LinkChannel.Listener {
     private boolean acceptsDatagrams;
     private boolean hasSentDatagram;
 
-    SatelliteConnection(Satellite satellite, GroupRelay relay, Pacer pacer, Congestion congestion, Owner owner) {
+    SatelliteConnection(Satellite satellite, GroupRelay relay, Outbox.Shared shared, Owner owner) {
         this.satellite = satellite;
         this.relay = relay;
-        this.pacer = pacer;
-        this.congestion = congestion;
+        this.shared = shared;
         this.owner = owner;
     }
 
@@ -128,7 +126,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
     /** Makes this node the satellite's parent, over the standby connection. */
     void takeOver() {
         isStandby = false;
-        pacer.add(unused -> {
+        shared.pacer().add(unused -> {
             LinkChannel present = channel;
             if (present != null && isStandingBy()) {
                 present.setStandingBy(false);
@@ -174,7 +172,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
     /** Adopts the channel once the TCP connection is established. */
     void opened(LinkChannel newChannel) {
         channel = newChannel;
-        outbox = new Outbox(newChannel, pacer, congestion);
+        outbox = new Outbox(newChannel, shared);
         if (state == State.CLOSED) {
             newChannel.close("the connection is no longer needed");
         }
@@ -224,10 +222,10 @@ final class SatelliteConnection implements LinkChannel.Listener {
         owner.lost(this, wasMember, message);
     }
 
-    /** Queues encoded frames, and retains their buffer, which this many receivers share. */
-    void write(ByteBuf frames, int receivers) {
+    /** Queues encoded frames from {@link SendBudget#copy}, and retains their buffer. */
+    void write(ByteBuf frames) {
         if (outbox != null && state != State.CLOSED) {
-            outbox.write(frames, receivers);
+            outbox.write(frames);
         }
     }
 
@@ -249,7 +247,9 @@ final class SatelliteConnection implements LinkChannel.Listener {
                         bytes,
                         new Frame.Response(response.number(), new Result.Failed(CorosyncStatus.TOO_BIG, reason)));
             }
-            write(bytes, 1);
+            if (outbox != null && state != State.CLOSED) {
+                outbox.writeCopy(bytes);
+            }
         } finally {
             bytes.release();
         }
@@ -257,8 +257,8 @@ final class SatelliteConnection implements LinkChannel.Listener {
 
     /** Sends a datagram immediately, or drops it if the satellite is slow or does not know datagrams. */
     void sendDatagram(ByteBuffer datagram) {
-        if (channel != null && state == State.MEMBER && acceptsDatagrams) {
-            channel.sendDatagram(datagram);
+        if (outbox != null && state == State.MEMBER && acceptsDatagrams) {
+            outbox.sendDatagram(datagram);
         }
     }
 
@@ -386,7 +386,9 @@ final class SatelliteConnection implements LinkChannel.Listener {
 
     @Override
     public void keepaliveDue(LinkChannel idle) {
-        enqueue(new Frame.Ping());
+        if (idle.isDrained()) { // otherwise the keepalive would only wait after other frames
+            enqueue(new Frame.Ping());
+        }
     }
 
     @Override
@@ -396,10 +398,6 @@ final class SatelliteConnection implements LinkChannel.Listener {
 
     @Override
     public void writable(LinkChannel drained) {
-        updateOutbox();
-    }
-
-    private void updateOutbox() {
         if (outbox != null) {
             outbox.update();
         }
@@ -407,7 +405,9 @@ final class SatelliteConnection implements LinkChannel.Listener {
 
     @Override
     public void closed(LinkChannel ended, String reason) {
-        updateOutbox();
+        if (outbox != null) {
+            outbox.closed();
+        }
         end(Reason.NODEDOWN, reason);
     }
 }

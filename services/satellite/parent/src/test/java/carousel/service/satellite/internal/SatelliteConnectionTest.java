@@ -12,13 +12,11 @@ import carousel.api.cpg.GroupRelay;
 import carousel.api.cpg.RelayListener;
 import carousel.api.totem.RingId;
 import carousel.itest.doubles.ManualLoop;
-import carousel.satellite.link.Call;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.LinkChannel;
 import carousel.satellite.link.Result;
 import carousel.service.satellite.internal.config.Satellite;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -44,8 +42,8 @@ class SatelliteConnectionTest {
 
     private boolean ringIsFull;
     private final ManualLoop loop = new ManualLoop();
-    private final Pacer pacer = new Pacer(loop);
-    private final Congestion congestion = new Congestion(new Relay());
+    private final SendBudget budget = new SendBudget(16 << 20);
+    private final Outbox.Shared shared = new Outbox.Shared(new Pacer(loop), new Congestion(new Relay()), budget);
     private final SatelliteConnection connection = newConnection(ID);
     private final EmbeddedChannel wire = new EmbeddedChannel();
     private final LinkChannel channel = LinkChannel.of(wire, new ChannelInboundHandlerAdapter(), 1000, connection);
@@ -133,7 +131,7 @@ class SatelliteConnectionTest {
 
     private SatelliteConnection newConnection(int id) {
         Satellite satellite = new Satellite(id, "edge", new InetSocketAddress(0), List.of());
-        return new SatelliteConnection(satellite, new Relay(), pacer, congestion, new Parent());
+        return new SatelliteConnection(satellite, new Relay(), shared, new Parent());
     }
 
     private void greet(int version, String cluster, int nodeId) {
@@ -288,34 +286,40 @@ class SatelliteConnectionTest {
         assertTrue(connection.isMember());
     }
 
-    @Test
-    void disconnectsSatelliteThatDoesNotRead() {
-        begin();
-        sent(wire);
-        ByteBuf large = Unpooled.wrappedBuffer(new byte[2000]);
-        wire.unsafe().outboundBuffer().setUserDefinedWritability(1, false); // as when the socket takes no more
-        connection.write(large, 1);
-        loop.run();
-        assertEquals(List.of("dismiss 1001 NODEDOWN", "lost: it is not reading its messages fast enough"), log);
+    /** Makes a socket take one more write, which never completes. */
+    private static void fill(EmbeddedChannel socket) {
+        socket.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void write(ChannelHandlerContext context, Object bytes, ChannelPromise promise) {
+                ((ByteBuf) bytes).release();
+            }
+        });
     }
 
     @Test
     void disconnectsSatelliteThatDoesNotReadResponses() {
         begin();
-        wire.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
-        connection.received(channel, new Frame.Request(1, new Call.Nodes()));
-        loop.run();
-        assertEquals(List.of("dismiss 1001 NODEDOWN", "lost: it is not reading its messages fast enough"), log);
+        fill(wire);
+        for (int i = 0; i < 17; i++) {
+            assertTrue(connection.isMember());
+            connection.send(new Frame.Response(i, new Result.Value(new CmapValue.BinaryValue(new byte[1_000_000]))));
+            loop.advanceMillis(1);
+        }
+        assertEquals("dismiss 1001 NODEDOWN", log.get(0));
+        assertTrue(log.get(1).startsWith("lost: it is not receiving its messages fast enough; 16"), log::toString);
+        assertEquals(0, budget.usedBytes());
     }
 
     @Test
-    void disconnectsSatelliteWhoseBacklogRefersToTooManyBuffers() {
+    void appendsNothingToAFrameWhoseRestWasDiscarded() {
         begin();
-        for (int i = 0; i <= 10; i++) {
-            connection.write(Unpooled.wrappedBuffer(new byte[1]), Outbox.MAX_REFERENCES / 10);
-        }
-        loop.run();
-        assertEquals("lost: it is not reading its messages fast enough", log.get(log.size() - 1));
+        connection.send(new Frame.Response(1, new Result.Value(new CmapValue.BinaryValue(new byte[100_000]))));
+        channel.flush(1);
+        sent(wire);
+        channel.discardQueued();
+        channel.send(new Frame.Ping());
+        connection.closeNow(Reason.LEAVE, "it is moving");
+        assertEquals("", sent(wire));
     }
 
     @Test
@@ -365,10 +369,11 @@ class SatelliteConnectionTest {
         private final List<Integer> all = IntStream.range(0, COUNT).boxed().toList();
         private final List<EmbeddedChannel> wires =
                 all.stream().map(this::connect).toList();
-        private final FanOut fanOut = new FanOut(loop, connections);
+        private final FanOut fanOut = new FanOut(loop, connections, budget);
 
         private EmbeddedChannel connect(int id) {
             EmbeddedChannel own = new EmbeddedChannel();
+            own.freezeTime();
             SatelliteConnection made = newConnection(id);
             made.opened(LinkChannel.of(own, new ChannelInboundHandlerAdapter(), 8 << 20, made));
             connections.put(id, made);
@@ -459,6 +464,53 @@ class SatelliteConnectionTest {
             unfinished.get(0).setSuccess();
             loop.advanceMillis(1000);
             assertTrue(letters(wires.get(7)).endsWith(text));
+        }
+
+        /** Returns the bytes that the satellites' sockets have taken meanwhile. */
+        private long deliverMebibytes(List<Integer> satellites, int count) {
+            long sentBytes = 0;
+            for (int i = 0; i < count; i++) {
+                fanOut.delivered(satellites, 1, ByteBuffer.allocate(1 << 20));
+                loop.advanceMillis(100);
+                sentBytes += wires.stream().mapToLong(own -> sent(own).length()).sum();
+            }
+            return sentBytes;
+        }
+
+        private List<Integer> closed() {
+            return all.stream().filter(id -> !wires.get(id).isOpen()).toList();
+        }
+
+        @Test
+        void burstCountsOnceForAllItsReceivers() {
+            wires.forEach(SatelliteConnectionTest::fill);
+            deliverMebibytes(all, 15);
+            assertEquals(List.of(), closed());
+            assertEquals(15, budget.usedBytes() >> 20);
+            wires.forEach(EmbeddedChannel::finishAndReleaseAll);
+            assertEquals(0, budget.usedBytes());
+        }
+
+        @Test
+        void exceededBudgetCostsOnlyTheLargestBacklog() {
+            List.of(7, 8).forEach(id -> fill(wires.get(id)));
+            deliverMebibytes(List.of(8), 9);
+            assertEquals(15, deliverMebibytes(List.of(7, 9), 15) >> 20);
+            assertEquals(List.of(8), closed());
+            assertEquals(5, deliverMebibytes(List.of(7, 9), 5) >> 20);
+            assertEquals(List.of(7, 8), closed());
+            assertEquals(0, budget.usedBytes());
+        }
+
+        @Test
+        void referencesToShortMessagesCountToo() {
+            wires.forEach(SatelliteConnectionTest::fill);
+            for (int i = 0; i < 10_000; i++) {
+                deliver(all, "a");
+                loop.advanceMillis(1);
+                assertTrue(budget.usedBytes() <= budget.maxBytes());
+            }
+            assertFalse(closed().isEmpty());
         }
 
         @Test
