@@ -23,6 +23,7 @@ public final class CpgIpcService implements IpcService {
     private final Cpg cpg;
     private final SharedMemory memory;
     private final CompletableFuture<Integer> nodeId;
+    private final LargeGroups largeGroups = new LargeGroups();
     private final MappingQuota buffers = MappingQuota.ofSystem();
     private final LongMessageBudget longMessages =
             new LongMessageBudget(Runtime.getRuntime().maxMemory());
@@ -55,6 +56,7 @@ public final class CpgIpcService implements IpcService {
                 cpg,
                 new ZeroCopyBuffers(memory, SHARED_MEMORY, client.userId(), buffers),
                 longMessages,
+                largeGroups,
                 nodeId,
                 client);
     }

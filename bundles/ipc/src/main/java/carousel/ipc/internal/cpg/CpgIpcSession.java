@@ -49,6 +49,7 @@ final class CpgIpcSession implements IpcSession {
     private final AutoCloseable ringSubscription;
     private final ZeroCopyBuffers zeroCopy;
     private final LongMessageBudget longMessages;
+    private final LargeGroups largeGroups;
     private long lastHandle;
 
     private State state = State.UNJOINED;
@@ -59,9 +60,11 @@ final class CpgIpcSession implements IpcSession {
             Cpg cpg,
             ZeroCopyBuffers zeroCopy,
             LongMessageBudget longMessages,
+            LargeGroups largeGroups,
             CompletableFuture<Integer> nodeId,
             IpcClient client) {
         this.longMessages = longMessages;
+        this.largeGroups = largeGroups;
         this.zeroCopy = zeroCopy;
         this.cpg = cpg;
         this.nodeId = nodeId;
@@ -276,6 +279,7 @@ final class CpgIpcSession implements IpcSession {
         private final ByteBuffer messageHead;
         private @Nullable ByteBuffer partHead;
         private @Nullable CpgSession session;
+        private boolean wasTruncated;
 
         Membership(GroupName group, int processId) {
             this.group = group;
@@ -334,7 +338,13 @@ final class CpgIpcSession implements IpcSession {
             if (state == State.JOIN_STARTED && change.joined().stream().anyMatch(joined -> isSelf(joined.member()))) {
                 state = State.JOINED;
             }
-            client.send(CpgResponses.change(group, change));
+            if (!wasTruncated && change.members().size() > LargeGroups.MAX_MEMBERS) {
+                wasTruncated = true;
+                largeGroups.warn(group, processId, client.loop().nanoTime());
+            }
+            for (GroupChange part : LargeGroups.split(change, session().self())) {
+                client.send(CpgResponses.change(group, part));
+            }
             if (state == State.LEAVE_STARTED && change.left().stream().anyMatch(left -> isSelf(left.member()))) {
                 leftGroup();
             }

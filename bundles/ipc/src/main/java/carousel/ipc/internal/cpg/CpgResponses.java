@@ -56,8 +56,8 @@ final class CpgResponses {
     static final int PART_MESSAGE = 17;
     static final int PART = 18;
 
-    /** Maximum number of members in a membership response. */
-    static final int MAX_MEMBERS = 384;
+    /** The capacity of a membership response. */
+    private static final int MEMBERSHIP_ADDRESSES = 384;
 
     static final int MESSAGE_BYTES = 184;
     static final int PART_MESSAGE_BYTES = 200;
@@ -88,7 +88,7 @@ final class CpgResponses {
      */
     private static int sizeBytes(int id) {
         return switch (id) {
-            case MEMBERSHIP -> 32 + MAX_MEMBERS * ADDRESS_BYTES;
+            case MEMBERSHIP -> 32 + MEMBERSHIP_ADDRESSES * ADDRESS_BYTES;
             case LOCAL_NODE, ITERATE -> 32;
             case NEXT -> 168;
             default -> IpcMessages.HEADER_BYTES;
@@ -101,7 +101,7 @@ final class CpgResponses {
 
     static ByteBuffer membership(List<GroupMember> members) {
         ByteBuffer response = IpcMessages.message(MEMBERSHIP, sizeBytes(MEMBERSHIP));
-        int count = Math.min(members.size(), MAX_MEMBERS);
+        int count = Math.min(members.size(), LargeGroups.MAX_MEMBERS);
         response.putInt(24, count);
         for (int i = 0; i < count; i++) {
             putAddress(response, 32 + i * ADDRESS_BYTES, members.get(i), 0);
