@@ -18,6 +18,7 @@ import java.util.List;
  *                                     <--  Rejection, or SatelliteHello, its processes' joins (Multicast), Ready
  * Ring, Delivered (members), RingDone -->  (once the ring knows those processes, and for each new ring)
  * Delivered, Quorum, Membership       -->
+ * Changes                             -->  (if the satellite's greeting has at least CHANGES_VERSION)
  *                                     <--  Multicast, Request
  * Response, MapChange                 -->
  * Datagram                            <->  Datagram (if both greetings have at least DATAGRAM_VERSION)
@@ -30,6 +31,9 @@ public sealed interface Frame {
 
     /** The version that adds {@link Datagram}. A parent announces it only if its ring's transport carries datagrams. */
     int DATAGRAM_VERSION = 3;
+
+    /** The version that adds {@link Changes}. */
+    int CHANGES_VERSION = 4;
 
     /**
      * The parent's greeting.
@@ -70,6 +74,9 @@ public sealed interface Frame {
 
     /** A CPG message in ring order. The buffer is valid only while the frame is being handled. */
     record Delivered(int senderNodeId, ByteBuffer message) implements Frame {}
+
+    /** Joins and leaves in ring order; see {@link ChangeList}. The buffer is valid only while it is being handled. */
+    record Changes(ByteBuffer list) implements Frame {}
 
     /** A CPG message from the satellite for the ring. The buffer is valid only while the frame is being handled. */
     record Multicast(ByteBuffer message) implements Frame {}

@@ -33,15 +33,21 @@ public final class FrameCodec {
     private static final int MAP_CHANGE = 15;
     private static final int STANDBY = 16;
     private static final int DATAGRAM = 17;
+    static final int CHANGES = 18;
 
     // These kinds follow the kind PING. Release 0.7.0 ignores the rest of a keepalive, but rejects an unknown kind.
     private static final int PING_IDLE_TIMEOUT = 1;
 
     private FrameCodec() {}
 
-    /** Encodes a frame into a new buffer, which the caller must release. The JDK encrypts heap memory fastest. */
+    /** Returns an empty buffer for a frame, which the caller must release. The JDK encrypts heap memory fastest. */
+    public static ByteBuf newBuffer(ByteBufAllocator allocator, Frame frame) {
+        return allocator.heapBuffer(firstCapacity(frame));
+    }
+
+    /** Encodes a frame into a new buffer, which the caller must release. */
     public static ByteBuf encode(ByteBufAllocator allocator, Frame frame) {
-        ByteBuf out = allocator.heapBuffer(firstCapacity(frame));
+        ByteBuf out = newBuffer(allocator, frame);
         append(out, frame);
         return out;
     }
@@ -70,6 +76,8 @@ public final class FrameCodec {
             out.writeByte(DELIVERED)
                     .writeInt(delivered.senderNodeId())
                     .writeBytes(delivered.message().duplicate());
+        } else if (frame instanceof Frame.Changes changes) {
+            out.writeByte(CHANGES).writeBytes(changes.list().duplicate());
         } else if (frame instanceof Frame.Multicast multicast) {
             out.writeByte(MULTICAST).writeBytes(multicast.message().duplicate());
         } else if (frame instanceof Frame.Datagram datagram) {
@@ -144,6 +152,7 @@ public final class FrameCodec {
         byte kind = in.readByte();
         return switch (kind) {
             case DELIVERED -> new Frame.Delivered(in.readInt(), message(in));
+            case CHANGES -> new Frame.Changes(ChangeList.validated(in));
             case MULTICAST -> new Frame.Multicast(message(in));
             case DATAGRAM -> new Frame.Datagram(message(in));
             case PARENT_HELLO ->

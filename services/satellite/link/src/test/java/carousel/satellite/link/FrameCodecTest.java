@@ -70,6 +70,7 @@ class FrameCodecTest {
                                 new Frame.Ring(List.of(1), List.of(1, 2), RING),
                                 new Frame.RingDone(),
                                 new Frame.Delivered(3, ByteBuffer.wrap(new byte[] {1, 2, 3})),
+                                new Frame.Changes(ByteBuffer.wrap(new byte[] {1, 'g', 0, 1, 0, 0, 0, 3, 0, 0, 0, 7})),
                                 new Frame.Multicast(ByteBuffer.wrap(new byte[0])),
                                 new Frame.ResendState(),
                                 new Frame.Ping(),

@@ -191,7 +191,7 @@ final class ParentAcceptor implements LinkChannel.Listener {
             if (rejection == null) {
                 pending.remove(channel);
                 channel.send(new Frame.SatelliteHello(
-                        Frame.DATAGRAM_VERSION, identity.cluster(), identity.nodeId(), identity.name()));
+                        Frame.CHANGES_VERSION, identity.cluster(), identity.nodeId(), identity.name()));
                 parent.replaceWith(channel, hello);
             } else {
                 if (mismatch != null) {

@@ -5,6 +5,7 @@ import carousel.api.CorosyncStatus;
 import carousel.api.config.AddressText;
 import carousel.common.log.Futures;
 import carousel.satellite.link.Call;
+import carousel.satellite.link.ChangeList;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.LinkChannel;
 import carousel.satellite.link.Result;
@@ -186,6 +187,8 @@ final class ParentLink {
             if (present != null) {
                 present.received(frame);
             }
+        } else if (frame instanceof Frame.Changes changes) {
+            ChangeList.forEach(changes, this::received);
         } else if (frame instanceof Frame.Response response) {
             CompletableFuture<Result> pending = requests.remove(response.number());
             if (pending != null) {

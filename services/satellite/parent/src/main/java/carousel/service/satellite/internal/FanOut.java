@@ -3,15 +3,16 @@ package carousel.service.satellite.internal;
 import carousel.api.cpg.RelayListener;
 import carousel.api.loop.EventLoop;
 import carousel.api.totem.RingId;
+import carousel.satellite.link.ChangeList;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.FrameCodec;
 import carousel.satellite.link.LinkChannel;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,9 +22,21 @@ import org.jspecify.annotations.Nullable;
 final class FanOut implements RelayListener {
     /**
      * Consecutive frames that go to the same satellites. {@code receivers} are the connections of these satellites when
-     * the batch began.
+     * the batch began. {@code changes} is null if one of them needs each join and leave in a frame of its own.
      */
-    private record Batch(List<Integer> satellites, List<SatelliteConnection> receivers, ByteBuf frames) {
+    private record Batch(
+            List<Integer> satellites,
+            List<SatelliteConnection> receivers,
+            ByteBuf frames,
+            @Nullable ChangeList changes) {
+        void add(Frame frame) {
+            if (changes != null && frame instanceof Frame.Delivered change && ChangeList.canHold(change.message())) {
+                changes.add(change.senderNodeId(), change.message());
+            } else {
+                FrameCodec.append(frames, frame);
+            }
+        }
+
         boolean isFull() {
             return frames.readableBytes() >= LinkChannel.RECORD_BYTES;
         }
@@ -72,16 +85,12 @@ final class FanOut implements RelayListener {
 
     private void enqueue(List<Integer> satellites, Frame frame) {
         Batch open = batch;
-        if (open != null && !open.isFull() && open.isFor(satellites)) {
-            FrameCodec.append(open.frames, frame);
-        } else {
+        if (open == null || open.isFull() || !open.isFor(satellites)) {
             writeBatch();
-            List<SatelliteConnection> receivers = satellites.stream()
-                    .map(connections::get)
-                    .filter(Objects::nonNull)
-                    .toList();
-            batch = new Batch(satellites, receivers, FrameCodec.encode(ByteBufAllocator.DEFAULT, frame));
+            open = newBatch(satellites, frame);
+            batch = open;
         }
+        open.add(frame);
         if (!isWriteScheduled) {
             isWriteScheduled = true;
             loop.execute(() -> {
@@ -89,6 +98,20 @@ final class FanOut implements RelayListener {
                 writeBatch();
             });
         }
+    }
+
+    private Batch newBatch(List<Integer> satellites, Frame first) {
+        List<SatelliteConnection> receivers = new ArrayList<>(satellites.size());
+        boolean allAcceptChangeLists = true;
+        for (Integer satellite : satellites) {
+            SatelliteConnection connection = connections.get(satellite);
+            if (connection != null) {
+                receivers.add(connection);
+                allAcceptChangeLists &= connection.acceptsChangeLists();
+            }
+        }
+        ByteBuf frames = FrameCodec.newBuffer(ByteBufAllocator.DEFAULT, first);
+        return new Batch(satellites, receivers, frames, allAcceptChangeLists ? new ChangeList(frames) : null);
     }
 
     private void writeBatch() {

@@ -100,6 +100,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
 
     private long sendQueueBytes;
     private boolean acceptsDatagrams;
+    private boolean acceptsChangeLists;
     private boolean hasSentDatagram;
 
     SatelliteConnection(Satellite satellite, GroupRelay relay, Outbox.Shared shared, Owner owner) {
@@ -146,6 +147,10 @@ final class SatelliteConnection implements LinkChannel.Listener {
 
     boolean isMember() {
         return state == State.MEMBER;
+    }
+
+    boolean acceptsChangeLists() {
+        return acceptsChangeLists;
     }
 
     /** Returns whether the connection has ended for another reason than a move or a reload. */
@@ -350,6 +355,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
         } else {
             state = State.RECEIVING_JOINS;
             acceptsDatagrams = hello.version() >= Frame.DATAGRAM_VERSION;
+            acceptsChangeLists = hello.version() >= Frame.CHANGES_VERSION;
         }
     }
 

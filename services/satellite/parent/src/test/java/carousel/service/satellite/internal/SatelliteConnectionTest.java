@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.cmap.CmapValue;
+import carousel.api.cpg.CpgWireFormat;
 import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupRelay;
 import carousel.api.cpg.RelayListener;
+import carousel.api.service.RequestHeader;
 import carousel.api.totem.RingId;
 import carousel.itest.doubles.ManualLoop;
 import carousel.satellite.link.Frame;
@@ -29,6 +31,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -404,6 +407,37 @@ class SatelliteConnectionTest {
             loop.advanceMillis(30);
             all.forEach(id -> assertEquals(id == 7 ? "abcd" : "abd", letters(wires.get(id))));
             assertEquals(0, loop.runningTimers());
+        }
+
+        private void greetWith(int id, int version) {
+            LinkChannel link = wires.get(id).pipeline().get(LinkChannel.class);
+            SatelliteConnection greeted = Objects.requireNonNull(connections.get(id));
+            greeted.authenticated(link);
+            greeted.received(link, new Frame.SatelliteHello(version, "cluster", id, "edge"));
+            wires.get(id).releaseOutbound();
+        }
+
+        /** Returns the number of bytes that the first of these satellites receives for 50 joins. */
+        private int bytesOfJoins(List<Integer> satellites) {
+            for (int node = 1; node <= 50; node++) {
+                fanOut.delivered(
+                        satellites, node, RequestHeader.message(CpgWireFormat.SERVICE_ID, CpgWireFormat.PROCJOIN, 168));
+            }
+            loop.advanceMillis(30);
+            int bytes = wires.get(satellites.get(0)).outboundMessages().stream()
+                    .mapToInt(record -> ((ByteBuf) record).readableBytes())
+                    .sum();
+            wires.forEach(EmbeddedChannel::releaseOutbound);
+            return bytes;
+        }
+
+        @Test
+        void sendsListsOfChangesOnlyIfAllReceiversKnowThem() {
+            greetWith(1, Frame.CHANGES_VERSION);
+            greetWith(2, Frame.CHANGES_VERSION);
+            greetWith(3, Frame.DATAGRAM_VERSION);
+            assertEquals(6 + 50 * 10, bytesOfJoins(List.of(1, 2)));
+            assertEquals(50 * 177, bytesOfJoins(List.of(3, 1, 2)));
         }
 
         @Test
