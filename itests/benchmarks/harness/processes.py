@@ -7,6 +7,7 @@ import shlex
 import signal
 import subprocess
 import time
+from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 from typing import Any
@@ -68,6 +69,17 @@ def cpu_nanos(pids: Iterable[int]) -> int:
     """Returns the total CPU time of the processes, including their threads that have exited."""
     # The clock id is the one that clock_getcpuclockid(3) returns. Python has no binding for that function.
     return sum(time.clock_gettime_ns((~pid << 3) | 2) for pid in pids)
+
+
+def compiler_nanos(pids: Iterable[int]) -> Counter[Path]:
+    """Returns the CPU time of each thread of the JVMs' JIT compilers."""
+    nanos: Counter[Path] = Counter()
+    for pid in pids:
+        for thread in Path(f"/proc/{pid}/task").iterdir():
+            with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+                if "CompilerThre" in (thread / "comm").read_text():
+                    nanos[thread] = int((thread / "schedstat").read_text().split()[0])
+    return nanos
 
 
 def children_cpu_nanos(pid: int) -> int:

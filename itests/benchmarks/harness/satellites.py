@@ -5,6 +5,7 @@ import json
 import os
 import re
 import subprocess
+import tempfile
 import time
 from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
@@ -152,6 +153,38 @@ class Swarm(Receivers):
         await_true(description, is_reached, TIMEOUT_SECONDS, poll_seconds, self._parents.node_logs)
 
 
+class GroupClient:
+    """A group member on node 1 that uses libcpg. The first lines of cpgpeer.c describe its log."""
+
+    def __init__(self, process: subprocess.Popen[str], log: Path) -> None:
+        self._process = process
+        self._log = log
+
+    def members(self) -> int:
+        """Returns the number of joins less the number of leaves that the client has received."""
+        if self._process.poll() is not None:
+            raise Failure(f"the C client has exited with status {self._process.returncode}")
+        events = self._log.read_text()
+        return events.count(" +") - events.count(" -")
+
+    def await_members(self, members: int) -> None:
+        await_true(f"the C client has counted {members} members", lambda: self.members() == members)
+
+
+@contextlib.contextmanager
+def group_client(parents: Parents, group: str) -> Iterator[GroupClient]:
+    """Starts a C client as the first member of a group."""
+    with tempfile.TemporaryDirectory(prefix="carousel-bench-") as directory:
+        program, log = Path(directory, "cpgpeer"), Path(directory, "events")
+        log.touch()
+        source = builds.ROOT / "itests/native/cpgpeer.c"
+        processes.run(["cc", "-O2", "-o", program, source, "-lcpg", "-lcorosync_common"])
+        with processes.spawn(parents.command(1, program, group, log), stdin=subprocess.PIPE) as process:
+            client = GroupClient(process, log)
+            client.await_members(1)
+            yield client
+
+
 def _spawn_java(
     parents: Parents, program: str, *arguments: object
 ) -> contextlib.AbstractContextManager[subprocess.Popen[str]]:
@@ -159,7 +192,7 @@ def _spawn_java(
     defaults = builds.ROOT / MODULES[0] / "target/node/defaults"
     lines = "".join((defaults / name).read_text() for name in ("compiler-optimising.options", "jvm.options"))
     options = [line for line in lines.splitlines() if line.startswith("-")]
-    memory = ["-Xms2g", "-Xmn64m", "-Xmx2g", "-XX:+AlwaysPreTouch", "-XX:MaxDirectMemorySize=1g"]
+    memory = ["-Xms2g", "-Xmn64m", "-Xmx4g", "-XX:+AlwaysPreTouch", "-XX:MaxDirectMemorySize=1g"]
     target = builds.ROOT / MODULES[2] / "target"
     class_path = f"{target / 'classes'}:{(target / 'class-path').read_text().strip()}"
     java = ["java", *options, *memory, "-cp", class_path, f"carousel.itest.satellites.{program}", *arguments]

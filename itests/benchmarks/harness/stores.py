@@ -157,13 +157,7 @@ class Store:
 
     def compiler_nanos(self) -> Counter[Path]:
         """Returns the CPU time of each thread of the JIT compilers."""
-        nanos: Counter[Path] = Counter()
-        for member in self.members.values():
-            for thread in Path(f"/proc/{member.jvm.pid}/task").iterdir():
-                with contextlib.suppress(FileNotFoundError, ProcessLookupError):
-                    if "CompilerThre" in (thread / "comm").read_text():
-                        nanos[thread] = int((thread / "schedstat").read_text().split()[0])
-        return nanos
+        return processes.compiler_nanos(member.jvm.pid for member in self.members.values())
 
     def _log(self, index: int) -> Path:
         return self.directory / f"log{index}"

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * A program of many satellites with consecutive ids and addresses. It reads commands, a line each, and answers each by one line.
@@ -26,16 +27,20 @@ import java.util.function.Supplier;
  * <pre>
  * parents              how many satellites each parent has, 0 for none: 0:3 2:100 3:97
  * join GROUP COUNT     so many join, evenly chosen from all satellites; responds with COUNT
- * members              fewest and most members that one of those sees
- * flood ..., late ...  see {@link FlowCommands}
+ * groups SIZE          all join groups of this size, except for a remainder; responds with the number that join
+ * members              fewest and most members that one of those sees, in the groups of the last command
+ * flood ..., late ...  see {@link FlowCommands}; the first member of each of those groups sends
  * </pre>
  */
 public final class Swarm {
     private final LocalSatellites satellites = new LocalSatellites();
     private final NodeEventLoop loop = satellites.loop();
-    private final List<SwarmMember> members = new ArrayList<>();
+    private final List<TestSatellite> started = new ArrayList<>();
     private final List<SwarmMember> joined = new ArrayList<>();
     private final FlowCommands flows = new FlowCommands(loop);
+
+    /** The number of groups to which the current message has been sent. */
+    private int sentGroups;
 
     private Swarm() {}
 
@@ -65,7 +70,7 @@ public final class Swarm {
                 TestSatellite satellite = satellites.add(new SatelliteHost.Place(
                         cluster, firstId + i, new InetSocketAddress(address(first.add(BigInteger.valueOf(i))), port)));
                 satellite.start();
-                members.add(new SwarmMember(satellite, loop, flows::arrived, flows::pump));
+                started.add(satellite);
             }
             return count;
         });
@@ -90,19 +95,42 @@ public final class Swarm {
     private String run(String[] arguments) throws InterruptedException {
         return switch (arguments[0]) {
             case "parents" -> onLoop(this::parents);
-            case "join" -> onLoop(() -> join(arguments[1], Integer.parseInt(arguments[2])));
+            case "join" -> onLoop(() -> join(List.of(arguments[1]), Integer.parseInt(arguments[2])));
+            case "groups" -> onLoop(() -> joinSmallGroups(Integer.parseInt(arguments[1])));
             case "members" -> onLoop(this::memberCounts);
             default -> flows.run(arguments);
         };
     }
 
-    private String join(String group, int count) {
+    private String joinSmallGroups(int size) {
+        List<String> groups = IntStream.range(0, started.size() / size)
+                .mapToObj(number -> "group-" + number)
+                .toList();
+        return join(groups, groups.size() * size);
+    }
+
+    /** Lets satellites join the groups in turn, so that consecutive joins do not share a group. */
+    private String join(List<String> groups, int count) {
+        joined.clear();
         for (int i = 0; i < count; i++) {
-            joined.add(members.get(i * members.size() / count));
+            SwarmMember member =
+                    new SwarmMember(started.get(i * started.size() / count), loop, flows::arrived, flows::pump);
+            member.join(groups.get(i % groups.size()));
+            joined.add(member);
         }
-        joined.forEach(member -> member.join(group));
-        flows.configure(count, joined.get(0)::send);
+        flows.configure(count, (number, bytes) -> sendToAll(groups.size(), number, bytes));
         return Integer.toString(count);
+    }
+
+    /** Sends a message to each group. Returns false if the call must be repeated for the remaining groups. */
+    private boolean sendToAll(int groups, long number, int bytes) {
+        for (; sentGroups < groups; sentGroups++) {
+            if (!joined.get(sentGroups).send(number, bytes)) {
+                return false;
+            }
+        }
+        sentGroups = 0;
+        return true;
     }
 
     private String memberCounts() {
@@ -113,7 +141,7 @@ public final class Swarm {
 
     private String parents() {
         TreeMap<Integer, Integer> counts = new TreeMap<>();
-        members.forEach(member -> counts.merge(member.parentId(), 1, Integer::sum));
+        started.forEach(satellite -> counts.merge(satellite.parent(), 1, Integer::sum));
         StringBuilder text = new StringBuilder();
         counts.forEach((parent, count) -> text.append(text.length() == 0 ? "" : " ")
                 .append(parent)

@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** A satellite's member of the swarm's group. On the loop only. */
+/** A satellite's member of one group. On the loop only. */
 final class SwarmMember implements GroupListener {
     private final TestSatellite satellite;
     private final EventLoop loop;
@@ -42,10 +42,6 @@ final class SwarmMember implements GroupListener {
         CpgSession joined = session;
         return joined != null
                 && joined.offer(ByteBuffer.allocate(Math.max(bytes, Long.BYTES)).putLong(0, number));
-    }
-
-    int parentId() {
-        return satellite.parent();
     }
 
     int members() {
