@@ -137,6 +137,14 @@ public interface CpgSession extends AutoCloseable {
         return 0;
     }
 
+    /**
+     * Returns whether this node's configuration has the section {@code satellites}. A process on a satellite leaves its
+     * groups whenever the satellite changes its parent, although it keeps running.
+     */
+    default boolean hasSatellites() {
+        return false;
+    }
+
     /** The maximum size of a datagram. */
     int MAX_DATAGRAM_BYTES = 32 << 10;
 

@@ -6,8 +6,8 @@ import java.util.Set;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Gives an attached service access to the node. {@link #nodeId}, {@link #loop} and {@link #toleratedPauseMillis}
- * may be called from any thread, and the other methods only on the event loop. No method blocks.
+ * Gives an attached service access to the node. {@link #nodeId}, {@link #loop}, {@link #toleratedPauseMillis} and
+ * {@link #hasSatellites} may be called from any thread, and the other methods only on the event loop. No method blocks.
  */
 @ProviderType
 public interface ServiceContext {
@@ -59,6 +59,11 @@ public interface ServiceContext {
      */
     default long toleratedPauseMillis() {
         return 0;
+    }
+
+    /** Returns whether the running configuration has the section {@code satellites}. */
+    default boolean hasSatellites() {
+        return false;
     }
 
     /** Returns the interface for inspecting, reconfiguring and stopping the node. */

@@ -84,6 +84,11 @@ final class EngineServiceContext implements ServiceContext, NodeControl {
     }
 
     @Override
+    public boolean hasSatellites() {
+        return !live.get().keys().subMap("satellites.", "satellites/").isEmpty();
+    }
+
+    @Override
     public NodeControl control() {
         return this;
     }

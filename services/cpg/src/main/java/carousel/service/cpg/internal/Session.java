@@ -365,6 +365,12 @@ final class Session implements CpgSession {
         return node == null ? 0 : node.toleratedPauseMillis();
     }
 
+    @Override
+    public boolean hasSatellites() {
+        ServiceContext node = service.context();
+        return node != null && node.hasSatellites();
+    }
+
     /** Returns whether messages are queued. Call only on the event loop. */
     boolean isPending() {
         return first() != null;
