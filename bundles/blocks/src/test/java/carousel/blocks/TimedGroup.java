@@ -8,13 +8,21 @@ import java.util.List;
 public final class TimedGroup extends SimulatedGroup {
     private final SimulatedThreads threads = new SimulatedThreads(random());
 
+    private Runnable check = () -> {};
+
     public TimedGroup(long seed, int nodes) {
         super(seed, nodes);
     }
 
     @Override
     protected void addActions(List<Runnable> possible) {
+        check.run();
         threads.addRunnable(possible);
+    }
+
+    /** Runs a check of invariants between any two steps. */
+    public void checkAtEveryStep(Runnable invariants) {
+        check = invariants;
     }
 
     /** Returns the simulated time. It passes only in {@link #advance}. */

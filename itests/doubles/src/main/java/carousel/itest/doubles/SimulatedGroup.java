@@ -2,6 +2,7 @@ package carousel.itest.doubles;
 
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.CpgSession;
+import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupMember;
 import carousel.api.totem.RingId;
 import java.nio.ByteBuffer;
@@ -55,8 +56,16 @@ public class SimulatedGroup {
     private static final int RING_STEP = 4;
     private static final int MAX_STEPS = 1_000_000;
 
-    /** Nodes that can reach each other, and the total order of their events. */
-    record Ring(long sequence, List<Integer> nodes, List<SimulatedSession.Event> order) {
+    /**
+     * Nodes that can reach each other, and the total order of their events.
+     *
+     * @param members the nodes that listeners are told of, which excludes satellites that have a parent
+     */
+    record Ring(long sequence, List<Integer> nodes, List<Integer> members, List<SimulatedSession.Event> order) {
+        Ring(long sequence, List<Integer> nodes, List<SimulatedSession.Event> order) {
+            this(sequence, nodes, nodes, order);
+        }
+
         RingId id() {
             return new RingId(nodes.get(0), sequence);
         }
@@ -269,6 +278,75 @@ public class SimulatedGroup {
         }
     }
 
+    /** Turns a node into a satellite, and forms a new ring. Its processes stay in their groups, but it is in no ring. */
+    public final void makeSatellite(int node) {
+        update(() -> {
+            node(node).isSatellite = true;
+            reformRingOf(node);
+        });
+    }
+
+    final boolean hasSatellites() {
+        synchronized (lock) {
+            return nodes.stream().anyMatch(node -> node.isSatellite);
+        }
+    }
+
+    /**
+     * Begins the move of a satellite. It forms a ring of its own, and the other members see its processes leave with
+     * LEAVE, without a new ring.
+     */
+    public final void releaseSatellite(int satellite) {
+        update(() -> {
+            SimulatedNode node = node(satellite);
+            Ring old = node.ring;
+            finish(old, List.of(node));
+            node.localMembers().forEach(member -> old.order().add(new SimulatedSession.Leave(member, Reason.LEAVE)));
+            node.stalledAtCount = SimulatedNode.NOT_STALLED;
+            node.enter(new Ring(old.sequence() + 1, List.of(satellite), new ArrayList<>()), node.localMembers());
+            placeSatellite(satellite, satellite);
+        });
+    }
+
+    /**
+     * Ends the move of a satellite that has been released. Its processes join their groups in the parent's ring.
+     *
+     * @return false if the parent is down or stalled, or if the satellite is in a ring with other nodes
+     */
+    public final boolean admitSatellite(int satellite, int parentId) {
+        synchronized (lock) {
+            SimulatedNode node = node(satellite);
+            SimulatedNode parent = node(parentId);
+            if (parent.isDown || parent.isStalled() || !node.ring.nodes().equals(List.of(satellite))) {
+                return false;
+            }
+            update(() -> {
+                node.catchUp();
+                node.localMembers().forEach(member -> parent.ring.order().add(new SimulatedSession.Join(member)));
+                parent.catchUp();
+                node.enter(parent.ring, parent.allMembers());
+                node.deliveredCount = parent.deliveredCount;
+                placeSatellite(satellite, parentId);
+            });
+            return true;
+        }
+    }
+
+    /** Puts a satellite on another node's side of the network, or on a side of its own if that node is itself. */
+    private void placeSatellite(int satellite, int neighbour) {
+        List<Set<Integer>> sides = new ArrayList<>();
+        for (Set<Integer> side : layout) {
+            Set<Integer> changed = new TreeSet<>(side);
+            changed.remove(satellite);
+            if (changed.contains(neighbour)) {
+                changed.add(satellite);
+            }
+            sides.add(changed);
+        }
+        sides.add(satellite == neighbour ? Set.of(satellite) : Set.of());
+        layout = sides.stream().filter(side -> !side.isEmpty()).toList();
+    }
+
     /** Kills a node's processes, but not the node. The other members see them leave with PROCDOWN. */
     public final void kill(int node) {
         update(() -> List.copyOf(node(node).sessions).forEach(SimulatedSession::kill));
@@ -352,7 +430,8 @@ public class SimulatedGroup {
             highestSequence = Math.max(highestSequence, old.sequence());
         }
         List<Integer> ids = members.stream().map(node -> node.id).toList();
-        Ring ring = new Ring(highestSequence + RING_STEP, ids, new ArrayList<>());
+        List<Integer> parents = ids.stream().filter(id -> !node(id).isSatellite).toList();
+        Ring ring = new Ring(highestSequence + RING_STEP, ids, parents.isEmpty() ? ids : parents, new ArrayList<>());
         List<SimulatedSession> joined =
                 members.stream().flatMap(node -> node.localMembers().stream()).toList();
         members.forEach(node -> node.enter(ring, joined));

@@ -29,6 +29,7 @@ final class SimulatedNode {
     int stalledAtCount = NOT_STALLED;
 
     boolean areDatagramsDisabled;
+    boolean isSatellite;
     boolean isDown;
     boolean isSendingBlocked;
 
@@ -52,6 +53,17 @@ final class SimulatedNode {
 
     List<SimulatedSession> localMembers() {
         return view.stream().filter(member -> member.node.id == id).toList();
+    }
+
+    List<SimulatedSession> allMembers() {
+        return List.copyOf(view);
+    }
+
+    /** Receives all events that the ring has ordered. */
+    void catchUp() {
+        while (deliveredCount < ring.order().size()) {
+            deliver(ring.order().get(deliveredCount++));
+        }
     }
 
     List<GroupName> groupNames() {
@@ -105,7 +117,7 @@ final class SimulatedNode {
                 Reason.NODEUP);
         localMembers().forEach(SimulatedSession::reportRing);
         for (RingListener listener : ringListeners) {
-            ringCalls.add(() -> listener.ringChanged(next.id(), next.nodes()));
+            ringCalls.add(() -> listener.ringChanged(next.id(), next.members()));
         }
     }
 

@@ -152,7 +152,7 @@ final class SimulatedSession implements CpgSession {
 
     void reportRing() {
         Ring ring = node.ring;
-        call(() -> listener.ringChanged(ring.id(), ring.nodes()));
+        call(() -> listener.ringChanged(ring.id(), ring.members()));
     }
 
     void receive(Message message) {
@@ -328,6 +328,11 @@ final class SimulatedSession implements CpgSession {
     @Override
     public long toleratedPauseMillis() {
         return TOLERATED_PAUSE_MILLIS;
+    }
+
+    @Override
+    public boolean hasSatellites() {
+        return simulation.hasSatellites();
     }
 
     @Override

@@ -263,8 +263,10 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
         hasJoined = true;
         groupChanged();
         // Review now: a later event of the same batch could hide that the majority was lost.
-        if (activation.self() != null && !consensus.hasMajority()) {
+        if (activation.self() != null && (!isMember || activation.isCutOff())) {
             activation.deactivate();
+        } else if (!consensus.hasMajority()) {
+            commands.resend(); // A satellite's commands in flight are lost with its parent.
         }
         if (!isMember) {
             commands.giveUpSent(Kind.OUTCOME_UNKNOWN, "This member has left its group.");
@@ -275,6 +277,8 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
 
     void ringChanged(long sequence, List<Integer> nodes) {
         consensus.ringSequence = sequence;
+        consensus.isOnSatellite |= !nodes.isEmpty()
+                && !nodes.contains(consensus.host.session().self().nodeId());
         consensus.peers.ringChanged(nodes);
         groupChanged();
     }

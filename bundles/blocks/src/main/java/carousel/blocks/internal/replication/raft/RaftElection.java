@@ -1,5 +1,6 @@
 package carousel.blocks.internal.replication.raft;
 
+import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.replication.log.Lineage;
 import carousel.blocks.internal.replication.log.VoterConfiguration;
@@ -8,6 +9,7 @@ import carousel.blocks.internal.replication.message.RaftMessage.Vote;
 import carousel.blocks.internal.replication.message.RaftMessage.VoteRequest;
 import carousel.blocks.internal.replication.raft.RaftPeers.Peer;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,7 @@ final class RaftElection {
 
     private final Consensus consensus;
     private final Eligibility candidacy;
+    private final Heartbeats heartbeats;
     private @Nullable Campaign campaign;
     private long lastCampaignTerm;
 
@@ -48,7 +51,16 @@ final class RaftElection {
     /** Whether the application wants this member to continue as the only voter. It ends with the accepted loss. */
     private boolean isForced;
 
-    RaftElection(Consensus consensus, Eligibility candidacy) {
+    /** The identities that could found the group when that was last checked. */
+    private List<Long> founders = List.of();
+
+    /** Until then, a satellite may have a lease from a state that {@link #founders} have lost. */
+    private long lostLeasesEndMillis;
+
+    private boolean awaitsLostLeases;
+
+    RaftElection(Consensus consensus, Eligibility candidacy, Heartbeats heartbeats) {
+        this.heartbeats = heartbeats;
         this.consensus = consensus;
         this.candidacy = candidacy;
     }
@@ -65,6 +77,7 @@ final class RaftElection {
         timeoutTicks = WAIT_TICKS;
         lossAcceptedTicks = 0;
         isForced = false;
+        awaitsLostLeases = false;
     }
 
     /** Lets this member continue as the only voter (Z-11), for as long as an accepted loss lasts. */
@@ -83,7 +96,7 @@ final class RaftElection {
     }
 
     boolean isWaiting() {
-        return quietTicks > 0 || lossAcceptedTicks > 0;
+        return quietTicks > 0 || lossAcceptedTicks > 0 || awaitsLostLeases;
     }
 
     void tick() {
@@ -165,13 +178,33 @@ final class RaftElection {
      */
     private Eligibility.@Nullable Plan plan() {
         if (consensus.lineage().isNone()) {
-            return candidacy.founding(isLossAccepted());
+            Eligibility.Plan founding = candidacy.founding(isLossAccepted());
+            return founding == null || isLossAccepted() || haveLostLeasesEnded(founding) ? founding : null;
         }
         Eligibility.Plan plan = candidacy.election();
         if (plan == null) {
             plan = candidacy.takeover();
         }
         return plan == null && isLossAccepted() && !isElectable() ? candidacy.continuation(isForced) : plan;
+    }
+
+    /**
+     * Returns whether a satellite can no longer hold a lock of an earlier state (Z-9). Between two parents it is outside
+     * the process group, and would not notice that all voters have restarted without their state. No lease has been
+     * granted since the founders were first seen together without a state.
+     */
+    private boolean haveLostLeasesEnded(Eligibility.Plan founding) {
+        CpgSession session = consensus.host.session();
+        if (!session.hasSatellites() || !session.supportsDatagrams()) {
+            return true;
+        }
+        long nowMillis = consensus.environment.monotonicMillis();
+        if (!founding.voters().equals(founders)) {
+            founders = founding.voters();
+            lostLeasesEndMillis = nowMillis + SessionLog.withDrift(heartbeats.longestLeaseMillis());
+        }
+        awaitsLostLeases = nowMillis < lostLeasesEndMillis;
+        return !awaitsLostLeases;
     }
 
     private boolean isElectable() {

@@ -18,6 +18,9 @@ record ReplicaDiagnosis(State state, String reason) {
     static final ReplicaDiagnosis LEADER_SILENT =
             new ReplicaDiagnosis(State.JOINING, "The group's leader does not respond to this member.");
 
+    private static final ReplicaDiagnosis UNTIL_LEASE_ENDS = new ReplicaDiagnosis(
+            State.AVAILABLE,
+            "The satellite reaches no majority of the voters, so the member is available only until its lease ends.");
     private static final ReplicaDiagnosis ELECTING =
             new ReplicaDiagnosis(State.JOINING, "The group is electing a leader.");
     private static final String REMEDY =
@@ -35,6 +38,9 @@ record ReplicaDiagnosis(State state, String reason) {
         List<Integer> present = consensus.peers.presentSeats(latest, consensus.lineage());
         if (present.size() > latest.majority()) {
             return AVAILABLE;
+        }
+        if (present.size() < latest.majority()) {
+            return UNTIL_LEASE_ENDS;
         }
         return new ReplicaDiagnosis(
                 State.AVAILABLE,

@@ -60,9 +60,9 @@ final class Roles {
         this.consensus = consensus;
         candidacy = new Eligibility(consensus);
         lineages = new Lineages(consensus, candidacy);
-        election = new RaftElection(consensus, candidacy);
         follower = new RaftFollower(consensus);
         heartbeats = new Heartbeats(consensus, onLeaseRenewal);
+        election = new RaftElection(consensus, candidacy, heartbeats);
         sender = new SnapshotSender(consensus);
         receiver = new SnapshotReceiver(consensus);
     }

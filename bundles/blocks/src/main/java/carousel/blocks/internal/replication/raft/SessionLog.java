@@ -59,7 +59,12 @@ final class SessionLog {
     }
 
     private long endOf(long leaseMillis) {
-        return consensus.environment.monotonicMillis() + leaseMillis + leaseMillis * DRIFT_PERCENT / 100;
+        return consensus.environment.monotonicMillis() + withDrift(leaseMillis);
+    }
+
+    /** Returns how long another node must wait to be certain that a lease has ended. */
+    static long withDrift(long leaseMillis) {
+        return leaseMillis + leaseMillis * DRIFT_PERCENT / 100;
     }
 
     /**

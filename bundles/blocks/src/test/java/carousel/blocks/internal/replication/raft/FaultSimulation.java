@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One seeded run with combined faults: partitions with gaps in the last messages, lost messages, power loss, lost,
  * failing, full and stalled disks, blocked and failing state machines, and changes of the voters and the addresses. Most
- * runs use datagrams, which are also lost, duplicated, reordered and cut off before the ring notices.
+ * runs use datagrams, which are also lost, duplicated, reordered and cut off before the ring notices. In half of the
+ * runs with a node that does not vote, that node is a satellite and moves between parents.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // The callbacks record the results.
 final class FaultSimulation {
@@ -61,6 +62,9 @@ final class FaultSimulation {
     private final Set<Integer> wiped = new HashSet<>();
     private final Set<Integer> full = new HashSet<>();
     private final boolean usesRing;
+
+    /** The id of the satellite, or 0. */
+    private final int satellite;
 
     /** The addresses that any member has shown for each version. */
     private final Map<Long, NodeAddresses> addresses = new HashMap<>();
@@ -90,12 +94,19 @@ final class FaultSimulation {
                 cluster.newDisk(node);
             }
         }
+        satellite = nodes > size && shape.nextBoolean() ? nodes : 0;
     }
 
     void run() {
+        if (satellite != 0) {
+            cluster.group.makeSatellite(satellite);
+        }
         for (int node = 1; node <= nodes; node++) {
             start(node);
             steps(60);
+        }
+        if (satellite != 0) {
+            pass(5000); // The founding waits for a lease.
         }
         for (int round = 0; round < ROUNDS; round++) {
             for (int i = random.nextInt(5); i > 0; i--) {
@@ -107,15 +118,41 @@ final class FaultSimulation {
             }
             steps(random.nextBoolean() ? 40 : 400);
             if (random.nextInt(3) == 0) {
-                long endMillis = cluster.group.clockMillis() + (random.nextInt(30) == 0 ? 8000 : 300);
-                while (cluster.group.threads().runNextTimer(endMillis)) {
-                    steps(20);
-                }
+                pass(random.nextInt(30) == 0 ? 8000 : 300);
+            }
+            if (satellite != 0 && random.nextInt(6) == 0) {
+                moveSatellite();
             }
             check();
         }
         repairEverything();
         checkEnd();
+    }
+
+    private void pass(long millis) {
+        long endMillis = cluster.group.clockMillis() + millis;
+        while (cluster.group.threads().runNextTimer(endMillis)) {
+            steps(20);
+        }
+    }
+
+    /** Moves the satellite in less or more time than a lease lasts. Any other fault can happen in between. */
+    private void moveSatellite() {
+        BooleanSupplier period = cluster.running().contains(satellite)
+                ? cluster.run(satellite).journal().period()
+                : () -> false;
+        boolean wasAvailable = period.getAsBoolean();
+        cluster.group.releaseSatellite(satellite);
+        useReplica();
+        if (random.nextInt(3) == 0) {
+            injectFault(1 + random.nextInt(nodes));
+        }
+        steps(100);
+        pass(random.nextInt(random.nextInt(4) == 0 ? 6000 : 500));
+        if (cluster.group.admitSatellite(satellite, 1 + random.nextInt(satellite - 1)) && wasAvailable) {
+            steps(400);
+            count(period.getAsBoolean() ? "moved within the lease" : "moved after the lease");
+        }
     }
 
     /**
@@ -390,7 +427,7 @@ final class FaultSimulation {
 
     private void changeVoters(int caller) {
         int node = 1 + random.nextInt(nodes);
-        if (!isReckless && node <= 3) {
+        if ((!isReckless && node <= 3) || node == satellite) {
             return;
         }
         Replica replica = cluster.replica(caller);

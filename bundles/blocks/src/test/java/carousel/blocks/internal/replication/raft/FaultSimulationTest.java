@@ -39,6 +39,8 @@ class FaultSimulationTest {
                 "stamps raised",
                 "disk has space again",
                 "voter removed",
+                "moved within the lease",
+                "moved after the lease",
                 "continued after a loss");
         assertTrue(!Seeds.areComplete() || counts.keySet().containsAll(expected), counts::toString);
     }

@@ -207,6 +207,12 @@ final class ScriptedMember {
                         Stream.concat(Stream.of(1), Stream.of(peerNodes)).toList());
     }
 
+    /** Reports a ring without this member's node. */
+    void becomeSatellite() {
+        listener().ringChanged(new RingId(2, 4), nodes);
+        settle();
+    }
+
     /** Changes only the group. No peer reports. */
     void setGroup(List<GroupChange.Changed> left, Integer... peerNodes) {
         nodes = List.of(peerNodes);
@@ -434,6 +440,7 @@ final class ScriptedMember {
                         case "self" -> ADDRESS;
                         case "supportsDatagrams" -> hasDatagrams;
                         case "toleratedPauseMillis" -> toleratedPauseMillis;
+                        case "hasSatellites" -> false;
                         default -> null;
                     };
                 });

@@ -15,6 +15,7 @@ import carousel.common.wire.Encoder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,6 +42,7 @@ final class SimulatedCluster {
     private final int nodes;
     private final Map<Integer, Run> runs = new TreeMap<>();
     private final Map<Integer, SimulatedDisk> disks = new TreeMap<>();
+    private final Set<ReplicaMember> departed = new HashSet<>();
     private long lastCommand;
     private boolean hasLeases = true;
 
@@ -51,6 +53,7 @@ final class SimulatedCluster {
         this.nodes = nodes;
         group = new TimedGroup(seed, nodes);
         random = new Random(~seed);
+        group.checkAtEveryStep(this::checkLeases);
     }
 
     static Voters voters(Integer... nodes) {
@@ -109,18 +112,22 @@ final class SimulatedCluster {
                     .withStore(disk == null ? null : disk.newStore());
             Replica replica = GroupReplica.open(group.cpg(node, 1), settings, journal, process);
             journal.availability = replica::availability;
-            journal.onDeparture = this::checkLease;
+            journal.onDeparture = departed::add;
             journal.onCommand = this::checkSession;
             runs.put(node, new Run(replica, journal, process));
         }
     }
 
-    private void checkLease(ReplicaMember departed) {
+    /** Checks the guarantee of one holder: no member is available in a session whose end any member has applied. */
+    private void checkLeases() {
         for (Run run : runs.values()) {
+            ReplicaMember self = run.journal().self();
             if (hasLeases
-                    && departed.equals(run.journal().self())
+                    && self != null
+                    && departed.contains(self)
                     && run.journal().period().getAsBoolean()) {
-                violations.add("a lease ends before its session: " + departed);
+                violations.add("a lease ends before its session: " + self);
+                departed.remove(self);
             }
         }
     }
