@@ -1,9 +1,13 @@
 package carousel.service.satellite.internal;
 
 import carousel.api.CorosyncException;
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.node.Node;
 import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.SatelliteStatus;
 import carousel.common.log.Futures;
+import carousel.service.satellite.internal.config.SatelliteSettings;
+import carousel.service.satellite.internal.config.SharedFile;
 import carousel.text.Json.JsonObject;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
@@ -31,6 +35,7 @@ public final class SatellitesCommand {
               satellites [list] [--json]          List each satellite's parent, or why it has none.
               satellites status [--json]          Show the parents, rebalancing and certificates.
               satellites spares|standby [--json]  Count this node's connections for failover.
+              satellites config                   Print the corosync.conf that all satellites share. It has no secret.
               satellites move SATELLITE PARENT    Move a satellite to a parent, and pin it there.
               satellites unpin SATELLITE          Let rebalancing move a satellite again.
               satellites drain PARENT             Move all satellites off a parent, and give it no more.
@@ -50,9 +55,11 @@ public final class SatellitesCommand {
     private static final long MAX_NODE_ID = 0xFFFF_FFFFL;
 
     private final SatellitesComponent service;
+    private final Node node;
 
     @Activate
-    public SatellitesCommand(@Reference ParentComponent parent) {
+    public SatellitesCommand(@Reference ParentComponent parent, @Reference Node node) {
+        this.node = node;
         service = new SatellitesComponent(parent);
     }
 
@@ -64,6 +71,7 @@ public final class SatellitesCommand {
         }
         return switch (line.subcommand()) {
             case "spares", "standby" -> spares(line.isJson());
+            case "config" -> sharedFile();
             case "move" -> request(service.move(id(line, "SATELLITE", 0), id(line, "PARENT", 1)));
             case "unpin" -> request(service.unpin(id(line, "SATELLITE", 0)));
             case "drain" -> request(service.drain(id(line, "PARENT", 0)));
@@ -92,6 +100,15 @@ public final class SatellitesCommand {
             return text.json();
         }
         return line.subcommand().equals("status") ? text.status() : text.list();
+    }
+
+    private String sharedFile() throws CommandFailure, InterruptedException {
+        ClusterConfiguration configuration = await(node.configuration());
+        if (SatelliteSettings.of(configuration).satellites().isEmpty()) {
+            throw new CommandFailure(
+                    "This node has no satellites. Add them to the section satellites of the ring first.");
+        }
+        return SharedFile.of(configuration.keys(), configuration.totem().tokenMillis());
     }
 
     private String spares(boolean isJson) throws CommandFailure, InterruptedException {

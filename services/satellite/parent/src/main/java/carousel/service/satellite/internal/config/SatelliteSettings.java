@@ -2,15 +2,12 @@ package carousel.service.satellite.internal.config;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.NodeConfiguration;
-import carousel.satellite.link.LinkSockets;
+import carousel.text.net.SatelliteSection;
 import carousel.text.value.Key;
 import carousel.text.value.KeyTable;
 import carousel.text.value.ValueReader;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.SortedMap;
@@ -20,7 +17,7 @@ import java.util.stream.Collectors;
 
 /**
  * The section {@code satellites} of corosync.conf, which Corosync daemons ignore. Each subsection has a unique name, and
- * defines one satellite or several with consecutive ids. An {@link AddressRule} gives their addresses:
+ * defines one satellite or several with consecutive ids. {@link SatelliteSection} reads their addresses:
  *
  * <pre>
  * satellites {
@@ -41,29 +38,9 @@ import java.util.stream.Collectors;
  */
 public record SatelliteSettings(
         SortedMap<Integer, Satellite> satellites, RebalanceSettings rebalance, List<String> problems) {
-    static final String SECTION = "satellites.";
-
-    /** The upper limit for node ids, ports and the number of satellites in one section. */
-    private static final int MAX_NUMBER = 65_535;
+    private static final String SECTION = SatelliteSection.PREFIX;
 
     static final KeyTable SATELLITE_KEYS = new KeyTable("satellites-name", "satellites.NAME");
-
-    /** The id of the first satellite. Ids are unique among nodes and satellites. */
-    private static final Key NODEID =
-            SATELLITE_KEYS.add(Key.number("nodeid").between(1, MAX_NUMBER).required());
-
-    /**
-     * The satellite's IP address, or a host name, which is resolved for each connection attempt. For many satellites,
-     * also a network such as {@code 10.1.0.0/24} or a pattern such as {@code edge[001-300].example}.
-     */
-    private static final Key ADDRESS = SATELLITE_KEYS.add(Key.text("address").required());
-
-    /** The TCP port. */
-    private static final Key PORT = SATELLITE_KEYS.add(Key.number("port", LinkSockets.PORT, 1, MAX_NUMBER));
-
-    /** The number of satellites with consecutive ids and addresses, named {@code NAME-1} and so on. */
-    private static final Key COUNT = SATELLITE_KEYS.add(
-            Key.number("count").between(1, MAX_NUMBER).defaultIs("1, or all of a network or pattern"));
 
     /** The node ids of preferred parents. Otherwise the parent with the fewest satellites is chosen. */
     private static final Key PARENTS = SATELLITE_KEYS.add(Key.list("parents"));
@@ -92,26 +69,23 @@ public record SatelliteSettings(
 
     /** Parses the satellites of a configuration. Invalid sections are skipped. */
     public static SatelliteSettings of(ClusterConfiguration configuration) {
+        if (SatelliteSection.isSharedFile(configuration.keys())) {
+            // This machine was meant to be a satellite. As a parent, it would take the other satellites from their
+            // ring.
+            return of(new TreeMap<>(), Set.of());
+        }
         return of(
                 configuration.keys(),
                 configuration.nodes().stream().map(NodeConfiguration::nodeId).collect(Collectors.toSet()));
     }
 
     /** {@code members} are the ids of the ring's nodes, which no satellite may have. */
-    public static SatelliteSettings of(NavigableMap<String, String> allKeys, Set<Integer> members) {
-        NavigableMap<String, String> keys = allKeys.subMap(SECTION, true, "satellites/", false);
-        Set<String> sections = new LinkedHashSet<>();
-        for (String key : keys.keySet()) {
-            int dot = key.indexOf('.', SECTION.length());
-            if (dot > 0) {
-                sections.add(key.substring(SECTION.length(), dot));
-            }
-        }
+    public static SatelliteSettings of(NavigableMap<String, String> keys, Set<Integer> members) {
         SortedMap<Integer, Satellite> satellites = new TreeMap<>();
         List<String> problems = new ArrayList<>();
-        for (String section : sections) {
+        for (String section : SatelliteSection.subsections(keys)) {
             try {
-                for (Satellite satellite : read(section, reader(SECTION + section + ".", keys))) {
+                for (Satellite satellite : read(section, keys)) {
                     if (members.contains(satellite.nodeId())) {
                         throw new IllegalArgumentException(
                                 "nodeid " + satellite.nodeId() + " is already used by a node of the ring");
@@ -128,7 +102,7 @@ public record SatelliteSettings(
         }
         RebalanceSettings rebalance = RebalanceSettings.OFF;
         try {
-            rebalance = readRebalance(reader(SECTION, keys));
+            rebalance = readRebalance(SatelliteSection.reader(SECTION, keys));
         } catch (IllegalArgumentException e) {
             problems.add(SECTION + e.getMessage() + "; automatic rebalancing is off");
         }
@@ -140,38 +114,14 @@ public record SatelliteSettings(
                 section.flag(REBALANCE), section.number(REBALANCE_DELAY), section.number(REBALANCE_RATE));
     }
 
-    /** Returns a reader for the keys under a prefix, which is left out of their names. */
-    private static ValueReader<IllegalArgumentException> reader(String prefix, NavigableMap<String, String> keys) {
-        Map<String, String> values = new HashMap<>();
-        keys.subMap(prefix, prefix + Character.MAX_VALUE)
-                .forEach((key, value) -> values.put(key.substring(prefix.length()), value));
-        return new ValueReader<>(values, ValueReader.Source.SECTION, (key, value, expected) -> {
-            throw new IllegalArgumentException(
-                    values.containsKey(key)
-                            ? ValueReader.message(key, value, expected)
-                            : key + " is missing, expected " + expected);
-        });
-    }
-
-    private static List<Satellite> read(String name, ValueReader<IllegalArgumentException> section) {
-        int first = section.number(NODEID);
-        int port = section.number(PORT);
-        AddressRule rule = AddressRule.of(section.has(ADDRESS) ? section.text(ADDRESS) : null);
-        int count = section.has(COUNT)
-                ? section.number(COUNT.between(1, Math.min(MAX_NUMBER, rule.maxCount())))
-                : rule.defaultCount();
-        if (first + count - 1 > MAX_NUMBER) {
-            throw new IllegalArgumentException("nodeid and count give the last satellite the id " + (first + count - 1)
-                    + ", expected at most " + MAX_NUMBER);
-        }
+    private static List<Satellite> read(String name, NavigableMap<String, String> keys) {
+        List<SatelliteSection.Entry> entries = SatelliteSection.entries(name, keys);
+        ValueReader<IllegalArgumentException> section = SatelliteSection.reader(SECTION + name + ".", keys);
         List<Integer> parents = section.has(PARENTS) ? parents(section.text(PARENTS)) : List.of();
         Satellite.Grants grants = new Satellite.Grants(prefixes(section, CMAP_READ), prefixes(section, CMAP_WRITE));
-        List<Satellite> satellites = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            satellites.add(new Satellite(
-                    first + i, count == 1 ? name : name + "-" + (i + 1), rule.address(i, port), parents, grants));
-        }
-        return satellites;
+        return entries.stream()
+                .map(entry -> new Satellite(entry.nodeId(), entry.name(), entry.address(), parents, grants))
+                .toList();
     }
 
     private static List<String> prefixes(ValueReader<IllegalArgumentException> section, Key key) {

@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.text.net.SatelliteSection;
 import carousel.text.value.Key;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,7 +20,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Checks that the parser honours the definitions of the keys. */
 class KeyDefinitionsTest {
     static List<Key> rows() {
-        return SatelliteSettings.SATELLITE_KEYS.keys();
+        return Stream.concat(SatelliteSection.KEYS.keys().stream(), SatelliteSettings.SATELLITE_KEYS.keys().stream())
+                .toList();
     }
 
     private static SatelliteSettings parse(String key, @Nullable String value) {

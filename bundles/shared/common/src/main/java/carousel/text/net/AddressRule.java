@@ -1,6 +1,5 @@
-package carousel.service.satellite.internal.config;
+package carousel.text.net;
 
-import io.netty.util.NetUtil;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -48,7 +47,7 @@ sealed interface AddressRule {
 
         private static @Nullable IpRange of(String text) {
             Matcher parts = FORM.matcher(text);
-            byte[] address = parts.matches() ? NetUtil.createByteArrayFromIpAddressString(parts.group(1)) : null;
+            byte[] address = parts.matches() ? bytesOf(parts.group(1)) : null;
             if (address == null) {
                 return null;
             }
@@ -67,6 +66,17 @@ sealed interface AddressRule {
             }
             int hosts = (1 << hostBits) - 2;
             return new IpRange(number.add(BigInteger.ONE), address.length, hosts, hosts);
+        }
+
+        /** Parses four decimal numbers, or an IPv6 address with optional brackets and interface. */
+        private static byte @Nullable [] bytesOf(String text) {
+            InetAddress address = null;
+            if (text.indexOf(':') >= 0) {
+                address = AddressLiteral.parse(text.replaceAll("^\\[|(%.*|])$", ""));
+            } else if (text.matches("(\\d{1,3}\\.){3}\\d{1,3}")) {
+                address = AddressLiteral.parse(text.replaceAll("\\b0+(?=\\d)", ""));
+            }
+            return address == null ? null : address.getAddress();
         }
 
         @Override
