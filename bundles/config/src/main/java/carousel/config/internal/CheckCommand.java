@@ -7,6 +7,7 @@ import carousel.api.config.FailureDetection;
 import carousel.api.node.ExitStatus;
 import carousel.api.transport.TransportProvider;
 import carousel.config.internal.check.LinkSections;
+import carousel.config.internal.check.SatelliteFile;
 import carousel.config.internal.grammar.Problems;
 import carousel.config.internal.grammar.Release;
 import carousel.config.internal.installation.MissingBundles;
@@ -125,6 +126,9 @@ public final class CheckCommand {
         Set<String> transports = installation.offers(TransportProvider.NAMESPACE, "name");
         transports.addAll(options.transports());
         transports.forEach(reader::offerTransport);
+        if (!installation.has(SatelliteFile.BUNDLE)) {
+            reader.expectRingMember();
+        }
         ClusterConfiguration configuration = reader.check(options.file(), options.node());
         warnings.addAll(configuration.warnings());
         checkStart(options, configuration);

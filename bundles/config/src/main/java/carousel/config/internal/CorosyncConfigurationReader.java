@@ -17,6 +17,7 @@ import carousel.config.internal.check.LocalName;
 import carousel.config.internal.check.NameLookup;
 import carousel.config.internal.check.NameTable;
 import carousel.config.internal.check.OfferedModels;
+import carousel.config.internal.check.SatelliteFile;
 import carousel.config.internal.grammar.ConfigurationKeys;
 import carousel.config.internal.grammar.InvalidLineException;
 import carousel.config.internal.grammar.KeyRules;
@@ -39,6 +40,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -82,6 +84,8 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
     /** Whether crypto and compression models are required: true with knet links, false on a satellite node. */
     private volatile boolean needsModels;
 
+    private volatile boolean expectsRingMember;
+
     /** Null in {@code carousel check}, which runs without an OSGi framework. */
     private volatile @Nullable BundleContext context;
 
@@ -99,6 +103,21 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
     @Activate
     void activate(BundleContext bundleContext) {
         context = bundleContext;
+        if (isRingMember(bundleContext)) {
+            expectRingMember();
+        }
+    }
+
+    /** Returns whether the framework runs a distribution other than a satellite. An embedded node generates its file. */
+    static boolean isRingMember(BundleContext framework) {
+        return !Boolean.parseBoolean(framework.getProperty("carousel.embedded"))
+                && Stream.of(framework.getBundles())
+                        .noneMatch(bundle -> SatelliteFile.BUNDLE.equals(bundle.getSymbolicName()));
+    }
+
+    /** Warns about a satellite's file from now on. */
+    void expectRingMember() {
+        expectsRingMember = true;
     }
 
     private HostNames hostNames() {
@@ -337,6 +356,10 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
             Set<String> transports,
             Problems problems,
             Problems startProblems) {
+        if (expectsRingMember) {
+            SatelliteFile.problemOfRingMember(keys.published())
+                    .ifPresent(problem -> problems.note(problem.message() + " " + problem.advice()));
+        }
         return new ConfigurationCheck(
                 keys, host, names, transports, () -> parsed.crypto(problems), problems, startProblems);
     }

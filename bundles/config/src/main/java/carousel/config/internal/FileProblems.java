@@ -8,6 +8,7 @@ import carousel.api.diagnosis.Problem.Severity;
 import carousel.api.diagnosis.ProblemSource;
 import carousel.api.node.Node;
 import carousel.api.process.ThreadPools;
+import carousel.config.internal.check.SatelliteFile;
 import carousel.config.internal.host.LocalHostSystem;
 import carousel.config.internal.reload.FileDifferences;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -24,13 +26,17 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 
-/** Reports a corosync.conf that the next start would read differently from what runs. It reads the file on request. */
+/**
+ * Reports a corosync.conf that is meant for a satellite, or that the next start would read differently from what runs.
+ * It reads the file on request.
+ */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = ProblemSource.class, immediate = true)
 public final class FileProblems implements ProblemSource {
     private static final long DISK_TIMEOUT_MILLIS = 1000;
 
     private final Node node;
     private final boolean isEmbedded;
+    private final boolean isRingMember;
     private final CompletableFuture<ClusterConfiguration> started;
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
@@ -44,10 +50,12 @@ public final class FileProblems implements ProblemSource {
     /** @param launcher null in an embedded node, whose file is generated */
     @Activate
     public FileProblems(
+            BundleContext framework,
             @Reference Node node,
             @Reference(target = "(carousel.replaced=true)", cardinality = ReferenceCardinality.OPTIONAL) @Nullable
                     Supplier<?> launcher) {
         isEmbedded = launcher == null;
+        isRingMember = CorosyncConfigurationReader.isRingMember(framework);
         this.node = node;
         started = node.configuration();
     }
@@ -73,6 +81,9 @@ public final class FileProblems implements ProblemSource {
                     "",
                     "corosync.conf is unreadable or has an error, so the next start will fail.",
                     "Run \"carousel check\" there."));
+        }
+        if (isRingMember) {
+            SatelliteFile.problemOfRingMember(running.keys()).ifPresent(problems::add);
         }
         Icmap keys = map;
         if (keys != null && keys.get("runtime.config.cluster_managed") != null) {

@@ -64,7 +64,9 @@ class ModelsTest {
                 BundleRevision.class,
                 arguments -> arguments[0].equals(CompressionProvider.NAMESPACE) ? List.of(zstd) : List.of());
         BundleStartLevel level = provider(BundleStartLevel.class, isMarkedAsStarted);
-        Bundle bundle = fake(Bundle.class, arguments -> arguments[0].equals(BundleRevision.class) ? revision : level);
+        Bundle bundle = fake(
+                Bundle.class,
+                arguments -> arguments == null ? "zstd" : arguments[0].equals(BundleRevision.class) ? revision : level);
         reader.activate(fake(BundleContext.class, arguments -> arguments == null ? new Bundle[] {bundle} : ""));
     }
 

@@ -4,6 +4,7 @@ import carousel.api.cmap.CmapValue;
 import carousel.api.config.AccessRules;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ConfigurationException;
+import carousel.api.config.InterfaceConfiguration;
 import carousel.api.config.LoggingConfiguration;
 import carousel.api.config.QuorumConfiguration;
 import carousel.api.config.SystemConfiguration;
@@ -22,14 +23,17 @@ import carousel.config.internal.keys.QuorumKeys;
 import carousel.config.internal.keys.SystemKeys;
 import carousel.config.internal.keys.TotemKeys;
 import carousel.config.internal.keys.UnusedKeys;
+import carousel.text.net.SatelliteSection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -64,6 +68,9 @@ public final class ConfigurationCheck {
 
     private final List<String> warnings = new ArrayList<>();
 
+    /** This machine's entry, if the file is the one that all satellites share. */
+    private SatelliteSection.@Nullable Entry satellite;
+
     public ConfigurationCheck(
             ConfigurationKeys keys,
             HostSystem host,
@@ -90,7 +97,8 @@ public final class ConfigurationCheck {
     public ClusterConfiguration check(Path file, LocalName localName, boolean strict, @Nullable CmapValue leaseReason)
             throws ConfigurationException {
         LoggingConfiguration logging = new LoggingCheck(keys, problems).check();
-        List<NodeEntry> entries = NodeEntries.of(keys);
+        boolean isSharedFile = SatelliteSection.isSharedFile(keys.published());
+        List<NodeEntry> entries = isSharedFile ? List.of(localSatellite(localName)) : NodeEntries.of(keys);
         TotemTimers timers = new TotemTimers(keys, entries);
         Path stateDirectory = stateDirectory();
         TotemTransport transport = transport();
@@ -102,7 +110,11 @@ public final class ConfigurationCheck {
         }
         AddressResolver resolver =
                 new AddressResolver(names, keys.text(TotemKeys.IP_VERSION.name(), transport.defaultIpVersion()));
-        NodeEntry local = new LocalNodeFinder(entries, host, names).find(localName.text());
+        NodeEntry local =
+                isSharedFile ? entries.get(0) : new LocalNodeFinder(entries, host, names).find(localName.text());
+        if (local == null && !SatelliteSection.subsections(keys.published()).isEmpty()) {
+            problems.note("a satellite needs the file that \"carousel satellites config\" prints on a parent");
+        }
         WitnessKeys.apply(keys, entries, local, problems);
         NodeList nodes = new NodeList(
                 entries,
@@ -157,7 +169,7 @@ public final class ConfigurationCheck {
                 .withIpDscp(Dscp.of(keys.text(TotemKeys.IP_DSCP)))
                 .withCompression(compression())
                 .withCrypto(crypto);
-        var interfaces = links.settings(linkNumbers, timers.tokenMillis, warnings);
+        var interfaces = withSatellitePort(links.settings(linkNumbers, timers.tokenMillis, warnings));
         return new ClusterConfiguration(
                 file,
                 keys.published(),
@@ -185,6 +197,37 @@ public final class ConfigurationCheck {
                 quorum,
                 accessRules(),
                 List.copyOf(warnings));
+    }
+
+    /** Returns this machine's entry of the section {@code satellites}, as the only node of a nodelist. */
+    private NodeEntry localSatellite(LocalName localName) throws ConfigurationException {
+        LocalSatelliteFinder finder = new LocalSatelliteFinder(keys.published(), host, names, problems);
+        satellite = finder.find(localName);
+        if (satellite == null) {
+            problems.throwIfAny();
+        }
+        SatelliteSection.Entry entry = Objects.requireNonNull(satellite);
+        String address = LocalSatelliteFinder.host(entry);
+        if (!finder.canListenOn(entry)) {
+            // The parents may reach a name at any address, and an IP address through NAT.
+            if (!entry.address().isUnresolved() && !localName.isGiven()) {
+                problems.note("this machine has the name of the satellite " + entry.name() + ", but not its address "
+                        + address + ", so it listens on all addresses");
+            }
+            address = "ipv6".equals(keys.text(TotemKeys.IP_VERSION.name())) ? "::" : "0.0.0.0";
+        }
+        return new NodeEntry(0, entry.nodeId(), false, entry.name(), new TreeMap<>(Map.of(0, address)));
+    }
+
+    private SortedMap<Integer, InterfaceConfiguration> withSatellitePort(
+            SortedMap<Integer, InterfaceConfiguration> links) {
+        SatelliteSection.Entry entry = satellite;
+        if (entry == null) {
+            return links;
+        }
+        SortedMap<Integer, InterfaceConfiguration> copy = new TreeMap<>(links);
+        copy.replaceAll((number, link) -> link.withPort(entry.address().getPort()));
+        return Collections.unmodifiableSortedMap(copy);
     }
 
     private AccessRules accessRules() {

@@ -8,11 +8,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param text the name, as {@code uname -n} would print it
  * @param explanation the hint to show if the file has no such node
+ * @param isGiven whether the user specified the name
  */
-public record LocalName(String text, String explanation) {
+public record LocalName(String text, String explanation, boolean isGiven) {
     /** Returns the node name that the user specified explicitly. */
     public static LocalName of(String given) {
-        return new LocalName(given, "the nodelist has no node named " + given);
+        return new LocalName(given, "the nodelist has no node named " + given, true);
     }
 
     /**
@@ -25,6 +26,6 @@ public record LocalName(String text, String explanation) {
             return of(given);
         }
         String machine = host.hostName();
-        return new LocalName(machine, "this machine's host name is " + machine + "; --node NAME " + effect);
+        return new LocalName(machine, "this machine's host name is " + machine + "; --node NAME " + effect, false);
     }
 }

@@ -6,15 +6,13 @@ import carousel.api.crypto.CryptoProvider;
 import carousel.api.knet.DirectLinksFactory;
 import carousel.api.service.ClusterService;
 import carousel.config.internal.check.OfferedModels;
+import carousel.config.internal.check.SatelliteFile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
 /** Finds the features that a corosync.conf uses but no bundle of the installation provides. */
 public final class MissingBundles {
-    /** The bundle that makes a node a satellite: a node outside the ring, without links, crypto or compression. */
-    private static final String SATELLITE = "carousel.satellite";
-
     /** A corosync.conf section, the service that reads it, and whether the satellite bundle reads it instead. */
     private record Reader(String section, String service, boolean isReadBySatellite) {
         String bundle() {
@@ -40,7 +38,7 @@ public final class MissingBundles {
 
     /** Returns whether the node would be a member of a ring with knet links. */
     public boolean usesKnet() {
-        return !installation.has(SATELLITE) && transport().equals("knet");
+        return !installation.has(SatelliteFile.BUNDLE) && transport().equals("knet");
     }
 
     private String transport() {
@@ -104,6 +102,6 @@ public final class MissingBundles {
     private boolean isPresent(Reader reader) {
         return installation.has(reader.bundle())
                 || installation.offers(ClusterService.NAMESPACE, "name").contains(reader.service)
-                || (reader.isReadBySatellite && installation.has(SATELLITE));
+                || (reader.isReadBySatellite && installation.has(SatelliteFile.BUNDLE));
     }
 }

@@ -101,7 +101,8 @@ public final class NodeInstallation {
         return settingsFiles;
     }
 
-    boolean has(String symbolicName) {
+    /** Returns whether a node would have this bundle. */
+    public boolean has(String symbolicName) {
         return bundles().anyMatch(bundle -> bundle.symbolicName().equals(symbolicName));
     }
 

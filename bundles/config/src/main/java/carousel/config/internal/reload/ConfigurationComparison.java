@@ -12,6 +12,7 @@ import carousel.api.config.ReloadPlan.LinkChange;
 import carousel.api.node.NodeNames;
 import carousel.config.internal.check.ConfigurationMap;
 import carousel.config.internal.grammar.Problems;
+import carousel.text.net.SatelliteSection;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -49,7 +50,8 @@ public final class ConfigurationComparison {
         List<String> warnings = new ArrayList<>(read.warnings());
         interfaces.replaceAll((number, link) -> {
             InterfaceConfiguration open = running.interfaces().get(number);
-            if (open == null || open.port() == link.port()) {
+            // A satellite's new port is rejected instead, because its parents already use that port.
+            if (open == null || open.port() == link.port() || SatelliteSection.isSharedFile(read.keys())) {
                 return link;
             }
             warnings.add("Link " + number + " stays on port " + open.port() + ": mcastport " + link.port()
@@ -105,7 +107,7 @@ public final class ConfigurationComparison {
                 NodeConfiguration same = after.get(node.nodeId());
                 InetAddress old = node.addresses().get(link);
                 InetAddress read = same == null ? null : same.addresses().get(link);
-                if (old != null && read != null && !old.equals(read)) {
+                if (old != null && read != null && !old.equals(read) && !isSatelliteOnAllAddresses(old, read)) {
                     problems.plain("new config has different address for link " + link + " (addr changed from "
                             + AddressText.of(old) + " to " + AddressText.of(read)
                             + "). Internal value was NOT changed.");
@@ -126,6 +128,10 @@ public final class ConfigurationComparison {
             InterfaceConfiguration open =
                     Objects.requireNonNull(running.interfaces().get(link));
             InterfaceConfiguration read = next.interfaces().get(link);
+            if (read != null && read.port() != open.port()) {
+                problems.plain("This satellite listens on port " + open.port() + ". Restart it to use port "
+                        + read.port() + ".");
+            }
             if (read != null && !read.transport().equals(open.transport())) {
                 problems.plain("New config has different knet transport for link " + link
                         + ". Internal value was NOT changed.");
@@ -145,6 +151,11 @@ public final class ConfigurationComparison {
                             + " recreated. A working interface needs to be available to corosync at all times");
         }
         problems.throwIfAny();
+    }
+
+    /** Returns whether the addresses differ only because a satellite has gained or lost its entry's address. */
+    private boolean isSatelliteOnAllAddresses(InetAddress old, InetAddress read) {
+        return SatelliteSection.isSharedFile(next.keys()) && (old.isAnyLocalAddress() || read.isAnyLocalAddress());
     }
 
     public ReloadPlan change(List<String> notices) {

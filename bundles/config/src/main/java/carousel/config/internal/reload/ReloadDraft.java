@@ -58,8 +58,8 @@ public final class ReloadDraft implements ConfigurationDraft {
     }
 
     /**
-     * Validates the configuration on this thread, blocking while host names are resolved. The validation runs up to
-     * three times, because resolving some names can reveal further names to resolve.
+     * Validates the configuration on this thread, blocking while host names are resolved. The validation runs
+     * several times, because resolving some names can reveal further names to resolve.
      */
     public static <T> T await(NameTable names, NameLookup lookup, Check<T> check) throws ConfigurationException {
         while (true) {
