@@ -63,7 +63,7 @@ final class NetworkThread {
             server.bind(local);
             server.register(selector, SelectionKey.OP_ACCEPT);
             return (InetSocketAddress) server.getLocalAddress();
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             close();
             throw e;
         }
@@ -72,7 +72,12 @@ final class NetworkThread {
     void start(InetSocketAddress local) {
         Thread thread = new Thread(this::run, "carousel-tcp-" + local.getPort());
         thread.setDaemon(true);
-        thread.start();
+        try {
+            thread.start();
+        } catch (OutOfMemoryError e) { // The process has reached its limit of threads.
+            close();
+            throw e;
+        }
     }
 
     /** Runs a task on the network thread. Can be called from any thread. */

@@ -73,15 +73,15 @@ final class KernelSctp implements Sctp {
             server.register(opened, SelectionKey.OP_ACCEPT);
             localAddress = new InetSocketAddress(local.getAddress(), portOf(server));
             marker.apply(localAddress);
-        } catch (IOException | RuntimeException e) {
+            selector = opened;
+            ThreadPools.startWhenPossible("carousel-sctp-" + localAddress.getPort(), this::run);
+        } catch (IOException | RuntimeException | Error e) {
             server.close();
             if (opened != null) {
                 opened.close();
             }
             throw e;
         }
-        selector = opened;
-        ThreadPools.startWhenPossible("carousel-sctp-" + localAddress.getPort(), this::run);
     }
 
     private static int portOf(SctpServerChannel channel) throws IOException {

@@ -108,6 +108,9 @@ final class NettySockets implements StreamSockets {
         } catch (IOException | ChannelException e) {
             server.unsafe().closeForcibly();
             throw new IOException(reason(e), e);
+        } catch (RuntimeException | Error e) {
+            server.unsafe().closeForcibly(); // The next provider needs the port.
+            throw e;
         }
         localAddress = server.localAddress();
     }

@@ -76,13 +76,16 @@ public final class UdpTransportProvider implements TransportProvider {
         UdpEndpoint endpoint = new UdpEndpoint(channel, ipv6, nettyLoop, listener, endpoints::remove);
         try {
             endpoint.bind(local, settings);
+            endpoints.add(endpoint);
+            logServiceMissing();
+            applySocketErrors(endpoint);
         } catch (IOException | ChannelException e) {
             endpoint.close();
             throw openFailure(local, e);
+        } catch (RuntimeException | Error e) {
+            endpoint.close(); // The next provider needs the port.
+            throw e;
         }
-        endpoints.add(endpoint);
-        logServiceMissing();
-        applySocketErrors(endpoint);
         return endpoint;
     }
 
