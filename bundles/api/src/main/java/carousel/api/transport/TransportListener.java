@@ -55,4 +55,16 @@ public interface TransportListener {
 
     /** Reports a connection that was rejected because the peer has a different key. The transport itself logs it. */
     default void authenticationFailed(InetSocketAddress peer) {}
+
+    /**
+     * Reports an unexpected exception or error in one of the transport's own tasks, which the node would otherwise not
+     * notice. The node reports the provider as failed, and uses the next one if there is any. It does not blame the
+     * transport for what {@link #received} has thrown. Keep the endpoint working as far as possible, until it is closed.
+     *
+     * <p>The default logs the cause.
+     */
+    default void failed(Throwable cause) {
+        System.getLogger(TransportListener.class.getName())
+                .log(System.Logger.Level.ERROR, "A transport has failed", cause);
+    }
 }

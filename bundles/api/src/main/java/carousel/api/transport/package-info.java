@@ -15,6 +15,8 @@
  *       is up as long as the peer responds to heartbeats.
  *   <li>{@code unreachable} and {@code portClosed} report failures that the transport detects before the heartbeats do.
  *       Both take the link down. Neither removes the peer from the ring, because a firewall can cause the same errors.
+ *   <li>{@code failed} reports what the transport's own tasks throw unexpectedly.
+ *   <li>If {@code open} throws anything, it must first release the address, which the next provider needs.
  *   <li>{@code close} releases the address. Packets that were already sent must still go out, and the listener must not
  *       be called afterwards.
  *   <li>A transport that authenticates its peers implements {@code useKeys}. For each handshake with a wrong key, it
@@ -23,7 +25,7 @@
  */
 @Export
 @NullMarked
-@Version("1.2.0")
+@Version("1.3.0")
 package carousel.api.transport;
 
 import org.jspecify.annotations.NullMarked;

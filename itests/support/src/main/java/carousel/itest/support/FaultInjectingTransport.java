@@ -114,6 +114,11 @@ final class FaultInjectingTransport implements TransportProvider {
         }
 
         @Override
+        public void failed(Throwable cause) {
+            listener.failed(cause);
+        }
+
+        @Override
         public void authenticationFailed(InetSocketAddress peer) {
             if (!isCut(localPlace, network.place(peer))) {
                 listener.authenticationFailed(peer);

@@ -12,6 +12,7 @@ import carousel.knet.internal.compression.Compression;
 import carousel.knet.internal.connectivity.ConnectivityMonitor;
 import carousel.knet.internal.crypto.CryptoMismatch;
 import carousel.knet.internal.crypto.CryptoSlots;
+import carousel.knet.internal.link.BatchCheck;
 import carousel.knet.internal.link.ControlSender;
 import carousel.knet.internal.link.HostTable;
 import carousel.knet.internal.link.LargePacketCheck;
@@ -261,14 +262,16 @@ public final class PacketReceiver {
     }
 
     private void receivedPmtud(Link link, ByteBuffer packet, int at, int length, InetSocketAddress source) {
-        if (dropIfMalformed(MtuProbe.validate(length), source)) {
+        if (dropIfMalformed(MtuProbe.validate(packet, at, length), source)) {
             return;
         }
         link.counters.pathMtu.received(length);
         if (Header.type(packet, at) == Header.TYPE_PMTUD) {
-            control.pmtudReply(link, packet, at);
+            control.pmtudReply(link, packet, at, length);
         } else if (MtuProbe.onWireBytes(packet, at) == LargePacketCheck.SIZE_MARK) {
             link.largePackets.passed();
+        } else if (MtuProbe.onWireBytes(packet, at) <= BatchCheck.MAX_MARK) {
+            link.batches.replied(MtuProbe.onWireBytes(packet, at));
         } else {
             link.pathMtu.replied(MtuProbe.onWireBytes(packet, at));
         }

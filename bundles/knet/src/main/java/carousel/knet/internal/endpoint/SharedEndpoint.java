@@ -69,6 +69,9 @@ final class SharedEndpoint implements LinkEndpoint, TransportListener {
     /** The cluster keys for transports that authenticate their peers, or null if none were set. */
     private @Nullable LinkKeys keys;
 
+    /** The last failure in the node's own handling of a packet, for which the transport is not to blame. */
+    private @Nullable Throwable listenerFailure;
+
     SharedEndpoint(
             EventLoop loop,
             PacketReceiver receiver,
@@ -91,7 +94,7 @@ final class SharedEndpoint implements LinkEndpoint, TransportListener {
         this.pollTimer = loop.newTimer(this::poll);
         this.failures = failures;
         // A transport may release its address late, so each round tries to open it.
-        this.trial = new TransportTrial(loop, control, this::open, this::trialFailed);
+        this.trial = new TransportTrial(loop, control, crypto, this::open, this::trialFailed);
     }
 
     void add(Link link) {
@@ -227,12 +230,9 @@ final class SharedEndpoint implements LinkEndpoint, TransportListener {
         }
     }
 
-    private void trialFailed(Link silent) {
+    private void trialFailed(String reason) {
         if (provider != null && hasFallback) {
-            failures.drop(
-                    provider,
-                    new FailedCheckException("it did not bring back link " + silent.number + " to node "
-                            + silent.host.id + (problem.isEmpty() ? "" : ": " + problem)));
+            failures.drop(provider, new FailedCheckException(reason + (problem.isEmpty() ? "" : ": " + problem)));
         } else {
             trial.cancel();
         }
@@ -269,7 +269,7 @@ final class SharedEndpoint implements LinkEndpoint, TransportListener {
             open.useKeys(newKeys);
         } catch (Throwable e) {
             closeEndpoint(); // the endpoint might otherwise still accept a removed key
-            failed(Link.formatAddress(local) + ": " + transport + " failed to change its key: " + e, e);
+            cannotOpen(Link.formatAddress(local) + ": " + transport + " failed to change its key: " + e, e);
         }
     }
 
@@ -303,8 +303,23 @@ final class SharedEndpoint implements LinkEndpoint, TransportListener {
 
     @Override
     public void received(ByteBuffer packet, InetSocketAddress source) {
-        if (endpoint != null) {
-            receiver.received(packet, source);
+        try {
+            if (endpoint != null) {
+                receiver.received(packet, source);
+            }
+        } catch (RuntimeException | Error e) {
+            listenerFailure = e;
+            throw e;
+        }
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // The transport passes on the instance that it has caught.
+    public void failed(Throwable cause) {
+        if (provider == null || cause == listenerFailure) {
+            LOG.error("rx: Cannot process a packet that arrived at {}", Link.formatAddress(local), cause);
+        } else {
+            failures.drop(provider, cause);
         }
     }
 
@@ -316,7 +331,11 @@ final class SharedEndpoint implements LinkEndpoint, TransportListener {
     @Override
     public void packetTooLong(TransportLink transportLink, int packetSizeBytes, int pathMtuBytes) {
         Link link = find(transportLink);
-        if (link != null && !link.pathMtu.packetTooLong(packetSizeBytes, pathMtuBytes)) {
+        if (link == null) {
+            return;
+        }
+        link.batches.packetTooLong(packetSizeBytes, pathMtuBytes);
+        if (!link.pathMtu.packetTooLong(packetSizeBytes, pathMtuBytes)) {
             LOG.debug("pmtud: {} rejected a packet of {} bytes, path MTU {}", link, packetSizeBytes, pathMtuBytes);
             linkStates.packetTooLong(link, packetSizeBytes);
         }
@@ -402,10 +421,10 @@ final class SharedEndpoint implements LinkEndpoint, TransportListener {
         try {
             endpoint = currentProvider.open(loop, onInterface(local), new TransportSettings(ipDscp), this);
         } catch (IOException e) {
-            failed(String.valueOf(e.getMessage()), null);
+            cannotOpen(String.valueOf(e.getMessage()), null);
             return;
         } catch (Throwable e) {
-            failed(Link.formatAddress(local) + ": " + transport + " failed: " + e, e);
+            cannotOpen(Link.formatAddress(local) + ": " + transport + " failed: " + e, e);
             return;
         }
         useKeys(keys);
@@ -428,7 +447,7 @@ final class SharedEndpoint implements LinkEndpoint, TransportListener {
      * Logs why the address cannot be opened, once for each reason, and schedules a retry. An unexpected exception also
      * drops the provider.
      */
-    private void failed(String reason, @Nullable Throwable bug) {
+    private void cannotOpen(String reason, @Nullable Throwable bug) {
         if (bug != null && provider != null) {
             failures.drop(provider, bug);
         }

@@ -6,6 +6,7 @@ import carousel.api.knet.Route;
 import carousel.api.loop.EventLoop;
 import carousel.knet.internal.HandleCounters;
 import carousel.knet.internal.compression.Compression;
+import carousel.knet.internal.crypto.CryptoOverhead;
 import carousel.knet.internal.crypto.CryptoSlots;
 import carousel.knet.internal.data.SequenceNumbers;
 import carousel.knet.internal.wire.Closing;
@@ -205,10 +206,49 @@ public final class ControlSender {
         }
     }
 
-    public void pmtudReply(Link link, ByteBuffer probe, int at) {
-        // The reply is not counted, because libknet's link statistics count only the probes.
+    /** Responds to a probe. The reply is not counted, because libknet's link statistics count only the probes. */
+    public void pmtudReply(Link link, ByteBuffer probe, int at, int length) {
         putResponse(probe, at, Header.TYPE_PMTUD_REPLY, MtuProbe.HEADER_BYTES);
-        send(link, plain, encrypted, null);
+        if (!MtuProbe.statesLength(probe, at, length)) {
+            send(link, plain, encrypted, null);
+            return;
+        }
+        // A long reply tests the receiving side of the peer's new transport. The path back may have a smaller MTU.
+        CryptoOverhead overhead = crypto.overhead();
+        int dataBytes = Math.max(link.mtu.effectiveDataMtuBytes(overhead), overhead.safeMinimumDataMtu());
+        int replyBytes = Math.min(length, Data.HEADER_BYTES + dataBytes);
+        ByteBuffer reply = ByteBuffer.allocate(replyBytes).put(0, plain, 0, MtuProbe.HEADER_BYTES);
+        MtuProbe.putLength(reply, 0, replyBytes);
+        send(link, reply, ByteBuffer.allocate(overhead.encryptedBytes(replyBytes)), null);
+    }
+
+    /**
+     * Sends probes with consecutive marks in one call of the transport, as if they were the fragments of a message.
+     *
+     * @param fullBytes the length of each probe but the last before encryption
+     */
+    void probeBatch(Link link, int firstMark, int count, int fullBytes, int lastBytes) {
+        if (!link.isEnabled() || !canSend()) {
+            return;
+        }
+        ByteBuffer probes = ByteBuffer.allocate((count - 1) * fullBytes + lastBytes);
+        for (int i = 0; i < count; i++) {
+            MtuProbe.put(probes, i * fullBytes, nodeId, link.number, firstMark + i);
+            MtuProbe.putLength(probes, i * fullBytes, i == count - 1 ? lastBytes : fullBytes);
+        }
+        int packetBytes = crypto.overhead().encryptedBytes(fullBytes);
+        ByteBuffer outgoing = probes;
+        if (crypto.encryptsOutgoing()) {
+            outgoing = ByteBuffer.allocate(count * packetBytes);
+            if (!crypto.encrypt(probes, fullBytes, outgoing)) {
+                counters.drop(DropReason.NO_CRYPTO);
+                return;
+            }
+            counters.txCryptPackets += count;
+            outgoing.flip();
+        }
+        link.counters.pathMtu.sent(count, outgoing.remaining());
+        link.send(outgoing, packetBytes);
     }
 
     /**

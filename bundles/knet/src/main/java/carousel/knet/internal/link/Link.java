@@ -34,6 +34,7 @@ public final class Link {
     public final LinkMtu mtu = new LinkMtu();
     public final PingHistory pings = new PingHistory();
     public final LargePacketCheck largePackets = new LargePacketCheck();
+    public final BatchCheck batches = new BatchCheck();
 
     /** Whether data bypasses this link when another path exists, even if the link is up (knet-connectivity 5). */
     public boolean isAvoided;

@@ -93,6 +93,10 @@ public final class PathMtuDiscovery {
         this.timer = loop.newTimer(this::timerFired);
     }
 
+    int expectedBytes() {
+        return expectedBytes;
+    }
+
     /** Requests a search at the next tick, regardless of the interval. */
     void force() {
         forced = true;

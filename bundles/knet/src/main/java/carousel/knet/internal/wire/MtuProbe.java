@@ -8,17 +8,45 @@ import java.nio.ByteBuffer;
  * <pre>
  * 6 link | 7 size (2, the sender's byte order) | 9 zero bytes up to the size being tested
  * </pre>
+ *
+ * <p>The probes of a transport's trial also state their own length, and so do Carousel's replies to them
+ * (knet-connectivity 13).
+ *
+ * <pre>
+ * 9 "Crsl" | 13 length before encryption (2) | 15 zero bytes
+ * </pre>
  */
 public final class MtuProbe {
     public static final int SIZE_OFFSET = 7;
     /** Length of a reply, and of a probe without its zero padding. */
     public static final int HEADER_BYTES = 9;
 
+    private static final int LENGTH_MARK = 'C' << 24 | 'r' << 16 | 's' << 8 | 'l';
+    private static final int LENGTH_OFFSET = HEADER_BYTES + Integer.BYTES;
+
     private MtuProbe() {}
 
     /** Validates the packet's length. */
     public static PacketCheck validate(int length) {
         return length < HEADER_BYTES ? PacketCheck.TRUNCATED_PROBE : PacketCheck.ACCEPTED;
+    }
+
+    /** Validates the packet's length, and compares it with the length that the packet states, if any. */
+    public static PacketCheck validate(ByteBuffer buffer, int at, int length) {
+        return statesLength(buffer, at, length) && Header.unsignedShort(buffer, at + LENGTH_OFFSET) != length
+                ? PacketCheck.TRUNCATED_PROBE
+                : validate(length);
+    }
+
+    /** Writes a packet's own length into its padding. */
+    public static void putLength(ByteBuffer buffer, int at, int length) {
+        buffer.putInt(at + HEADER_BYTES, LENGTH_MARK);
+        buffer.putShort(at + LENGTH_OFFSET, (short) length);
+    }
+
+    /** Returns whether the sender has called {@link #putLength}. */
+    public static boolean statesLength(ByteBuffer buffer, int at, int length) {
+        return length >= LENGTH_OFFSET + Short.BYTES && buffer.getInt(at + HEADER_BYTES) == LENGTH_MARK;
     }
 
     /**
