@@ -84,6 +84,8 @@ class ClientWarningIT {
         "bundle:restart carousel.totem,          true",
         "bundle:restart carousel.service.cpg,    false",
         "bundle:update carousel.transport.udp,   false",
+        "bundle:restart com.sun.jna,             false",
+        "bundle:restart io.netty.buffer,         false",
         "bundle:restart carousel.config,         false",
         "bundle:restart carousel.crypto.jce,     false"
     })

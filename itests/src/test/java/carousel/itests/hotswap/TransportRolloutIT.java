@@ -9,6 +9,7 @@ import carousel.itests.fixture.Alone;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.ProgramRun;
+import carousel.itests.fixture.ShellConnection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,9 +50,17 @@ class TransportRolloutIT {
         deploy(ProviderFault.BLOCKS_LATER, "3.0.0");
         awaitInUse(ring.node(1), BUNDLE, "3.0.0");
         awaitInUse(ring.node(2), BUNDLE, "3.0.0");
+        rejection = assertThrows(IOException.class, () -> ring.node(2).shell("undeploy " + BUNDLE));
+        assertFinds("(?s)would lose its last link to node 2.*would lose its last link to node 1", rejection.toString());
         assertEquals(before, ring.node(2).shell("ring | grep ^Ring"), ring.log(1));
 
         blockedLoopIsLogged();
+        try (ShellConnection shell = new ShellConnection(ring.node(1).state())) {
+            assertEquals(
+                    new ShellConnection.Result(
+                            0, "", "Warning: The node loses its last link to node 2, and can leave the ring.\n"),
+                    shell.execute("bundle:stop " + BUNDLE));
+        }
     }
 
     private void restartWithTheTransport() throws Exception {

@@ -328,21 +328,18 @@ class ConsoleAccessIT {
                 new BackgroundRun(directory, List.of("stdbuf", "-oL", "corosync-quorumtool", "-m"))) {
             client.awaitText("Quorum information");
             for (String bundle : List.of(
-                    "carousel.ipc",
-                    "carousel.service.cfg",
-                    "carousel.service.cmap",
-                    "carousel.service.quorum",
-                    "carousel.service.mon",
-                    "carousel.service.sam",
-                    "com.sun.jna",
-                    "io.netty.buffer")) {
+                    "carousel.ipc", "carousel.service.cfg", "carousel.service.cmap", "carousel.service.quorum")) {
                 String preview = previewOfStop(operator, bundle);
                 assertHas("\"danger\":true", preview);
-                assertHas("Connected clients: corosync-quorum.", preview);
+                assertHas("Clients that lose their connections: corosync-quorum.", preview);
+            }
+            for (String bundle : List.of("carousel.service.mon", "carousel.service.sam")) {
+                assertHas("\"danger\":true", previewOfStop(operator, bundle));
             }
         }
         assertHas("and so do carousel.ipc", previewOfStop(operator, "carousel.service.cfg"));
-        for (String bundle : List.of("carousel.metrics", "carousel.service.notify", "org.tukaani.xz")) {
+        // A stopped library still exports its packages.
+        for (String bundle : List.of("carousel.metrics", "carousel.service.notify", "com.sun.jna", "io.netty.buffer")) {
             assertHas("\"danger\":false", previewOfStop(operator, bundle));
         }
     }

@@ -9,6 +9,9 @@ interface BundleRunner {
     /** Rejects a bundle that is not allowed on this node or would not resolve. Runs none of its code. */
     void check(Deployed bundle) throws AdministrationException;
 
+    /** Rejects the removal of a bundle without which this node could not reach its peers. */
+    void checkRemoval(Deployed bundle) throws AdministrationException, InterruptedException;
+
     /**
      * Runs these bundles and removes all other cluster-deployed bundles.
      *

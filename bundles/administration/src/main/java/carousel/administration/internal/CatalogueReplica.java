@@ -161,10 +161,14 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
         return PeerReply.DONE;
     }
 
-    private PeerReply begin(GroupMember initiator, Deployed change) throws AdministrationException {
+    private PeerReply begin(GroupMember initiator, Deployed change)
+            throws AdministrationException, InterruptedException {
         if (trial != null) {
             throw new AdministrationException(peers.describe(trial.initiator) + " is changing " + trial.change.name()
                     + "; try again when it has finished");
+        }
+        if (change.isRemoved()) {
+            bundles.checkRemoval(change);
         }
         save(); // reject the change now if the catalogue cannot be saved
         trial = new Trial(initiator, change, new ByteArrayOutputStream());

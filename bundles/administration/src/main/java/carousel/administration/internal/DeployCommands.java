@@ -48,6 +48,7 @@ public final class DeployCommands {
               undeploy BUNDLE
 
             BUNDLE is a symbolic name.
+            The command rejects the removal of a provider that a node needs to reach its peers.
             If a node fails or you press Ctrl-C, all nodes roll the change back.
 
             Options:

@@ -3,6 +3,7 @@ package carousel.administration.internal;
 import carousel.administration.internal.CatalogueEntry.Deployed;
 import carousel.replacement.BundleJar;
 import carousel.replacement.BundleReplacer;
+import carousel.replacement.prediction.StopImpact;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
@@ -62,6 +65,23 @@ final class FrameworkBundles implements BundleRunner {
             replacer.check(jar);
         } catch (BundleException | IOException e) {
             throw new AdministrationException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    @Override
+    public void checkRemoval(Deployed bundle) throws AdministrationException, InterruptedException {
+        // The bundles that import its packages no longer resolve, so they stop too.
+        List<Bundle> stopped = StopImpact.withSpares(
+                context, replacer.withUsers(installed(bundle).stream().toList()));
+        Optional<String> loss;
+        try {
+            loss = new StopImpact(context, stopped).lostConnectivity();
+        } catch (ExecutionException | TimeoutException e) {
+            throw new AdministrationException("the node cannot check whether its links need the bundle: " + e);
+        }
+        if (loss.isPresent()) {
+            throw new AdministrationException("the node would lose " + loss.get()
+                    + "; change the configuration or deploy another provider first");
         }
     }
 

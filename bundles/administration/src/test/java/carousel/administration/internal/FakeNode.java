@@ -31,6 +31,7 @@ public final class FakeNode implements BundleRunner, Configurations {
     volatile List<Deployed> running = List.of();
     volatile Map<String, Map<String, String>> configurations = Map.of();
     volatile boolean rejects;
+    volatile boolean needsBundle;
     volatile Predicate<String> startsVersion = version -> true;
     volatile BooleanSupplier isQuorate;
     volatile Executor rejoins;
@@ -94,6 +95,13 @@ public final class FakeNode implements BundleRunner, Configurations {
         events.add("check");
         if (rejects) {
             throw new AdministrationException("it is not signed");
+        }
+    }
+
+    @Override
+    public void checkRemoval(Deployed bundle) throws AdministrationException {
+        if (needsBundle) {
+            throw new AdministrationException("the node needs it");
         }
     }
 

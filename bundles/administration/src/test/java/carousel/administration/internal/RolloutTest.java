@@ -49,6 +49,20 @@ class RolloutTest extends ThreeNodes {
     }
 
     @Test
+    void removesNothingWhenOneNodeNeedsTheBundle() throws Exception {
+        node(3).needsBundle = true;
+        assertTakenBack(
+                node(1).initiator.undeploy(file("1").name(), member -> events.add("removed")),
+                "",
+                "",
+                "the node needs it");
+        assertEquals(List.of(), events);
+
+        node(3).needsBundle = false;
+        assertTrue(node(1).initiator.undeploy(file("1").name(), member -> {}).isAdopted());
+    }
+
+    @Test
     void failedStartRestoresEarlierVersion() throws Exception {
         node(2).startsVersion = "1"::equals;
         assertTakenBack(deploy(1, "2"), "", "it does not start", "");

@@ -4,6 +4,7 @@ import carousel.api.compression.CompressionProvider;
 import carousel.api.crypto.CryptoProvider;
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.ProblemSource;
+import carousel.api.internal.ProviderLosses;
 import carousel.api.internal.ProviderTrials;
 import carousel.api.knet.Knet;
 import carousel.api.knet.KnetFactory;
@@ -22,6 +23,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -30,6 +32,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -52,9 +55,10 @@ import org.slf4j.LoggerFactory;
  */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
-        service = {KnetFactory.class, ProviderUse.class, ProviderTrials.class, ProblemSource.class},
+        service = {KnetFactory.class, ProviderUse.class, ProviderTrials.class, ProviderLosses.class, ProblemSource.class
+        },
         immediate = true)
-public final class KnetComponent implements KnetFactory, ProviderUse, ProviderTrials, ProblemSource {
+public final class KnetComponent implements KnetFactory, ProviderUse, ProviderTrials, ProviderLosses, ProblemSource {
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
 
     private final RankedProviders<TransportProvider> transports = new RankedProviders<>();
@@ -117,6 +121,18 @@ public final class KnetComponent implements KnetFactory, ProviderUse, ProviderTr
             }
         }
         return Optional.empty();
+    }
+
+    @Override
+    public CompletionStage<List<String>> lossesWithout(Set<Long> bundleIds) {
+        CompletableFuture<List<String>> losses = CompletableFuture.completedFuture(List.of());
+        for (KnetHandle handle : handles) {
+            losses = losses.thenApplyAsync(
+                    earlier -> Stream.concat(earlier.stream(), handle.lossesWithout(bundleIds).stream())
+                            .toList(),
+                    handle.loop());
+        }
+        return losses;
     }
 
     @Override

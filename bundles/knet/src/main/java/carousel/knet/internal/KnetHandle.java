@@ -45,6 +45,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -225,6 +226,11 @@ public final class KnetHandle implements Knet {
         } else {
             result.accept(providerReport.failureOf(currentProviders, bundleId));
         }
+    }
+
+    List<String> lossesWithout(Set<Long> bundleIds) {
+        return new ProviderNeeds(hosts, crypto, failures, endpoints, compression)
+                .lossesWithout(currentProviders, bundleIds);
     }
 
     ProviderReport providerReport() {

@@ -11,7 +11,6 @@ import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationReader;
 import carousel.api.config.InterfaceConfiguration;
 import carousel.api.config.ReloadPlan;
-import carousel.api.crypto.CryptoSettings;
 import carousel.api.internal.ClusterAssessment;
 import carousel.api.knet.LinkStatus;
 import carousel.api.maintenance.Maintenance;
@@ -27,6 +26,7 @@ import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.NodeServices;
 import carousel.console.internal.view.InstalledBundle;
 import carousel.console.internal.view.QuorumStatus;
+import carousel.replacement.prediction.StopImpact;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -37,7 +37,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
 
@@ -238,14 +237,10 @@ public final class ActionPlanner {
             if (member != status.nodeId()
                     && status.links().stream()
                             .noneMatch(link -> link.hostId() == member && link.connected() && !lost.test(link))) {
-                throw wouldIsolate(what, NodeNames.of(services.status()).name(member));
+                throw new ConsoleException("Without " + what + ", " + status.nodeName() + " could not communicate with "
+                        + NodeNames.of(services.status()).name(member) + ". Stop the node instead.");
             }
         }
-    }
-
-    private ConsoleException wouldIsolate(String what, String from) {
-        return new ConsoleException("Without " + what + ", " + status.nodeName() + " could not communicate with " + from
-                + ". Stop the node instead.");
     }
 
     /**
@@ -296,28 +291,21 @@ public final class ActionPlanner {
             throw new ConsoleException("Stopping " + installed.name()
                     + " would also stop the console, which then could not restart it." + " Use the node's shell.");
         }
-        requireOtherPath(installed.name(), link -> installed.provides().contains("transport " + link.transport()));
-        CryptoSettings crypto = configuration.knet().crypto();
-        if (installed.provides().contains("compression " + status.compressionModel())) {
-            throw wouldIsolate(installed.name(), "nodes that use compression");
-        }
-        boolean providesEncryption = crypto != null && hasCrypto(installed);
-        if (providesEncryption
-                && Stream.of(services.context().getBundles())
-                        .noneMatch(other -> !other.equals(bundle)
-                                && other.getState() == Bundle.ACTIVE
-                                && hasCrypto(InstalledBundle.of(other)))) {
-            throw wouldIsolate(installed.name(), "any other node");
+        StopImpact impact = new StopImpact(services.context(), List.of(bundle));
+        Optional<String> loss = StopWarning.lostConnectivity(impact);
+        if (loss.isPresent()) {
+            throw new ConsoleException("Without " + installed.name() + ", " + status.nodeName()
+                    + " could not communicate with every peer, because it would lose " + loss.get()
+                    + ". Stop the node instead.");
         }
         QuorumStatus.Outcome quorum = votes.unchanged();
-        if (countsVotes(installed) || providesEncryption) {
-            String risk = providesEncryption
-                    ? "The node leaves the ring unless another provider supports the same cipher."
-                    : "Clients on this node lose quorum, and the other nodes may stop counting this node's votes.";
+        if (countsVotes(installed)) {
             quorum = new QuorumStatus.Outcome(
-                    true, risk + " " + withoutThisNode().message());
+                    true,
+                    "Clients on this node lose quorum, and the other nodes may stop counting this node's votes. "
+                            + withoutThisNode().message());
         }
-        Optional<String> warning = StopWarning.of(bundle, services, this::isProviderInUse);
+        Optional<String> warning = StopWarning.of(bundle, impact, services);
         if (warning.isPresent()) {
             quorum = new QuorumStatus.Outcome(true, (quorum.danger() ? quorum.message() + " " : "") + warning.get());
         }
@@ -330,20 +318,8 @@ public final class ActionPlanner {
                 () -> setActive(bundle, false));
     }
 
-    private boolean isProviderInUse(Bundle bundle) {
-        InstalledBundle installed = InstalledBundle.of(bundle);
-        return installed.provides().contains("compression " + status.compressionModel())
-                || (configuration.knet().crypto() != null && hasCrypto(installed))
-                || status.links().stream()
-                        .anyMatch(link -> installed.provides().contains("transport " + link.transport()));
-    }
-
     private static boolean countsVotes(InstalledBundle bundle) {
         return bundle.provides().contains("service quorum");
-    }
-
-    private static boolean hasCrypto(InstalledBundle bundle) {
-        return bundle.provides().stream().anyMatch(what -> what.startsWith("crypto "));
     }
 
     private static void setActive(Bundle bundle, boolean active) {

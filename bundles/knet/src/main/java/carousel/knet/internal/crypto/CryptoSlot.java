@@ -87,6 +87,15 @@ final class CryptoSlot {
         }
     }
 
+    boolean isSupportedBy(CryptoProvider candidate) {
+        try {
+            candidate.newPacketCrypto(settings).close();
+            return true;
+        } catch (Throwable e) {
+            return false; // The provider is not in use, and is reported if it ever fails to take over.
+        }
+    }
+
     /** Returns why this slot does not use a provider, or an empty string if it does. */
     String reasonUnused(CryptoProvider candidate) {
         if (candidate == choice.provider()) {

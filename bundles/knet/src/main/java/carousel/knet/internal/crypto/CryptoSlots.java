@@ -109,6 +109,16 @@ public final class CryptoSlots {
         return messages;
     }
 
+    /** Returns whether these providers support the settings of every slot. */
+    public boolean wouldWorkWith(List<CryptoProvider> candidates) {
+        for (CryptoSlot slot : slots) {
+            if (slot != null && candidates.stream().noneMatch(slot::isSupportedBy)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Returns why no slot uses a provider, or an empty string if one does. */
     public String reasonUnused(CryptoProvider provider) {
         String reason = "encryption is off";

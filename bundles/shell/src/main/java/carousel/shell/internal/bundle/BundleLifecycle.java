@@ -3,6 +3,7 @@ package carousel.shell.internal.bundle;
 import carousel.api.process.DaemonThreads;
 import carousel.replacement.BundleJar;
 import carousel.replacement.BundleReplacer;
+import carousel.replacement.prediction.StopImpact;
 import carousel.shell.internal.command.Builtin;
 import carousel.shell.internal.command.FailureMessages;
 import carousel.shell.internal.command.Invocation;
@@ -55,7 +56,7 @@ public record BundleLifecycle(Bundles bundles, Services services) {
               bundle:stop [OPTIONS] BUNDLE...
 
             BUNDLE is a symbolic name, NAME/VERSION or an id.
-            The command first names the C clients that it disconnects, and the interactive shell asks.
+            The command first names the C clients and links that the node loses, and the interactive shell asks.
 
             Options:
               -t, --transient  Do not change the bundle's autostart setting.
@@ -148,7 +149,7 @@ public record BundleLifecycle(Bundles bundles, Services services) {
                 new Builtin(
                         "bundle:restart restart",
                         RESTART,
-                        call -> change("restart", announced(call, named(call)), BundleLifecycle::restart)),
+                        call -> change("restart", announcedRestart(call, named(call)), BundleLifecycle::restart)),
                 new Builtin("bundle:install install felix:install", INSTALL, this::install),
                 new Builtin("bundle:update update felix:update", UPDATE, this::update),
                 new Builtin(
@@ -156,7 +157,7 @@ public record BundleLifecycle(Bundles bundles, Services services) {
                         UNINSTALL,
                         call -> change(
                                 "uninstall",
-                                announced(call, named(call)),
+                                announcedRemoval(call, named(call)),
                                 new BundleReplacer(bundles.context())::uninstall)),
                 new Builtin(
                         "bundle:resolve resolve felix:resolve",
@@ -169,15 +170,24 @@ public record BundleLifecycle(Bundles bundles, Services services) {
         return bundles.select(call.operands());
     }
 
-    /** Returns the bundles that are about to stop, after warning of the clients that this disconnects. */
-    private List<Bundle> announced(Invocation call, List<Bundle> stopped) throws CommandFailure, InterruptedException {
-        new ClientWarning(bundles, services).announce(call, stopped);
-        return stopped;
+    /** Returns the bundles that are about to restart, after warning of the clients that this disconnects. */
+    private List<Bundle> announcedRestart(Invocation call, List<Bundle> restarted)
+            throws CommandFailure, InterruptedException {
+        new ClientWarning(bundles).announceRestart(call, restarted);
+        return restarted;
+    }
+
+    private List<Bundle> announcedRemoval(Invocation call, List<Bundle> removed)
+            throws CommandFailure, InterruptedException {
+        new ClientWarning(bundles).announceStop(call, StopImpact.withSpares(bundles.context(), removed));
+        return removed;
     }
 
     private @Nullable Object stop(Invocation call) throws Exception {
         int options = call.line().has("-t") ? Bundle.STOP_TRANSIENT : 0;
-        return change("stop", announced(call, named(call)), bundle -> bundle.stop(options));
+        List<Bundle> stopped = named(call);
+        new ClientWarning(bundles).announceStop(call, stopped);
+        return change("stop", stopped, bundle -> bundle.stop(options));
     }
 
     private @Nullable Object start(Invocation call) throws Exception {
@@ -237,7 +247,7 @@ public record BundleLifecycle(Bundles bundles, Services services) {
     private @Nullable Object update(Invocation call) throws Exception {
         Bundle target = bundles.require(call.operand(0));
         String location = call.operands().size() == 1 ? "" : BundleLocations.of(call, call.operand(1));
-        return change("update", announced(call, List.of(target)), bundle -> {
+        return change("update", announcedRestart(call, List.of(target)), bundle -> {
             if (bundle.getBundleId() == 0) {
                 throw new BundleException("It is the framework. Restart the node instead.");
             }
@@ -278,7 +288,7 @@ public record BundleLifecycle(Bundles bundles, Services services) {
         List<Bundle> active = wiring.getDependencyClosure(selected).stream()
                 .filter(bundle -> bundle.getState() == Bundle.ACTIVE)
                 .toList();
-        new ClientWarning(bundles, services).announce(call, active);
+        new ClientWarning(bundles).announceRestart(call, active);
         CountDownLatch done = new CountDownLatch(1);
         wiring.refreshBundles(selected, event -> done.countDown());
         done.await();

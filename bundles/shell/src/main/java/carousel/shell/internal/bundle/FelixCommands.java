@@ -2,7 +2,6 @@ package carousel.shell.internal.bundle;
 
 import carousel.shell.internal.command.Builtin;
 import carousel.shell.internal.command.Invocation;
-import carousel.shell.internal.command.Services;
 import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
 import carousel.text.command.CommandFailure;
@@ -25,7 +24,7 @@ import org.osgi.framework.wiring.BundleWire;
 import org.osgi.framework.wiring.BundleWiring;
 
 /** Adds help, checks and JSON to the commands of Felix for wiring, start levels and files. */
-public record FelixCommands(Bundles bundles, Services services) {
+public record FelixCommands(Bundles bundles) {
     private static final String INSPECT = """
             Shows the packages, services and other capabilities that bundles provide or use.
 
@@ -168,7 +167,7 @@ public record FelixCommands(Bundles bundles, Services services) {
         } else {
             List<Bundle> selected = bundles.select(names);
             if (level > bundles.levels().getStartLevel()) {
-                new ClientWarning(bundles, services).announce(call, selected);
+                new ClientWarning(bundles).announceStop(call, selected);
             }
             selected.forEach(bundle -> bundle.adapt(BundleStartLevel.class).setStartLevel(level));
         }
@@ -186,7 +185,7 @@ public record FelixCommands(Bundles bundles, Services services) {
         List<Bundle> stopped = bundles.all().stream()
                 .filter(bundle -> Bundles.level(bundle) > level)
                 .toList();
-        new ClientWarning(bundles, services).announce(call, stopped);
+        new ClientWarning(bundles).announceStop(call, stopped);
         bundles.levels().setStartLevel(level);
         return null;
     }

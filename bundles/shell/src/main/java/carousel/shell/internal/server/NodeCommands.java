@@ -65,7 +65,7 @@ final class NodeCommands implements Supplier<CommandResolver>, Function {
                         new LogLevels(services).builtins(),
                         new BundleQueries(bundles, services).builtins(),
                         new BundleLifecycle(bundles, services).builtins(),
-                        new FelixCommands(bundles, services).builtins(),
+                        new FelixCommands(bundles).builtins(),
                         new ComponentCommands(bundles, services).builtins(),
                         ConfigAdminCommands.builtins())
                 .flatMap(List::stream)

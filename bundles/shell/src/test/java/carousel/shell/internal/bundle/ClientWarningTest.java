@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cmap.CmapValue;
-import carousel.shell.internal.command.Services;
+import carousel.replacement.prediction.ConnectedClient;
 import java.lang.reflect.Proxy;
 import java.util.HashMap;
 import java.util.List;
@@ -32,11 +32,11 @@ class ClientWarningTest {
         assertEquals(
                 Optional.of("This disconnects these C clients: dlm_controld (PID 72), pacemakerd (PID 71)."
                         + " Pacemaker then exits, and the node may be fenced."),
-                ClientWarning.describe(statistics, id -> id > 0));
+                ClientWarning.describe(ConnectedClient.of(statistics, id -> id > 0)));
         assertEquals(
                 Optional.of("This disconnects these C clients: sbd (PID 70)."),
-                ClientWarning.describe(statistics, id -> id == 0));
-        assertEquals(Optional.empty(), ClientWarning.describe(statistics, id -> id == 3));
+                ClientWarning.describe(ConnectedClient.of(statistics, id -> id == 0)));
+        assertEquals(Optional.empty(), ClientWarning.describe(ConnectedClient.of(statistics, id -> id == 3)));
     }
 
     @Test
@@ -48,8 +48,8 @@ class ClientWarningTest {
 
         assertEquals(
                 Optional.of(
-                        "This may disconnect C clients. The node cannot list them: java.lang.IllegalStateException: broken"),
-                new ClientWarning(new Bundles(context), Services.of(context)).of(List.of()));
+                        "This may disconnect C clients or links. The node cannot list them: java.lang.IllegalStateException: broken"),
+                new ClientWarning(new Bundles(context)).of(List.of(), true));
     }
 
     @Test
@@ -58,7 +58,8 @@ class ClientWarningTest {
             connect(2, processId, "a\033[2J");
         }
 
-        String warning = ClientWarning.describe(statistics, id -> true).orElseThrow();
+        String warning = ClientWarning.describe(ConnectedClient.of(statistics, id -> true))
+                .orElseThrow();
 
         assertTrue(warning.endsWith("(PID 119) and 5 more."), warning);
         assertTrue(warning.chars().noneMatch(Character::isISOControl), warning);

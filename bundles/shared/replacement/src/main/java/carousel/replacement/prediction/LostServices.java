@@ -1,11 +1,14 @@
-package carousel.shell.internal.bundle;
+package carousel.replacement.prediction;
 
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.dto.ServiceReferenceDTO;
@@ -17,21 +20,27 @@ import org.osgi.service.component.runtime.dto.ReferenceDTO;
 
 /** Predicts which services are unregistered when bundles stop, including those of the components that need them. */
 final class LostServices {
+    private static final String SCR = "org.apache.felix.scr";
+
     private final Set<Long> ids = new HashSet<>();
 
-    LostServices(Bundles bundles, ServiceComponentRuntime runtime, Collection<Bundle> stopped) {
+    LostServices(BundleContext context, Optional<ServiceComponentRuntime> runtime, Collection<Bundle> stopped) {
         boolean stopsAllComponents = stopped.stream()
-                .anyMatch(bundle -> bundle.getBundleId() == Constants.SYSTEM_BUNDLE_ID
-                        || Bundles.SCR.equals(bundle.getSymbolicName()));
-        for (Bundle bundle : stopsAllComponents ? bundles.all() : stopped) {
+                .anyMatch(bundle ->
+                        bundle.getBundleId() == Constants.SYSTEM_BUNDLE_ID || SCR.equals(bundle.getSymbolicName()));
+        for (Bundle bundle : stopsAllComponents ? List.of(context.getBundles()) : stopped) {
             addServicesOf(bundle, service -> true);
         }
+        runtime.ifPresent(components -> addDependentServices(context, components));
+    }
+
+    private void addDependentServices(BundleContext context, ServiceComponentRuntime runtime) {
         int countBefore;
         do {
             countBefore = ids.size();
             for (ComponentDescriptionDTO component : runtime.getComponentDescriptionDTOs()) {
                 for (ComponentConfigurationDTO instance : runtime.getComponentConfigurationDTOs(component)) {
-                    Bundle owner = bundles.context().getBundle(component.bundle.id);
+                    Bundle owner = context.getBundle(component.bundle.id);
                     if (owner != null && isDeactivated(component, instance)) {
                         addServicesOf(owner, service -> mayBelongTo(service, instance));
                     }
