@@ -30,9 +30,10 @@ record RequiredBundles(NodeServices services, SortedMap<String, String> keys) {
             "org.apache.felix.fileinstall",
             "carousel.service.notify");
 
-    /** Returns whether the file lists a satellite, so that some member must be a parent. */
+    /** Returns whether a ring's file lists a satellite, so that some member must be a parent. */
     boolean needsParent() {
-        return section("satellites.").keySet().stream().anyMatch(key -> key.endsWith(".nodeid"));
+        return !section("nodelist.").isEmpty()
+                && section("satellites.").keySet().stream().anyMatch(key -> key.endsWith(".nodeid"));
     }
 
     /** @param serving the bundles that have registered their service */

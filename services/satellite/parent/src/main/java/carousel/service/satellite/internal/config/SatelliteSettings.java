@@ -69,7 +69,10 @@ public record SatelliteSettings(
 
     /** Parses the satellites of a configuration. Invalid sections are skipped. */
     public static SatelliteSettings of(ClusterConfiguration configuration) {
-        if (SatelliteSection.isSharedFile(configuration.keys())) {
+        if (SatelliteSection.isSharedFile(configuration.keys())
+                && of(configuration.keys(), Set.of())
+                        .satellites()
+                        .containsKey(configuration.local().nodeId())) {
             // This machine was meant to be a satellite. As a parent, it would take the other satellites from their
             // ring.
             return of(new TreeMap<>(), Set.of());
