@@ -49,7 +49,7 @@ def parts_of_test(file: Path, method: str) -> set[str]:
     )
     if topics_in(annotations):
         return topics_in(annotations)
-    if "@Essential" in annotations:
+    if "@Essential" in annotations or "@Category(Essential.class)" in annotations:
         return {"test"}
     return {name for name in of_kind("packages") if str(file.relative_to(ROOT)).startswith(PARTS[name].paths)}
 

@@ -12,8 +12,7 @@
     <carousel.soak.seconds>10</carousel.soak.seconds>
     <!-- "full": every kind of mixed ring instead of a choice -->
     <carousel.matrix>chosen</carousel.matrix>
-    <!-- random swaps of bundles under load, and the seed of their choice; 1000 for a soak -->
-    <carousel.swaps>100</carousel.swaps>
+    <!-- the seed for random swaps of bundles under load -->
     <carousel.swap.seed>1</carousel.swap.seed>
     <distributions>${project.basedir}/../launcher/distributions</distributions>
     <!-- failsafe itself knows skipITs alone -->
@@ -22,7 +21,8 @@
     <!-- classes at once: they wait most of the time -->
     <carousel.forks>3</carousel.forks>
     <!-- tags of the tests that a normal run takes, and of those among them that run alone -->
-    <carousel.tests>essential</carousel.tests>
+    <!-- The tag of a Pax Exam test is the class name of its JUnit 4 category. -->
+    <carousel.tests>essential | carousel.itests.fixture.Essential</carousel.tests>
     <carousel.tests.alone>essential &amp; alone</carousel.tests.alone>
     <carousel.tests.excluded>soak</carousel.tests.excluded>
   </properties>
@@ -151,7 +151,6 @@
             <native.dir>${project.basedir}/native</native.dir>
             <carousel.soak.seconds>${carousel.soak.seconds}</carousel.soak.seconds>
             <carousel.matrix>${carousel.matrix}</carousel.matrix>
-            <carousel.swaps>${carousel.swaps}</carousel.swaps>
             <carousel.swap.seed>${carousel.swap.seed}</carousel.swap.seed>
             <pax.exam.logging>none</pax.exam.logging>
           </systemPropertyVariables>

@@ -6,18 +6,15 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.Deployment;
-import carousel.itests.fixture.Essential;
 import carousel.itests.fixture.NamespaceRing;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Deploys a third-party cluster service ({@code samples/map}) to running nodes, which then share one map. */
+/** Deploys a third-party cluster service ({@code samples/map}) to running nodes in a ring with a Corosync daemon. */
 class HotServiceIT {
     private static final Path MAP = Path.of(System.getProperty("map.jar"));
     private static final int NODES = 3;
@@ -27,15 +24,15 @@ class HotServiceIT {
 
     private NamespaceRing ring;
 
-    /** Starts the ring. Nodes 1 to {@code real} are Corosync daemons, and the others run the service. */
-    private void start(int real) throws IOException, InterruptedException {
-        Optional<String> missing = NamespaceRing.missing(real);
+    /** Starts the ring. Node 1 is a Corosync daemon, and the others run the service. */
+    private void start() throws IOException, InterruptedException {
+        Optional<String> missing = NamespaceRing.missing(1);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        ring = new NamespaceRing(directory, real, NODES - real, "--token", "3000");
-        for (int id = real + 1; id <= NODES; id++) {
+        ring = new NamespaceRing(directory, 1, NODES - 1, "--token", "3000");
+        for (int id = 2; id <= NODES; id++) {
             Deployment.drop(ring.node(id), MAP);
         }
-        for (int id = real + 1; id <= NODES; id++) {
+        for (int id = 2; id <= NODES; id++) {
             Deployment.awaitProvider(ring.node(id), "service", "map");
         }
     }
@@ -63,63 +60,10 @@ class HotServiceIT {
         }
     }
 
-    @Essential
-    @Test
-    @Tag("long")
-    void replicatesToAllNodesIncludingLateJoiners() throws Exception {
-        start(0);
-        put(1, "colour", "red");
-        put(2, "shape", "round");
-        awaitMap("colour = red\nshape = round", 1, 2, 3);
-        assertEquals("red", ring.node(3).shell("carousel:map get colour"));
-        put(3, "colour", "blue");
-        assertEquals("done", ring.node(1).shell("carousel:map remove shape"));
-        awaitMap("colour = blue", 1, 2, 3);
-
-        assertEquals(0, ring.node(3).stop(), () -> ring.node(3).log());
-        ring.awaitRing(1, 2);
-        put(1, "size", "small");
-        ring.start(3);
-        ring.awaitRing(1, 2, 3);
-        awaitMap("colour = blue\nsize = small", 1, 2, 3);
-
-        // Remove the bundle from one node and deploy it again. The other nodes keep their ring and map.
-        Files.delete(ring.node(1).deploy().resolve(MAP.getFileName()));
-        Await.until(
-                "the service has left node 1",
-                () -> !ring.node(1).shell("carousel:services").contains("a replicated map"));
-        ring.awaitRing(1, 2, 3);
-        put(2, "colour", "green");
-        Deployment.drop(ring.node(1), MAP);
-        Deployment.awaitProvider(ring.node(1), "service", "map");
-        awaitMap("colour = green\nsize = small", 1, 2, 3);
-        assertNoExceptions();
-    }
-
-    @Test
-    void mergeKeepsNewestChangeOfEachKey() throws Exception {
-        start(0);
-        put(1, "colour", "red");
-        put(1, "shape", "round");
-        awaitMap("colour = red\nshape = round", 1, 2, 3);
-        ring.cluster().run("partition", "1,2", "3");
-        ring.awaitRing(1, 2);
-        ring.awaitRing(3);
-        put(3, "colour", "of-one-change");
-        put(3, "alone", "yes");
-        assertEquals("done", ring.node(1).shell("carousel:map remove shape"));
-        put(2, "size", "small");
-        put(1, "colour", "of-three-changes");
-        ring.cluster().run("heal");
-        ring.awaitRing(1, 2, 3);
-        awaitMap("alone = yes\ncolour = of-three-changes\nsize = small", 1, 2, 3);
-        assertNoExceptions();
-    }
-
     /** A Corosync daemon ignores the service's messages and still completes each synchronisation. */
     @Test
     void corosyncDaemonIgnoresService() throws Exception {
-        start(1);
+        start();
         put(2, "colour", "red");
         awaitMap("colour = red", 2, 3);
         ring.kill(1);

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** A kind of bundle that is swapped at run time: one row of the test matrix. */
-enum SwapPart {
+public enum SwapPart {
     CRYPTO("carousel.crypto.libcrypto", Guarantee.UNNOTICED),
     COMPRESSION("carousel.compression.zlib", Guarantee.UNNOTICED),
     TRANSPORT("carousel.transport.udp", Guarantee.LEAVES),
@@ -31,7 +31,7 @@ enum SwapPart {
     }
 
     /** The way in which the bundle is swapped: one column of the test matrix. */
-    enum Change {
+    public enum Change {
         STOP_AND_START,
         UPDATE,
         REPLACE_BY_ANOTHER,
@@ -69,10 +69,10 @@ enum SwapPart {
      * @param newer a copy with a higher version
      * @param other a copy with a different symbolic name
      */
-    record Jars(Path original, Path newer, Path other) {}
+    public record Jars(Path original, Path newer, Path other) {}
 
     /** Creates the jars in a directory. */
-    Jars jars(Path directory) throws IOException {
+    public Jars jars(Path directory) throws IOException {
         Path original = NamespaceRing.jar(bundle);
         return new Jars(
                 original,
@@ -81,7 +81,7 @@ enum SwapPart {
     }
 
     /** Returns the {@code BundleSteps} that remove or replace the bundle. An update needs none. */
-    List<String> removalSteps(Change change, Jars jars) {
+    public List<String> removalSteps(Change change, Jars jars) {
         return switch (change) {
             case STOP_AND_START -> List.of("stop " + bundle);
             case UPDATE -> List.of();
@@ -91,7 +91,7 @@ enum SwapPart {
     }
 
     /** Returns the steps that bring back the bundle or its replacement. */
-    List<String> restoreSteps(Change change, Jars jars, Path deploy) {
+    public List<String> restoreSteps(Change change, Jars jars, Path deploy) {
         return switch (change) {
             case STOP_AND_START -> List.of("start " + bundle);
             case UPDATE -> List.of("update " + bundle + " " + jars.newer());
@@ -102,7 +102,7 @@ enum SwapPart {
     }
 
     /** Returns the steps that restore the framework's original bundles. */
-    List<String> restore(Change change, Jars jars, Path deploy) {
+    public List<String> restore(Change change, Jars jars, Path deploy) {
         return switch (change) {
             case STOP_AND_START, REPLACE_BY_ANOTHER, UNINSTALL_AND_REINSTALL -> List.of();
             case UPDATE -> List.of("update " + bundle + " " + jars.original());
