@@ -4,6 +4,7 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ConfigurationReader;
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.ProblemSource;
+import carousel.api.internal.ServiceAttachments;
 import carousel.api.knet.ConnectivityView;
 import carousel.api.knet.DirectLinksFactory;
 import carousel.api.knet.KnetFactory;
@@ -21,12 +22,14 @@ import carousel.engine.internal.ring.MembershipTrace;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -54,7 +57,7 @@ import org.slf4j.LoggerFactory;
         namespace = "osgi.service",
         attribute = "objectClass:List<String>=\"carousel.api.node.Node\"",
         effective = "active")
-public final class NodeComponent implements Node, ProblemSource {
+public final class NodeComponent implements Node, ProblemSource, ServiceAttachments {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
     private final BundleContext bundle;
@@ -104,8 +107,8 @@ public final class NodeComponent implements Node, ProblemSource {
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY,
             cardinality = ReferenceCardinality.MULTIPLE)
-    void bindService(ClusterService service) {
-        lifecycle.attach(service);
+    void bindService(ClusterService service, Map<String, Object> properties) {
+        lifecycle.attach(service, properties.get(Constants.SERVICE_BUNDLEID) instanceof Long id ? id : -1);
     }
 
     void unbindService(ClusterService service) {
@@ -137,6 +140,11 @@ public final class NodeComponent implements Node, ProblemSource {
     @Override
     public CompletionStage<List<Problem>> problems() {
         return lifecycle.query(NodeEngine::problems);
+    }
+
+    @Override
+    public CompletableFuture<List<Attachment>> attachmentsOf(long bundleId) {
+        return lifecycle.attachmentsOf(bundleId);
     }
 
     @Override

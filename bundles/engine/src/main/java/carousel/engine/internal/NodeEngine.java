@@ -6,6 +6,7 @@ import carousel.api.config.ReloadPlan;
 import carousel.api.crypto.CryptoSettings;
 import carousel.api.diagnosis.Problem;
 import carousel.api.internal.RingProgress;
+import carousel.api.internal.ServiceAttachments.Attachment;
 import carousel.api.knet.Channel;
 import carousel.api.knet.ChannelListener;
 import carousel.api.knet.CompressionSettings;
@@ -176,7 +177,7 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
      * synchronisation, forms a new ring of the same members.
      */
     void attach(ClusterService service) {
-        if (stopped || !service.isWanted(live.get()) || !admit(service) || !started) {
+        if (stopped || !admit(service) || !started) {
             return;
         }
         if (synchronisation.isComplete() && !service.needsSynchronisation()) {
@@ -188,12 +189,21 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
     }
 
     private boolean admit(ClusterService service) {
-        if (service instanceof GroupService reader) {
-            reader.openGroup(message -> mayMulticast() && totem.multicast(reader.group(), message, EMPTY));
-        }
-        boolean attached = services.attach(service, port);
+        boolean attached = services.attempt(service, () -> {
+            if (!service.isWanted(live.get())) {
+                return false;
+            }
+            if (service instanceof GroupService reader) {
+                reader.openGroup(message -> mayMulticast() && totem.multicast(reader.group(), message, EMPTY));
+            }
+            return services.attach(service, port);
+        });
         services.reportIdConflicts(live.get());
         return attached;
+    }
+
+    Attachment attachment(ClusterService service) {
+        return services.attachment(service);
     }
 
     /**
@@ -208,8 +218,10 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
         }
         synchronisation.forget(service);
         boolean messageRejected = hasRejectedMessage;
-        ClusterService next = services.takeWaiting(ServiceTable.slot(service));
-        boolean replaced = next != null && admit(next);
+        boolean replaced = false;
+        for (ClusterService next : services.takeWaiting(ServiceTable.slot(service))) {
+            replaced |= admit(next);
+        }
         if (started && (messageRejected || replaced)) {
             totem.gather();
         }
@@ -290,6 +302,7 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
         if (!hasSynchronised && problems.isEmpty()) {
             problems.add(RingProblems.STARTING);
         }
+        problems.addAll(services.problems());
         if (isUpToDate()) {
             services.bySlot().values().stream()
                     .filter(service -> !synchronisation.includes(service))

@@ -9,6 +9,7 @@ import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationProblem;
 import carousel.api.config.ConfigurationReader;
 import carousel.api.config.LoggingConfiguration;
+import carousel.api.internal.ServiceAttachments.Attachment;
 import carousel.api.knet.DirectLinksFactory;
 import carousel.api.knet.KnetFactory;
 import carousel.api.log.Priority;
@@ -22,14 +23,15 @@ import carousel.common.log.LogLimiter;
 import carousel.engine.internal.process.ProcessExit;
 import carousel.engine.internal.process.StateDirectorySelector;
 import carousel.engine.internal.ring.RingIdFile;
+import carousel.engine.internal.service.ServiceTable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
@@ -66,6 +68,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
 
     private final BundleContext bundle;
     private final NodeRegistration registration;
+    private final DeployedBundles deployed;
     private final EventLoop loop;
     private final KnetFactory knet;
 
@@ -89,8 +92,8 @@ final class NodeLifecycle implements NodeEngine.Owner {
     /** The running node. Accessed only on the event loop. */
     private @Nullable NodeEngine node;
 
-    /** The registered services, which may arrive before the node is created. Accessed only on the event loop. */
-    private final Set<ClusterService> services = new LinkedHashSet<>();
+    /** The registered services with their bundles' ids. They may arrive before the node. Accessed only on the event loop. */
+    private final Map<ClusterService, Long> services = new LinkedHashMap<>();
 
     private final LogLimiter hostNameLog = LogLimiter.every(Duration.ofSeconds(30));
 
@@ -107,6 +110,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
             ProcessExit process) {
         this.bundle = bundle;
         this.registration = registration;
+        this.deployed = new DeployedBundles(bundle);
         this.loop = loop;
         this.knet = knet;
         this.totem = totem;
@@ -115,18 +119,17 @@ final class NodeLifecycle implements NodeEngine.Owner {
         this.process = process;
     }
 
-    /** Starts the node, or exits the process if that fails. */
+    /** Starts the node, or exits the process if that fails. It may return first, to wait for deployed bundles. */
     void start(Path file) {
-        start(file, true);
+        if (!deployed.defersFirstAttempt(() -> attemptStart(file))) {
+            attemptStart(file);
+        }
     }
 
-    /**
-     * Starts the node, or exits the process if that fails.
-     *
-     * @param first whether this is the first attempt. If only a provider is missing, the start is retried after all
-     *     bundles have started, because hot-deployed bundles start last
-     */
-    private void start(Path file, boolean first) {
+    private void attemptStart(Path file) {
+        if (state.get() != State.STARTING) {
+            return;
+        }
         try {
             ClusterConfiguration configuration = reader.read(file, bundle.getProperty("carousel.node"));
             if (state.get() != State.STARTING) {
@@ -161,10 +164,10 @@ final class NodeLifecycle implements NodeEngine.Owner {
                 return;
             }
             if (e.isAwaitingHostName()) {
-                awaitHostName(file, first, e);
+                awaitHostName(file, e);
                 return;
             }
-            if (first && e.isAwaitingProvider() && PendingBundleStarts.await(bundle, () -> retryStart(file))) {
+            if (e.isAwaitingProvider() && deployed.retries(() -> attemptStart(file))) {
                 return;
             }
             state.set(State.ENDED);
@@ -207,11 +210,11 @@ final class NodeLifecycle implements NodeEngine.Owner {
         NodeEngine engine = new NodeEngine(configuration, loop, links, totem, ringId, this);
         node = engine;
         engine.start();
-        services.forEach(engine::attach);
+        services.keySet().forEach(engine::attach);
     }
 
     /** Repeats the start after a second, on a thread of its own, so that the framework can be stopped meanwhile. */
-    private void awaitHostName(Path file, boolean first, ConfigurationException problem) {
+    private void awaitHostName(Path file, ConfigurationException problem) {
         if (hostNameLog.tryAcquire(System.nanoTime())) {
             LOG.warn(
                     "The node waits until its own host name has an address: {}",
@@ -219,17 +222,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
         }
         CompletableFuture.delayedExecutor(
                         1, TimeUnit.SECONDS, task -> ThreadPools.startWhenPossible("carousel-start", task))
-                .execute(() -> {
-                    if (state.get() == State.STARTING) {
-                        start(file, first);
-                    }
-                });
-    }
-
-    private void retryStart(Path file) {
-        if (state.get() == State.STARTING) {
-            start(file, false);
-        }
+                .execute(() -> attemptStart(file));
     }
 
     /** Opens the log targets. This can fail although the configuration was checked, because files may have changed. */
@@ -282,11 +275,11 @@ final class NodeLifecycle implements NodeEngine.Owner {
     }
 
     /** Attaches a service to the node. If the node does not exist yet, the service is attached when it is created. */
-    void attach(ClusterService service) {
+    void attach(ClusterService service, long bundleId) {
         CountDownLatch done = new CountDownLatch(1);
         boolean accepted = loop.tryExecute(() -> {
             try {
-                services.add(service);
+                services.put(service, bundleId);
                 NodeEngine running = node;
                 if (running != null) {
                     running.attach(service);
@@ -297,7 +290,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
         });
         // The service's component publishes its API next. While the node is ready, other components use that at once.
         if (accepted && hasBeenReady) {
-            LoopWait.await(loop, done, "Service " + service.name() + " was not loaded");
+            LoopWait.await(loop, done, "Service " + ServiceTable.nameOf(service) + " was not loaded");
         }
     }
 
@@ -305,16 +298,26 @@ final class NodeLifecycle implements NodeEngine.Owner {
     void detach(ClusterService service) {
         CountDownLatch done = new CountDownLatch(1);
         boolean accepted = loop.tryExecute(() -> {
-            services.remove(service);
-            NodeEngine running = node;
-            if (running != null) {
-                running.detach(service);
+            try {
+                services.remove(service);
+                NodeEngine running = node;
+                if (running != null) {
+                    running.detach(service);
+                }
+            } finally {
+                done.countDown();
             }
-            done.countDown();
         });
         if (accepted) {
-            LoopWait.await(loop, done, "Service " + service.name() + " was not unloaded");
+            LoopWait.await(loop, done, "Service " + ServiceTable.nameOf(service) + " was not unloaded");
         }
+    }
+
+    CompletableFuture<List<Attachment>> attachmentsOf(long bundleId) {
+        return query(engine -> services.entrySet().stream()
+                .filter(service -> service.getValue() == bundleId)
+                .map(service -> engine.attachment(service.getKey()))
+                .toList());
     }
 
     void delayStartUntil(CompletionStage<?> prerequisite) {

@@ -1,9 +1,12 @@
 package carousel.engine.internal;
 
 import carousel.api.node.Node;
+import carousel.common.lifecycle.TimedCall;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
@@ -28,7 +31,11 @@ final class NodeRegistration {
      * @param running whether the node still runs; it must turn false before {@link #unregister} is called
      */
     void register(BooleanSupplier running) {
-        ServiceRegistration<Node> made = bundle.registerService(Node.class, node, null);
+        ServiceRegistration<Node> made;
+        TimedCall call = timed(TimedCall::start);
+        try (call) {
+            made = bundle.registerService(Node.class, node, null);
+        }
         synchronized (this) {
             if (running.getAsBoolean()) {
                 registration = made;
@@ -45,7 +52,8 @@ final class NodeRegistration {
             registered = registration;
         }
         if (registered != null) {
-            try {
+            TimedCall call = timed(TimedCall::start);
+            try (call) {
                 registered.setProperties(FrameworkUtil.asDictionary(Map.of(Node.READY, true)));
             } catch (IllegalStateException e) {
                 // the node has just stopped and unregistered the service
@@ -60,7 +68,19 @@ final class NodeRegistration {
             registration = null;
         }
         if (registered != null) {
-            registered.unregister();
+            TimedCall call = timed(TimedCall::stop);
+            try (call) {
+                registered.unregister();
+            }
+        }
+    }
+
+    /** Each change of the service starts or stops the deployed components that need it, on the calling thread. */
+    private @Nullable TimedCall timed(BiFunction<BundleContext, @Nullable Bundle, TimedCall> timer) {
+        try {
+            return DeployedBundles.exist(bundle) ? timer.apply(bundle, null) : null;
+        } catch (IllegalStateException e) {
+            return null; // The engine's bundle has stopped.
         }
     }
 }

@@ -57,6 +57,9 @@ public final class FakeService implements GroupService {
 
     @Override
     public int id() {
+        if ("id".equals(fails)) {
+            throw new IllegalStateException("as the test wants");
+        }
         return id;
     }
 

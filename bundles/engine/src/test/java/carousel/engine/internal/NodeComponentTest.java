@@ -13,10 +13,12 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationProblem;
 import carousel.api.config.LoggingConfiguration;
+import carousel.api.internal.StoredDeployments;
 import carousel.api.knet.LinkStatistics;
 import carousel.api.knet.LinkStatus;
 import carousel.api.knet.TrafficStatistics;
 import carousel.api.log.LogTargets;
+import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
 import carousel.api.totem.RingId;
 import carousel.itest.doubles.DirectLoop;
@@ -31,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -42,6 +45,7 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkEvent;
 import org.osgi.framework.FrameworkListener;
 import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceReference;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.framework.Version;
 import org.osgi.framework.startlevel.BundleStartLevel;
@@ -91,6 +95,8 @@ class NodeComponentTest {
         return fake(BundleContext.class, (method, argument) -> switch (method) {
             case "getProperty" -> "carousel.conf".equals(argument) ? file : null;
             case "getBundle" -> bundle;
+            case "getBundles" -> new Bundle[0];
+            case "getServiceReference" -> null;
             case "registerService" -> {
                 log.add("register");
                 whenRegistered.accept(Objects.requireNonNull(registered));
@@ -124,7 +130,7 @@ class NodeComponentTest {
         NodeComponent component = start();
         assertEquals("register", log.get(log.size() - 1));
         log.clear();
-        component.bindService(two);
+        component.bindService(two, Map.of());
         loop.advanceMillis(100);
         assertEquals(List.of("two attach", "totem start"), log);
         assertEquals("node1", component.status().get(5, TimeUnit.SECONDS).nodeName());
@@ -141,12 +147,12 @@ class NodeComponentTest {
     void isReadyWhenBundlesStartedAndServicesSynchronised() throws Exception {
         Levels levels = new Levels();
         NodeComponent component = startBefore(levels, (file, host) -> Configurations.threeNodes(state));
-        component.bindService(two);
+        component.bindService(two, Map.of());
         loop.advanceMillis(100);
         totem.form(new RingId(1, 8), List.of(1), List.of(1));
         totem.synchronise(new RingId(1, 8), 2);
         FakeService three = new FakeService(3, "three", log);
-        component.bindService(three);
+        component.bindService(three, Map.of());
         levels.reach();
         totem.form(new RingId(1, 12), List.of(1), List.of(1));
         assertFalse(notifications.isDone());
@@ -233,12 +239,12 @@ class NodeComponentTest {
     @Test
     void nextComponentTakesTheSameServices() {
         NodeComponent first = start();
-        first.bindService(two);
+        first.bindService(two, Map.of());
         first.deactivate();
         first.unbindService(two);
         log.clear();
         NodeComponent second = start();
-        second.bindService(two);
+        second.bindService(two, Map.of());
         loop.advanceMillis(100);
         assertTrue(log.containsAll(List.of("knet open", "register", "two attach", "totem start")), log.toString());
         second.unbindService(two);
@@ -253,7 +259,7 @@ class NodeComponentTest {
         });
         assertEquals(List.of(), log);
         assertEquals(List.of(8), exits);
-        component.bindService(two);
+        component.bindService(two, Map.of());
         component.unbindService(two);
         component.deactivate();
         assertEquals(List.of(), log);
@@ -263,7 +269,10 @@ class NodeComponentTest {
     /** Signals that the framework has reached its start level, after the later bundles have started. */
     private static final class Levels {
         final List<FrameworkListener> listeners = new ArrayList<>();
-        int reached = 25;
+        volatile int reached = 25;
+
+        @Nullable
+        StoredDeployments stored;
 
         void reach() {
             reached = 30;
@@ -280,6 +289,7 @@ class NodeComponentTest {
                             ? fake(FrameworkStartLevel.class, (level, none) -> reached)
                             : fake(BundleStartLevel.class, (level, none) -> 30);
                 case "getState" -> Bundle.ACTIVE;
+                case "getLocation" -> "reference:file:bundle.jar";
                 default -> new Version(1, 0, 0);
             });
             return switch (method) {
@@ -293,6 +303,9 @@ class NodeComponentTest {
                 }
                 case "getBundle" -> bundle;
                 case "getBundles" -> new Bundle[] {bundle};
+                case "getServiceReference" ->
+                    stored == null ? null : fake(ServiceReference.class, (name, none) -> null);
+                case "getService" -> stored;
                 case "getProperty" -> otherwise.getProperty(String.valueOf(argument));
                 default -> otherwise.registerService(Object.class, new Object(), null);
             };
@@ -323,8 +336,8 @@ class NodeComponentTest {
             return Configurations.threeNodes(state);
         });
         FakeService three = new FakeService(3, "three", log);
-        component.bindService(two);
-        component.bindService(three);
+        component.bindService(two, Map.of());
+        component.bindService(three, Map.of());
         component.unbindService(three);
         assertEquals(List.of(), exits);
         assertEquals(List.of(), log);
@@ -332,6 +345,33 @@ class NodeComponentTest {
         assertTrue(log.containsAll(List.of("two attach", "register")), log.toString());
         assertFalse(log.contains("three attach"), log.toString());
         assertEquals(List.of(), levels.listeners);
+    }
+
+    @Test
+    void restoresStoredProvidersBeforeItReadsTheFile() throws Exception {
+        Levels levels = new Levels();
+        List<String> steps = new CopyOnWriteArrayList<>();
+        levels.stored = new StoredDeployments() {
+            @Override
+            public boolean hasProviders() {
+                return true;
+            }
+
+            @Override
+            public void restore() {
+                steps.add("restore at level " + levels.reached);
+            }
+        };
+        CompletableFuture<Node> started = new CompletableFuture<>();
+        whenRegistered = started::complete;
+        startBefore(levels, (file, host) -> {
+            steps.add("read");
+            return Configurations.threeNodes(state);
+        });
+        assertEquals(List.of(), steps);
+        levels.reach();
+        started.get(1, TimeUnit.MINUTES);
+        assertEquals(List.of("restore at level 30", "read"), steps);
     }
 
     @Test
@@ -376,7 +416,7 @@ class NodeComponentTest {
     void exitsWith21AndUnregistersWhenRingIdCannotBeStored() throws IOException {
         Files.createDirectories(state.resolve("ringid_1").resolve("in the way"));
         NodeComponent component = start();
-        component.bindService(two);
+        component.bindService(two, Map.of());
         log.clear();
         loop.advanceMillis(100);
         assertEquals(List.of("totem start", "two detach", "knet close", "unregister"), log);
@@ -442,7 +482,7 @@ class NodeComponentTest {
         assertEquals(List.of(15), exits);
         assertEquals("knet close", log.get(log.size() - 1));
         log.clear();
-        component.bindService(two);
+        component.bindService(two, Map.of());
         loop.advanceMillis(1000);
         component.deactivate();
         assertEquals(List.of(), log);
@@ -453,7 +493,7 @@ class NodeComponentTest {
         long[] waits = {-1};
         loop.execute(() -> {
             NodeComponent component = start();
-            component.bindService(two);
+            component.bindService(two, Map.of());
             long waitsBefore = waits();
             component.unbindService(two);
             component.deactivate();
@@ -475,7 +515,7 @@ class NodeComponentTest {
     void componentOutlivesItsLoop() {
         NodeComponent component = start();
         loop.close();
-        component.bindService(two);
+        component.bindService(two, Map.of());
         component.unbindService(two);
         assertNotRunning(component.status());
         component.deactivate();

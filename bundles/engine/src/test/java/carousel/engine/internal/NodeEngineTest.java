@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.diagnosis.Problem;
+import carousel.api.internal.ServiceAttachments.Attachment;
+import carousel.api.internal.ServiceAttachments.State;
 import carousel.api.node.NodeStatus;
 import carousel.api.service.GroupService;
 import carousel.api.service.LocalService;
@@ -25,6 +28,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the engine against a link manager and a ring that only record their calls. */
 class NodeEngineTest {
@@ -316,6 +321,41 @@ class NodeEngineTest {
         assertEquals(List.of("two detach", "newer attach", "totem gather"), log);
         node.detach(newer);
         assertEquals(Map.of(), node.status().services());
+    }
+
+    @Test
+    void secondServiceOfAnIdIsAProblemUntilItHasTheId() {
+        running();
+        FakeService newer = new FakeService(2, "newer", log);
+        node.attach(newer);
+        assertEquals(new Attachment("two", 2, State.ATTACHED, ""), node.attachment(two));
+        assertEquals(
+                new Attachment("newer", 2, State.WAITING, "the id 2, which the service two uses"),
+                node.attachment(newer));
+        assertEquals(List.of("service_id_conflict"), problemKinds());
+        node.detach(two);
+        assertEquals(State.ATTACHED, node.attachment(newer).state());
+        assertFalse(problemKinds().contains("service_id_conflict"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"id", "attach"})
+    void serviceThatThrowsWhileItIsAttachedIsAProblemUntilItLeaves(String method) {
+        running();
+        FakeService three = new FakeService(3, "three", log);
+        three.fails = method;
+        node.attach(three);
+        assertEquals(
+                new Attachment("three", -1, State.FAILED, "java.lang.IllegalStateException: as the test wants"),
+                node.attachment(three));
+        assertEquals(List.of("service_failed"), problemKinds());
+        node.detach(three);
+        assertEquals(List.of(), problemKinds());
+        assertEquals(Map.of(2, "two"), node.status().services());
+    }
+
+    private List<String> problemKinds() {
+        return node.problems().stream().map(Problem::kind).toList();
     }
 
     @Test

@@ -1,6 +1,9 @@
 package carousel.engine.internal.service;
 
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.diagnosis.Problem;
+import carousel.api.internal.ServiceAttachments.Attachment;
+import carousel.api.internal.ServiceAttachments.State;
 import carousel.api.log.Priority;
 import carousel.api.process.ThreadStartException;
 import carousel.api.service.BuiltInServiceIds;
@@ -16,10 +19,13 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,7 +48,9 @@ public final class ServiceTable {
     private record Attached(ClusterService service, MessageCounts counts) {}
 
     private final TreeMap<Integer, ClusterService> services = new TreeMap<>();
-    private final List<ClusterService> waiting = new ArrayList<>();
+
+    /** The services that wait for their id or have failed, in the order of their arrival. */
+    private final Map<ClusterService, Attachment> unattached = new LinkedHashMap<>();
 
     /** The services and their counters indexed by id, for a fast lookup per message. */
     private final @Nullable Attached[] attached = new @Nullable Attached[RequestHeader.MAX_SERVICE_ID + 1];
@@ -85,62 +93,130 @@ public final class ServiceTable {
         reportedConflicts = conflicts;
     }
 
+    /** Runs a step that attaches a service. If the service throws, it records the error and returns false. */
+    public boolean attempt(ClusterService service, BooleanSupplier step) {
+        try {
+            return step.getAsBoolean();
+        } catch (RuntimeException | Error e) {
+            rethrowIfFatal(e);
+            LOG.error("Service {} failed", nameOf(service), e);
+            unattached.put(service, new Attachment(nameOf(service), -1, State.FAILED, e.toString()));
+            return false;
+        }
+    }
+
     /** Attaches a service. Returns false if its id is out of range or in use, or if it throws. */
     public boolean attach(ClusterService service, ServiceContext context) {
-        if (service.id() < 0 || service.id() > RequestHeader.MAX_SERVICE_ID) {
+        return attempt(service, () -> add(service, context));
+    }
+
+    private boolean add(ClusterService service, ServiceContext context) {
+        // These calls come first, so that a service which throws in one of them is not left half attached.
+        int id = service.id();
+        String name = service.name();
+        String description = service.description();
+        MessageCounts counts = new MessageCounts(service.functions());
+        if (id < 0 || id > RequestHeader.MAX_SERVICE_ID) {
             LOG.error(
                     "Service {} has the id {}, expected 0 to {}; it is not loaded",
-                    service.name(),
-                    service.id(),
+                    name,
+                    id,
                     RequestHeader.MAX_SERVICE_ID);
+            String error = "its id is " + id + ", expected 0 to " + RequestHeader.MAX_SERVICE_ID;
+            unattached.put(service, new Attachment(name, -1, State.FAILED, error));
             return false;
         }
         ClusterService present = services.get(slot(service));
         if (present != null) {
-            waiting.add(service);
+            String need = "the id " + id + ", which the service " + nameOf(present) + " uses";
+            unattached.put(service, new Attachment(name, slot(service), State.WAITING, need));
             LOG.error(
                     "Service {} has the id {}, which service {} already uses; it will be loaded when that service is unloaded",
-                    service.name(),
-                    service.id(),
-                    present.name());
+                    name,
+                    id,
+                    nameOf(present));
             return false;
         }
-        if (!guarded(service, s -> s.attach(context))) {
-            return false;
-        }
+        service.attach(context);
         services.put(slot(service), service);
         if (!(service instanceof LocalService)) {
-            attached[service.id()] = new Attached(service, new MessageCounts(service.functions()));
+            attached[id] = new Attached(service, counts);
         }
-        LOG.info(Priority.NOTICE, "Service engine loaded: {} [{}]", service.description(), service.id());
+        LOG.info(Priority.NOTICE, "Service engine loaded: {} [{}]", description, id);
         return true;
     }
 
     /** Detaches a service. Returns false if it was not attached. */
     public boolean detach(ClusterService service) {
-        if (!services.remove(slot(service), service)) {
-            waiting.remove(service);
+        unattached.remove(service);
+        int slot = attachedSlot(service);
+        if (slot < 0) {
             return false;
         }
-        if (!(service instanceof LocalService)) {
-            attached[service.id()] = null;
+        services.remove(slot);
+        if (slot < FIRST_LOCAL_SLOT) {
+            attached[slot] = null;
         }
         unload(service);
         return true;
     }
 
-    /**
-     * Removes and returns the first service that is waiting for this table index to become free, or null if there is
-     * none.
-     */
-    public @Nullable ClusterService takeWaiting(int slot) {
-        for (ClusterService service : waiting) {
-            if (slot(service) == slot) {
-                waiting.remove(service);
-                return service;
-            }
+    /** Returns the table index of an attached service, or -1. It calls no method of the service, which may throw. */
+    private int attachedSlot(ClusterService service) {
+        return services.entrySet().stream()
+                .filter(entry -> entry.getValue() == service)
+                .mapToInt(Map.Entry::getKey)
+                .findFirst()
+                .orElse(-1);
+    }
+
+    /** Removes and returns the services that wait for this table index, in the order of their arrival. */
+    public List<ClusterService> takeWaiting(int slot) {
+        List<ClusterService> waiting = unattached.entrySet().stream()
+                .filter(entry -> entry.getValue().slot() == slot)
+                .map(Map.Entry::getKey)
+                .toList();
+        waiting.forEach(unattached::remove);
+        return waiting;
+    }
+
+    /** Returns the state of a service that was offered to the node. */
+    public Attachment attachment(ClusterService service) {
+        int slot = attachedSlot(service);
+        return unattached.getOrDefault(
+                service, new Attachment(nameOf(service), slot, slot < 0 ? State.UNWANTED : State.ATTACHED, ""));
+    }
+
+    /** Returns a problem for each service that has failed to attach, or whose id another service uses. */
+    public List<Problem> problems() {
+        return unattached.values().stream().map(ServiceTable::problem).toList();
+    }
+
+    private static Problem problem(Attachment service) {
+        String name = service.name();
+        String detail = service.detail().lines().findFirst().orElse("");
+        return service.state() == State.WAITING
+                ? new Problem(
+                        Problem.Severity.WARNING,
+                        "service_id_conflict",
+                        name,
+                        "The service " + name + " does not run, because it waits for " + detail + ".",
+                        "Give one of them another id, or remove it. \"carousel services\" there shows their bundles.")
+                : new Problem(
+                        Problem.Severity.WARNING,
+                        "service_failed",
+                        name,
+                        "The service " + name + " could not be attached: " + detail + ".",
+                        "Replace or remove its bundle. The log has the details.");
+    }
+
+    /** Returns a service's name for a message, or the name of its class if the service throws. */
+    public static String nameOf(ClusterService service) {
+        try {
+            return String.valueOf(service.name());
+        } catch (RuntimeException | LinkageError e) {
+            return service.getClass().getName();
         }
-        return null;
     }
 
     /**
@@ -149,7 +225,7 @@ public final class ServiceTable {
      */
     public void detachAll() {
         LOG.info(Priority.NOTICE, "Unloading all Corosync service engines.");
-        waiting.clear();
+        unattached.clear();
         List<ClusterService> order =
                 new ArrayList<>(services.tailMap(MAX_COROSYNC_ID, false).values());
         Collections.reverse(order);
@@ -265,7 +341,7 @@ public final class ServiceTable {
             return true;
         } catch (RuntimeException | Error e) {
             rethrowIfFatal(e);
-            LOG.error("Service {} failed", service.name(), e);
+            LOG.error("Service {} failed", nameOf(service), e);
             return false;
         }
     }
@@ -283,7 +359,7 @@ public final class ServiceTable {
         try {
             guarded(service, call);
         } catch (OutOfMemoryError e) {
-            LOG.error("Service {} failed", service.name(), e);
+            LOG.error("Service {} failed", nameOf(service), e);
         }
     }
 

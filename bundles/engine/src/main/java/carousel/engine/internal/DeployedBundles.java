@@ -1,0 +1,91 @@
+package carousel.engine.internal;
+
+import carousel.api.internal.StoredDeployments;
+import carousel.api.process.ThreadPools;
+import carousel.common.lifecycle.TimedCall;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
+
+/**
+ * Delays the node's start until the deployed bundles and their settings are in place, because corosync.conf may name
+ * their providers. Its methods are called one at a time, and run each further attempt on another thread.
+ */
+final class DeployedBundles {
+    private static final String THREAD = "carousel-start";
+    private static final long RETRY_MILLIS = 250;
+
+    private final BundleContext context;
+    private volatile boolean hasWaited;
+
+    /** A bundle may register its provider on a thread of its own, so it gets the time of a start for that. */
+    private volatile long remainingMillis = TimeUnit.SECONDS.toMillis(TimedCall.START_SECONDS);
+
+    DeployedBundles(BundleContext context) {
+        this.context = context;
+    }
+
+    /** Returns whether any bundle came from the directory deploy or from "carousel deploy". */
+    static boolean exist(BundleContext context) {
+        return Stream.of(context.getBundles())
+                .map(bundle -> bundle.getLocation())
+                .anyMatch(location -> location.startsWith("file:") || location.startsWith("cluster:"));
+    }
+
+    /** Returns true, and runs the attempt later, if a stored bundle may replace one of the distribution's providers. */
+    boolean defersFirstAttempt(Runnable attempt) {
+        StoredDeployments stored = stored();
+        return stored != null && stored.hasProviders() && awaitBundles(attempt);
+    }
+
+    /** Returns true, and runs the attempt later, if a missing provider can still arrive. */
+    boolean retries(Runnable attempt) {
+        if (awaitBundles(attempt)) {
+            return true;
+        }
+        if (remainingMillis <= 0 || !exist(context)) {
+            return false;
+        }
+        remainingMillis = remainingMillis - RETRY_MILLIS;
+        CompletableFuture.delayedExecutor(
+                        RETRY_MILLIS, TimeUnit.MILLISECONDS, task -> ThreadPools.startWhenPossible(THREAD, task))
+                .execute(attempt);
+        return true;
+    }
+
+    /** The last bundle reads the local settings and the directory deploy. The shared settings depend on those. */
+    private boolean awaitBundles(Runnable attempt) {
+        if (hasWaited) {
+            return false;
+        }
+        hasWaited = true;
+        return PendingBundleStarts.await(context, () -> {
+            StoredDeployments stored = stored();
+            if (stored == null) {
+                attempt.run();
+            } else {
+                // A deployment may wait for a refresh, whose end the framework announces on this thread.
+                ThreadPools.startWhenPossible(THREAD, () -> restore(stored, attempt));
+            }
+        });
+    }
+
+    private static void restore(StoredDeployments stored, Runnable attempt) {
+        try {
+            stored.restore();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            attempt.run();
+        }
+    }
+
+    /** The framework releases the service when either bundle stops. */
+    private @Nullable StoredDeployments stored() {
+        ServiceReference<StoredDeployments> reference = context.getServiceReference(StoredDeployments.class);
+        return reference == null ? null : context.getService(reference);
+    }
+}
