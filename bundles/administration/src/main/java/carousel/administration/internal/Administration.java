@@ -5,11 +5,10 @@ import carousel.api.node.Node;
 import carousel.api.node.NodeNames;
 import carousel.api.quorum.Quorum;
 import carousel.replacement.BundleReplacer;
-import java.nio.file.Path;
+import carousel.replacement.settings.ConfigurationWriter;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.apache.felix.service.command.CommandProcessor;
 import org.jspecify.annotations.Nullable;
@@ -66,8 +65,7 @@ public final class Administration implements ConfigurationListener {
         bundles = stored.bundles();
         Settings.unknownKeys(properties).forEach(problem -> LOG.warn("etc/{}.cfg: {}.", Settings.PID, problem));
         try {
-            Settings settings = Settings.of(
-                    properties, Path.of(Objects.requireNonNullElse(context.getProperty("carousel.etc"), "etc")));
+            Settings settings = Settings.of(properties, StoredBundles.etc(context));
             AuthenticatedPeers peers = new AuthenticatedPeers(
                     listener -> cpg.join(AuthenticatedPeers.GROUP, listener),
                     MessageCipher.read(settings.key()),
@@ -123,8 +121,7 @@ public final class Administration implements ConfigurationListener {
     /** Applies the shared configuration when a local configuration with the same PID is deleted. */
     @Override
     public void configurationEvent(ConfigurationEvent event) {
-        if (event.getType() == ConfigurationEvent.CM_DELETED
-                && !event.getPid().equals(SharedConfigurations.BARRIER_PID)) {
+        if (event.getType() == ConfigurationEvent.CM_DELETED && !ConfigurationWriter.isBarrier(event.getPid())) {
             retry();
         }
     }

@@ -1,6 +1,7 @@
 package carousel.administration.internal;
 
 import carousel.administration.internal.CatalogueEntry.Deployed;
+import carousel.replacement.BundleParts;
 import java.util.List;
 import java.util.Map;
 
@@ -19,5 +20,11 @@ interface BundleRunner {
      */
     Map<String, String> run(List<Deployed> wanted) throws InterruptedException;
 
+    /** Works like {@link #run}, but returns to versions that have run before, even if they provide less. */
+    Map<String, String> revert(List<Deployed> wanted) throws InterruptedException;
+
     boolean isRunning(Deployed bundle);
+
+    /** Returns the state of a running bundle's components and services. */
+    BundleParts parts(Deployed bundle) throws InterruptedException;
 }

@@ -6,7 +6,10 @@ import carousel.api.cpg.GroupMember;
 import carousel.api.process.ThreadPools;
 import carousel.common.group.RejoiningSession;
 import carousel.common.wire.Encoder;
+import carousel.replacement.BundleParts;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -215,7 +218,7 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
                 TRIAL_TIMEOUT.toSeconds());
         hasTrialExpired = true;
         applied = List.of();
-        return runBundles();
+        return runBundles(true);
     }
 
     private PeerReply end(Trial ended) throws InterruptedException {
@@ -227,7 +230,7 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
         trial = null;
         hasTrialExpired = false;
         applied = List.of();
-        PeerReply others = runBundles();
+        PeerReply others = runBundles(!isCommitted && wasApplied);
         String problem = bundleProblems.get(ended.change.name());
         return !isCommitted && wasApplied && problem != null
                 ? PeerReply.failed("the previous version does not work: " + problem)
@@ -273,11 +276,15 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
         isSaved = true;
     }
 
-    private PeerReply inspect(String name) {
-        boolean runs = catalogue.bundle(name).filter(bundles::isRunning).isPresent();
-        return runs && !bundleProblems.containsKey(name)
-                ? PeerReply.DONE
-                : PeerReply.failed(bundleProblems.getOrDefault(name, "it is stopped"));
+    /** A bundle that only waits does not run. The content of the reply says what a waiting part needs. */
+    private PeerReply inspect(String name) throws InterruptedException {
+        Optional<Deployed> running = catalogue.bundle(name).filter(bundles::isRunning);
+        if (running.isEmpty() || bundleProblems.containsKey(name)) {
+            return PeerReply.failed(bundleProblems.getOrDefault(name, "it is stopped"));
+        }
+        BundleParts parts = bundles.parts(running.get());
+        ByteBuffer needs = StandardCharsets.UTF_8.encode(parts.needs());
+        return parts.isWaiting() ? new PeerReply(1, needs, "waiting: " + parts.needs()) : PeerReply.of(needs);
     }
 
     private void configure() {
@@ -291,6 +298,10 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
      * failing does not cause the current change to be rolled back.
      */
     private PeerReply runBundles() throws InterruptedException {
+        return runBundles(false);
+    }
+
+    private PeerReply runBundles(boolean rollsBack) throws InterruptedException {
         List<Deployed> wanted = catalogue.with(applied).bundles();
         // Delete unused jars first. This call may be rolling back a change that failed because the disk is full.
         if (trial == null && isSaved) {
@@ -309,7 +320,7 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
         }
         bundlesWithoutJar = missing.keySet();
         Map<String, String> before = bundleProblems;
-        bundleProblems = new TreeMap<>(bundles.run(wanted));
+        bundleProblems = new TreeMap<>(rollsBack ? bundles.revert(wanted) : bundles.run(wanted));
         bundleProblems.putAll(missing);
         return PeerReply.ofProblems(logNew(before, bundleProblems));
     }

@@ -84,6 +84,13 @@ public final class DeployCommands {
         BundleFile file =
                 BundleFile.read(workingDirectory.resolve(arguments.operands().get(0)));
         ChangeOutcome outcome = initiator.deploy(file, member -> report.line(member, "started"));
+        if (outcome.isAdopted()) {
+            initiator.inspect(file.name()).forEach((member, reply) -> {
+                if (reply.content().hasRemaining()) {
+                    report.line(member, state(reply));
+                }
+            });
+        }
         // Create a new report, because the ring membership may have changed during the deployment.
         ReplyPrinter.of(node, arguments.isJson())
                 .outcome(
@@ -108,14 +115,22 @@ public final class DeployCommands {
                 .outcome(name, "undeployed", new JsonObject().with("bundle", name), outcome);
     }
 
+    /** Describes a bundle on one node. The content of the reply says what its waiting parts need. */
+    private static String state(PeerReply inspection) {
+        if (!inspection.isDone()) {
+            return inspection.problem();
+        }
+        return inspection.content().hasRemaining() ? "runs, but " + inspection.text() : "runs";
+    }
+
     private static void list(Initiator initiator, ReplyPrinter report)
             throws AdministrationException, InterruptedException {
         List<JsonObject> bundles = new ArrayList<>();
         for (Deployed bundle : initiator.catalogue().bundles()) {
             Map<GroupMember, PeerReply> replies = initiator.inspect(bundle.name());
             report.line(bundle.name() + " " + bundle.version());
-            replies.forEach((member, reply) -> report.line(
-                    "  " + report.names().name(member.nodeId()) + ": " + (reply.isDone() ? "runs" : reply.problem())));
+            replies.forEach(
+                    (member, reply) -> report.line("  " + report.names().name(member.nodeId()) + ": " + state(reply)));
             bundles.add(new JsonObject()
                     .with("bundle", bundle.name())
                     .with("version", bundle.version())

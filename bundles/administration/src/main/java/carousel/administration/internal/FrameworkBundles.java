@@ -2,6 +2,7 @@ package carousel.administration.internal;
 
 import carousel.administration.internal.CatalogueEntry.Deployed;
 import carousel.replacement.BundleJar;
+import carousel.replacement.BundleParts;
 import carousel.replacement.BundleReplacer;
 import carousel.replacement.prediction.StopImpact;
 import java.io.IOException;
@@ -112,7 +113,23 @@ final class FrameworkBundles implements BundleRunner {
     }
 
     @Override
+    public BundleParts parts(Deployed bundle) throws InterruptedException {
+        Optional<Bundle> found = installed(bundle);
+        return found.isPresent() ? replacer.parts(found.get()) : BundleParts.NONE;
+    }
+
+    @Override
     public Map<String, String> run(List<Deployed> wanted) throws InterruptedException {
+        return run(wanted, false);
+    }
+
+    @Override
+    public Map<String, String> revert(List<Deployed> wanted) throws InterruptedException {
+        return run(wanted, true);
+    }
+
+    /** At the node's start, the engine's thread calls this too. */
+    private synchronized Map<String, String> run(List<Deployed> wanted, boolean reverts) throws InterruptedException {
         Map<String, String> problems = new HashMap<>();
         List<Bundle> toRemove = new ArrayList<>(deployed());
         wanted.forEach(bundle -> installed(bundle).ifPresent(toRemove::remove));
@@ -125,9 +142,9 @@ final class FrameworkBundles implements BundleRunner {
                 wanted.stream().filter(bundle -> installed(bundle).isEmpty()).toList(), problems));
         replacer.refresh(toRemove);
         // A node that was down may have missed updates that depend on each other.
-        if (toUpdate.size() < 2 || update(toUpdate).isPresent()) {
+        if (toUpdate.size() < 2 || update(toUpdate, reverts).isPresent()) {
             for (Deployed bundle : toUpdate) {
-                update(List.of(bundle)).ifPresent(problem -> problems.put(bundle.name(), problem));
+                update(List.of(bundle), reverts).ifPresent(problem -> problems.put(bundle.name(), problem));
             }
         }
         toUpdate.stream()
@@ -208,14 +225,18 @@ final class FrameworkBundles implements BundleRunner {
     }
 
     /** Updates installed bundles together, and returns why that has failed. */
-    private Optional<String> update(List<Deployed> bundles) throws InterruptedException {
+    private Optional<String> update(List<Deployed> bundles, boolean reverts) throws InterruptedException {
         Map<Bundle, BundleJar> jars = new TreeMap<>();
         isUpdating = true;
         try {
             for (Deployed bundle : bundles) {
                 jars.put(installed(bundle).orElseThrow(), admit(bundle));
             }
-            replacer.update(jars, true);
+            if (reverts) {
+                replacer.revert(jars);
+            } else {
+                replacer.update(jars, true);
+            }
             for (Deployed bundle : bundles) {
                 Files.writeString(digestFile(installed(bundle).orElseThrow()), bundle.digest());
             }

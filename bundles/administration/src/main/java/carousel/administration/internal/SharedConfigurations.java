@@ -1,6 +1,7 @@
 package carousel.administration.internal;
 
 import carousel.api.os.FileErrors;
+import carousel.replacement.settings.ConfigurationWriter;
 import java.io.IOException;
 import java.util.Dictionary;
 import java.util.HashMap;
@@ -8,17 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
-import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
-import org.osgi.service.cm.ConfigurationListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,22 +26,17 @@ final class SharedConfigurations implements Configurations {
     /** The property that distinguishes a shared configuration from a local one. */
     static final String MARK = "carousel.shared";
 
-    /** The PID of a dummy configuration. Its deletion event shows that all earlier events have been delivered. */
-    static final String BARRIER_PID = Settings.PID + ".barrier";
-
-    private static final int BARRIER_SECONDS = 10;
-
     /** The Config Admin location that makes a configuration available to any bundle. */
     private static final String ANY_LOCATION = "?";
 
     private static final Logger LOG = LoggerFactory.getLogger("ADMIN");
 
-    private final BundleContext context;
+    private final ConfigurationWriter writer;
     private final ConfigurationAdmin admin;
     private final List<String> groups;
 
     SharedConfigurations(BundleContext context, ConfigurationAdmin admin, List<String> groups) {
-        this.context = context;
+        this.writer = new ConfigurationWriter(context, admin);
         this.admin = admin;
         this.groups = groups;
     }
@@ -91,7 +82,7 @@ final class SharedConfigurations implements Configurations {
                     + " shared one is not applied");
         }
         if (properties == null) {
-            configuration.delete();
+            writer.delete(configuration);
             LOG.info("Deleted the shared configuration {}", pid);
             return;
         }
@@ -100,35 +91,20 @@ final class SharedConfigurations implements Configurations {
         }
         Map<String, String> marked = new HashMap<>(properties);
         marked.put(MARK, "true");
-        if (configuration.updateIfDifferent(FrameworkUtil.asDictionary(marked))) {
+        if (writer.update(configuration, marked)) {
             LOG.info("Updated the shared configuration {}", pid);
         }
     }
 
     /**
-     * Waits until all earlier Config Admin events have been delivered, which Felix does in order on one thread. This is
-     * needed before the PID of a deleted configuration is reused. Otherwise Declarative Services would ignore the new
+     * Waits before the PID of a deleted configuration is reused. Otherwise Declarative Services would ignore the new
      * configuration because of its lower change count, and components would keep the deleted values.
      */
     private void awaitEarlierEvents() throws IOException {
-        CountDownLatch delivered = new CountDownLatch(1);
-        ConfigurationListener listener = event -> {
-            if (event.getPid().equals(BARRIER_PID)) {
-                delivered.countDown();
-            }
-        };
-        ServiceRegistration<?> registration = context.registerService(ConfigurationListener.class, listener, null);
         try {
-            admin.getConfiguration(BARRIER_PID, ANY_LOCATION).delete();
-            if (!delivered.await(BARRIER_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn(
-                        "Config Admin has not delivered its events within {} s; components may keep outdated settings",
-                        BARRIER_SECONDS);
-            }
+            writer.awaitDelivery();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } finally {
-            registration.unregister();
         }
     }
 }

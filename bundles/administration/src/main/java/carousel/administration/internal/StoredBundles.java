@@ -1,6 +1,8 @@
 package carousel.administration.internal;
 
 import carousel.administration.internal.CatalogueEntry.Deployed;
+import carousel.api.internal.StoredDeployments;
+import carousel.replacement.settings.ConfigurationWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +12,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.service.cm.Configuration;
+import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -20,37 +26,41 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Owns this node's copies of the deployed bundles, and starts the providers among them before the engine. {@link
- * Administration} needs a running node, which may in turn need a deployed transport.
+ * Owns this node's copies of the deployed bundles, and lets the engine start them before it checks corosync.conf. {@link
+ * Administration} needs the node's services, and starts the bundles in the background.
  */
-@Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = StoredBundles.class, immediate = true)
-public final class StoredBundles {
+@Component(
+        configurationPolicy = ConfigurationPolicy.IGNORE,
+        service = {StoredBundles.class, StoredDeployments.class},
+        immediate = true)
+public final class StoredBundles implements StoredDeployments {
     private static final Logger LOG = LoggerFactory.getLogger("ADMIN");
 
+    private final BundleContext context;
+    private final ConfigurationAdmin admin;
     private final CatalogueStore store;
     private final FrameworkBundles bundles;
 
     @Activate
     public StoredBundles(
             BundleContext context,
+            @Reference ConfigurationAdmin admin,
             @Reference(
                             target = "(carousel.check=signature)",
                             cardinality = ReferenceCardinality.OPTIONAL,
                             policyOption = ReferencePolicyOption.GREEDY)
                     @Nullable
-                    UnaryOperator<String> signatures)
-            throws InterruptedException {
+                    UnaryOperator<String> signatures) {
+        this.context = context;
+        this.admin = admin;
         String state = context.getProperty("carousel.state");
         store = new CatalogueStore(
                 state == null ? context.getDataFile("administration").toPath() : Path.of(state, "administration"));
         bundles = new FrameworkBundles(context, store, signatures == null ? file -> "" : signatures);
-        // Config Admin gets the settings only after the engine has started.
-        boolean isEnabled = Stream.of("carousel.etc", "carousel.deploy")
-                .map(context::getProperty)
-                .anyMatch(directory -> directory != null && Files.exists(Path.of(directory, Settings.PID + ".cfg")));
-        if (isEnabled && Stream.of(context.getBundles()).noneMatch(FrameworkBundles::isDeployed)) {
-            startProviders();
-        }
+    }
+
+    static Path etc(BundleContext context) {
+        return Path.of(Objects.requireNonNullElse(context.getProperty("carousel.etc"), "etc"));
     }
 
     CatalogueStore store() {
@@ -61,22 +71,43 @@ public final class StoredBundles {
         return bundles;
     }
 
-    private void startProviders() throws InterruptedException {
+    @Override
+    public boolean hasProviders() {
+        // Config Admin gets the settings only when all bundles have started.
+        boolean isEnabled = Stream.of("carousel.etc", "carousel.deploy")
+                .map(context::getProperty)
+                .anyMatch(directory -> directory != null && Files.exists(Path.of(directory, Settings.PID + ".cfg")));
         try {
-            Catalogue catalogue = new Catalogue();
-            catalogue.merge(store.open());
-            if (catalogue.bundles().stream().anyMatch(this::mayProvide)) {
-                bundles.run(catalogue.bundles().stream()
-                                .filter(bundle -> mayProvide(bundle)
-                                        || !header(bundle, Constants.EXPORT_PACKAGE)
-                                                .isEmpty())
-                                .toList())
-                        .forEach(
-                                (name, problem) -> LOG.info("{} has not started before the engine: {}", name, problem));
-            }
+            return isEnabled && stored().bundles().stream().anyMatch(this::mayProvide);
         } catch (AdministrationException e) {
-            LOG.error("No deployed provider is started: {}", e.reason());
+            return false; // Administration reports the damaged store.
         }
+    }
+
+    @Override
+    public void restore() throws InterruptedException {
+        ConfigurationWriter writer = new ConfigurationWriter(context, admin);
+        try {
+            Configuration[] own = admin.listConfigurations("(" + Constants.SERVICE_PID + "=" + Settings.PID + ")");
+            if (own != null) {
+                Settings settings = Settings.of(FrameworkUtil.asMap(own[0].getProperties()), etc(context));
+                Catalogue catalogue = stored();
+                new SharedConfigurations(context, admin, settings.groups()).apply(catalogue);
+                // Administration does the same, and reports the problems of the settings and of the bundles.
+                bundles.run(catalogue.bundles());
+            }
+            writer.awaitDelivery();
+        } catch (AdministrationException e) {
+            LOG.error("No deployed bundle is started before the engine: {}", e.reason());
+        } catch (IOException | InvalidSyntaxException e) {
+            LOG.error("No deployed bundle is started before the engine", e);
+        }
+    }
+
+    private Catalogue stored() throws AdministrationException {
+        Catalogue catalogue = new Catalogue();
+        catalogue.merge(store.open());
+        return catalogue;
     }
 
     private boolean mayProvide(Deployed bundle) {

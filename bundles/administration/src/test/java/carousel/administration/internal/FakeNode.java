@@ -2,6 +2,7 @@ package carousel.administration.internal;
 
 import carousel.administration.internal.CatalogueEntry.Deployed;
 import carousel.itest.doubles.SimulatedGroup;
+import carousel.replacement.BundleParts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -120,6 +121,16 @@ public final class FakeNode implements BundleRunner, Configurations {
                 .filter(bundle -> !problems.containsKey(bundle.name()))
                 .toList();
         return problems;
+    }
+
+    @Override
+    public Map<String, String> revert(List<Deployed> wanted) {
+        return run(wanted);
+    }
+
+    @Override
+    public BundleParts parts(Deployed bundle) {
+        return BundleParts.NONE;
     }
 
     @Override

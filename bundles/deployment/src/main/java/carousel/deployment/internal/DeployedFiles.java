@@ -124,9 +124,11 @@ final class DeployedFiles {
     private void restoreDistribution(Path copy) throws BundleException, IOException, InterruptedException {
         try (BundleJar deleted = replacer.read(copy)) {
             for (Bundle bundle : replacer.named(deleted.name())) {
-                if (BundleReplacer.isOfDistribution(bundle) && replacer.hasContent(bundle, deleted)) {
+                if (BundleReplacer.isOfDistribution(bundle)
+                        && replacer.hasContent(bundle, deleted)
+                        && !replacer.isShipped(bundle, deleted)) {
                     try (BundleJar original = replacer.read(bundle.getLocation())) {
-                        replacer.update(Map.of(bundle, original), true);
+                        replacer.revert(Map.of(bundle, original));
                     }
                 }
             }
@@ -180,10 +182,12 @@ final class DeployedFiles {
             Bundle bundle = target(file, jar);
             if (bundle == null) {
                 bundle = installNew(file, jar);
-            } else if (file.lastModified() > bundle.getLastModified() || !replacer.hasContent(bundle, jar)) {
+            } else if (isTouched(file, bundle) || !replacer.hasContent(bundle, jar)) {
                 working.beginAttempt(file);
                 replacer.update(Map.of(bundle, jar), true);
                 updated(file, bundle, jar);
+            } else if (BundleReplacer.isOfDistribution(bundle)) {
+                working.keep(file, jar);
             }
             undeployed.deployed(file, bundle);
             replacer.refresh(NewWires.to(bundle, context));
@@ -201,6 +205,11 @@ final class DeployedFiles {
             reject(file, FileErrors.reason(e));
         }
         return false;
+    }
+
+    /** A newer file restarts its own bundle, but a mere copy must not restart a part of the node. */
+    private static boolean isTouched(File file, Bundle bundle) {
+        return file.lastModified() > bundle.getLastModified() && !BundleReplacer.isOfDistribution(bundle);
     }
 
     private void updated(File file, Bundle bundle, BundleJar jar) {
@@ -311,7 +320,7 @@ final class DeployedFiles {
                 if (bundle.getState() == Bundle.INSTALLED) {
                     waiting.add(file);
                 }
-                replacer.update(Map.of(bundle, jar), true);
+                replacer.revert(Map.of(bundle, jar));
             }
             LOGGER.warn("The node uses {} {}, the last version of {} that worked", jar.name(), jar.version(), file);
             return true;

@@ -12,7 +12,7 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs the deployment, replacement, start, stop and removal of bundles, before an update changes their version. */
+/** Logs the deployment, replacement, stop and removal of bundles. {@link BundleReplacer} logs a start after its checks. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = {},
@@ -57,7 +57,6 @@ public final class DeploymentLog implements SynchronousBundleListener {
             case BundleEvent.INSTALLED -> name + " was deployed from " + bundle.getLocation();
             case BundleEvent.UPDATED -> name + " was replaced from " + bundle.getLocation();
             case BundleEvent.UNINSTALLED -> name + " was removed";
-            case BundleEvent.STARTED -> name + " runs";
             case BundleEvent.STOPPED -> name + " is stopped";
             default -> "";
         };

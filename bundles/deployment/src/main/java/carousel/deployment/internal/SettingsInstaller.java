@@ -1,6 +1,7 @@
 package carousel.deployment.internal;
 
 import carousel.api.os.FileErrors;
+import carousel.replacement.settings.ConfigurationWriter;
 import carousel.text.SettingsFile;
 import java.io.File;
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.util.Map;
 import org.apache.felix.fileinstall.ArtifactInstaller;
 import org.apache.felix.fileinstall.ArtifactListener;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.FrameworkUtil;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.component.annotations.Activate;
@@ -44,6 +44,7 @@ public final class SettingsInstaller implements ArtifactInstaller {
 
     private final BundleContext context;
     private final ConfigurationAdmin admin;
+    private final ConfigurationWriter writer;
     private final UnreadSettings unread;
 
     @Activate
@@ -51,6 +52,7 @@ public final class SettingsInstaller implements ArtifactInstaller {
             BundleContext context, @Reference ConfigurationAdmin admin, @Reference UnreadSettings unread) {
         this.context = context;
         this.admin = admin;
+        this.writer = new ConfigurationWriter(context, admin);
         this.unread = unread;
     }
 
@@ -68,7 +70,7 @@ public final class SettingsInstaller implements ArtifactInstaller {
             Map<String, Object> properties = new HashMap<>(settings.values());
             properties.put(FILE_NAME, location(file));
             Configuration configuration = configuration(file);
-            configuration.updateIfDifferent(FrameworkUtil.asDictionary(properties));
+            writer.update(configuration, properties);
             String factory = configuration.getFactoryPid();
             unread.watch(file, factory == null ? configuration.getPid() : factory);
         } catch (IOException | IllegalArgumentException e) {
@@ -90,7 +92,7 @@ public final class SettingsInstaller implements ArtifactInstaller {
         Dictionary<String, Object> properties = configuration.getProperties();
         // Keep the configuration if another file or the cluster-wide administration has overwritten it.
         if (properties == null || location(file).equals(properties.get(FILE_NAME))) {
-            configuration.delete();
+            writer.delete(configuration);
         }
     }
 

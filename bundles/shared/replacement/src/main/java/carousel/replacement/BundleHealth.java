@@ -3,15 +3,20 @@ package carousel.replacement;
 import carousel.api.compression.CompressionProvider;
 import carousel.api.crypto.CryptoProvider;
 import carousel.api.internal.ProviderTrials;
+import carousel.api.internal.ServiceAttachments;
+import carousel.api.internal.ServiceAttachments.Attachment;
+import carousel.api.node.Node;
 import carousel.api.providers.ProviderStatus;
 import carousel.api.providers.ProviderUse;
+import carousel.api.service.ClusterService;
 import carousel.api.transport.TransportProvider;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -19,18 +24,18 @@ import org.osgi.framework.Constants;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
-import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
-import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 
 /** Finds out whether a started bundle works. The framework calls it active even if its components have failed. */
 final class BundleHealth {
     private static final Set<String> PROVIDER_TYPES = Set.of(
             TransportProvider.class.getName(), CryptoProvider.class.getName(), CompressionProvider.class.getName());
 
-    /** A bundle may register its providers on a thread of its own, so it gets 3 s to take over. */
+    /** A bundle may register its providers and services on a thread of its own, so it gets 3 s to take over. */
     private static final int TAKEOVER_POLLS = 30;
 
     private static final long POLL_MILLIS = 100;
+
+    private static final long QUERY_SECONDS = 20;
 
     private final BundleContext context;
 
@@ -39,43 +44,84 @@ final class BundleHealth {
     }
 
     static boolean hasProviders(Bundle bundle) {
+        return registers(bundle, PROVIDER_TYPES);
+    }
+
+    private static boolean registers(Bundle bundle, Set<String> types) {
         ServiceReference<?>[] services = bundle.getRegisteredServices();
         return services != null
                 && Stream.of(services)
                         .flatMap(service -> Stream.of((String[]) service.getProperty(Constants.OBJECTCLASS)))
-                        .anyMatch(PROVIDER_TYPES::contains);
+                        .anyMatch(types::contains);
     }
 
-    /** Returns the errors of the failed components by their names. */
-    Map<String, String> componentFailures(Bundle bundle) {
-        Map<String, String> failures = new TreeMap<>();
+    /** Returns the state of a bundle's components. It does not block. */
+    BundleParts components(Bundle bundle) {
+        if (bundle.getState() != Bundle.ACTIVE) {
+            return BundleParts.NONE;
+        }
+        List<BundlePart> parts = new ArrayList<>();
         for (ServiceComponentRuntime runtime : services(ServiceComponentRuntime.class)) {
-            for (ComponentDescriptionDTO description : runtime.getComponentDescriptionDTOs(bundle)) {
-                for (ComponentConfigurationDTO component : runtime.getComponentConfigurationDTOs(description)) {
-                    cause(bundle, component)
-                            .ifPresent(cause -> failures.put(
-                                    description.name, "its component " + description.name + " failed: " + cause));
+            parts.addAll(new Components(context, runtime).of(bundle));
+        }
+        return new BundleParts(parts, bundle.getHeaders().get(Constants.BUNDLE_ACTIVATOR) != null);
+    }
+
+    /** Returns the state of a bundle's components and of its cluster services, for which it queries the event loop. */
+    BundleParts parts(Bundle bundle) throws InterruptedException {
+        List<BundlePart> parts = new ArrayList<>();
+        attachments(bundle).forEach(service -> parts.add(part(service)));
+        BundleParts components = components(bundle);
+        parts.addAll(components.parts());
+        return new BundleParts(parts, components.hasActivator());
+    }
+
+    private static BundlePart part(Attachment service) {
+        BundlePart.State state = switch (service.state()) {
+            case ATTACHED -> BundlePart.State.WORKING;
+            case UNWANTED -> BundlePart.State.DISABLED;
+            case WAITING -> BundlePart.State.NEEDS_BUNDLE;
+            case FAILED -> BundlePart.State.FAILED;
+        };
+        Set<String> requirements = state == BundlePart.State.NEEDS_BUNDLE ? Set.of(service.detail()) : Set.of();
+        return new BundlePart(BundlePart.Kind.SERVICE, service.name(), state, service.detail(), requirements);
+    }
+
+    /** Returns nothing while no node runs. A node that does not respond is no evidence that a service works. */
+    List<Attachment> attachments(Bundle bundle) throws InterruptedException {
+        if (registers(bundle, Set.of(ClusterService.class.getName()))) {
+            for (Node node : services(Node.class)) {
+                if (node instanceof ServiceAttachments attachments) {
+                    try {
+                        return attachments.attachmentsOf(bundle.getBundleId()).get(QUERY_SECONDS, TimeUnit.SECONDS);
+                    } catch (TimeoutException e) {
+                        String error = "the node's event loop has not responded within " + QUERY_SECONDS + " s";
+                        return List.of(new Attachment(
+                                String.valueOf(bundle.getSymbolicName()), -1, ServiceAttachments.State.FAILED, error));
+                    } catch (ExecutionException e) {
+                        return List.of();
+                    }
                 }
             }
         }
-        return failures;
+        return List.of();
     }
 
-    private static Optional<String> cause(Bundle bundle, ComponentConfigurationDTO component) {
-        if (component.state == ComponentConfigurationDTO.FAILED_ACTIVATION) {
-            return String.valueOf(component.failure)
-                    .replaceFirst("(?s)^.*\nCaused by: ", "")
-                    .lines()
-                    .findFirst();
-        }
-        try {
-            // A component whose class is missing stays in this state.
-            if (component.state == ComponentConfigurationDTO.SATISFIED) {
-                bundle.loadClass(component.description.implementationClass);
+    /**
+     * Returns why a started bundle does not work, or does not provide what its earlier version did.
+     *
+     * @param earlier the parts of the earlier version, whose failures are excused
+     */
+    Optional<String> partFailure(Bundle bundle, BundleParts earlier) throws InterruptedException {
+        for (int poll = 0; ; poll++) {
+            BundleParts now = parts(bundle);
+            Optional<String> failure = now.failureSince(earlier);
+            boolean isFinal = failure.isPresent() && now.has(BundlePart.State.FAILED);
+            Optional<String> reason = failure.or(() -> now.lossSince(earlier));
+            if (reason.isEmpty() || isFinal || poll == TAKEOVER_POLLS) {
+                return reason;
             }
-            return Optional.empty();
-        } catch (ClassNotFoundException | LinkageError e) {
-            return Optional.of(e.toString());
+            Thread.sleep(POLL_MILLIS);
         }
     }
 

@@ -1,6 +1,8 @@
 package carousel.replacement;
 
 import carousel.api.internal.ProviderTrials;
+import carousel.common.lifecycle.TimedCall;
+import carousel.text.Printable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -21,6 +23,8 @@ import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.framework.wiring.FrameworkWiring;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Installs, updates and removes bundles so that a faulty jar leaves the previous version running. It keeps no state, and
@@ -28,6 +32,11 @@ import org.osgi.framework.wiring.FrameworkWiring;
  */
 public final class BundleReplacer {
     private static final long POLL_MILLIS = 100;
+
+    /** The space for the framework's small files, and for what the log writes during a change. */
+    private static final long SPACE_MARGIN_BYTES = 256 * 1024;
+
+    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
     /** The framework's own context, which stays valid when the caller's bundle is updated. */
     private final BundleContext context;
@@ -125,10 +134,20 @@ public final class BundleReplacer {
         }
     }
 
+    /** Returns whether a jar has the content with which the distribution has shipped a bundle. */
+    public boolean isShipped(Bundle bundle, BundleJar jar) {
+        try (BundleJar shipped = read(bundle.getLocation())) {
+            return shipped.hasContentOf(jar);
+        } catch (IOException e) {
+            return false; // An upgrade has removed the file.
+        }
+    }
+
     /** Throws unless a jar would resolve in place of its earlier version. Runs none of its code. */
     public void check(BundleJar jar) throws BundleException, IOException {
         ServiceRegistration<?> isolation = VersionIsolation.open(context, Set.of(jar.name()));
         try {
+            requireSpace(List.of(jar));
             TrialResolution.check(context, wiring, List.of(jar));
         } finally {
             isolation.unregister();
@@ -146,6 +165,7 @@ public final class BundleReplacer {
                         BundleException.DUPLICATE_BUNDLE_ERROR);
             }
         }
+        requireSpace(List.of(jar));
         ServiceRegistration<?> isolation = VersionIsolation.open(context, Set.of(jar.name()));
         try (InputStream content = Files.newInputStream(jar.file())) {
             Bundle bundle = context.installBundle(location, content);
@@ -159,50 +179,97 @@ public final class BundleReplacer {
     }
 
     /**
-     * Starts a bundle, and throws unless its components and providers work.
+     * Starts a bundle, and throws if a component, service or provider fails. The bundle may wait for something.
      *
      * @param options those of {@link Bundle#start(int)}
      */
     public void start(Bundle bundle, int options) throws BundleException, InterruptedException {
+        boolean wasActive = bundle.getState() == Bundle.ACTIVE;
         activate(bundle, options);
-        requireWorking(bundle, Set.of());
+        requireWorking(bundle, BundleParts.NONE);
+        if (!wasActive) {
+            logStart(bundle);
+        }
     }
 
     void activate(Bundle bundle, int options) throws BundleException {
+        // A start that has to resolve the bundle fails if another thread resolves at the same time.
+        TrialResolution.resolve(wiring, bundle);
+        try (TimedCall call = TimedCall.start(context, bundle)) {
+            try {
+                bundle.start(options);
+            } catch (BundleException e) {
+                if (bundle.getState() == Bundle.INSTALLED) {
+                    throw new BundleException(
+                            TrialResolution.unresolvedReason(wiring, bundle), BundleException.RESOLVE_ERROR);
+                }
+                if (!call.hasTimedOut()) {
+                    throw new BundleException("it failed to start: " + rootCause(e));
+                }
+            }
+            if (call.hasTimedOut()) {
+                throw new BundleException("it did not start within " + TimedCall.START_SECONDS + " s");
+            }
+        }
+    }
+
+    static String rootCause(Throwable failure) {
+        return failure.getCause() == null ? failure.toString() : rootCause(failure.getCause());
+    }
+
+    /**
+     * Stops a bundle, and interrupts it if it hangs.
+     *
+     * @param options those of {@link Bundle#stop(int)}
+     */
+    public void stop(Bundle bundle, int options) throws BundleException {
+        TimedCall call = TimedCall.stop(context, bundle);
+        try (call) {
+            bundle.stop(options);
+        }
+    }
+
+    /** Stops a bundle for a moment. A bundle whose activator throws has stopped nevertheless. */
+    void suspend(Bundle bundle) throws BundleException {
         try {
-            // A start that has to resolve the bundle fails if another thread resolves at the same time.
-            TrialResolution.resolve(wiring, bundle);
-            bundle.start(options);
+            stop(bundle, Bundle.STOP_TRANSIENT);
         } catch (BundleException e) {
-            throw bundle.getState() == Bundle.INSTALLED
-                    ? new BundleException(
-                            TrialResolution.unresolvedReason(wiring, bundle), BundleException.RESOLVE_ERROR)
-                    : new BundleException("it failed to start: " + rootCause(e));
-        } finally {
-            Thread.interrupted(); // The node interrupts a start that hangs.
+            if (bundle.getState() != Bundle.RESOLVED) {
+                throw e;
+            }
         }
     }
 
-    private static String rootCause(Throwable failure) {
-        if (failure.getCause() != null) {
-            return rootCause(failure.getCause());
-        }
-        return failure instanceof InterruptedException ? "it hung and was interrupted" : failure.toString();
-    }
-
-    /** @param excused the components that had failed before the change */
-    void requireWorking(Bundle bundle, Set<String> excused) throws BundleException, InterruptedException {
+    /** @param earlier the parts of the version that the bundle replaces */
+    void requireWorking(Bundle bundle, BundleParts earlier) throws BundleException, InterruptedException {
         if (bundle.getState() != Bundle.ACTIVE) {
             return; // It waits for its start level or its first use.
         }
-        Map<String, String> components = health.componentFailures(bundle);
-        components.keySet().removeAll(excused);
-        Optional<String> failure = components.isEmpty()
-                ? health.takeoverFailure(bundle, predecessors(bundle))
-                : components.values().stream().findFirst();
+        Optional<String> failure = health.partFailure(bundle, earlier);
+        if (failure.isEmpty()) {
+            failure = health.takeoverFailure(bundle, predecessors(bundle));
+        }
         if (failure.isPresent()) {
             throw new BundleException(failure.get());
         }
+    }
+
+    /** The framework calls a bundle started even if it does nothing, so the log waits for the checks. */
+    void logStart(Bundle bundle) throws InterruptedException {
+        if (!isOfDistribution(bundle) && bundle.getState() == Bundle.ACTIVE) {
+            String state = Printable.of(parts(bundle).summary());
+            LOG.info("bundle {} {} {}", bundle.getSymbolicName(), bundle.getVersion(), state);
+        }
+    }
+
+    /** Returns the state of an active bundle's components and cluster services. Do not call it on the event loop. */
+    public BundleParts parts(Bundle bundle) throws InterruptedException {
+        return health.parts(bundle);
+    }
+
+    /** Returns the state of an active bundle's components. It does not block. */
+    public BundleParts components(Bundle bundle) {
+        return health.components(bundle);
     }
 
     /** Returns the installed versions of a bundle from which its providers take over. */
@@ -217,23 +284,50 @@ public final class BundleReplacer {
     }
 
     /**
-     * Updates bundles together, which keep their ids, locations and data. If one fails, all get their content back. An
-     * exception of the type {@link BundleException#RESOLVE_ERROR} means that a jar does not resolve.
+     * Updates bundles together, which keep their ids, locations and data. If one fails, or no longer provides what it
+     * did, all get their content back. An exception of the type {@link BundleException#RESOLVE_ERROR} means that a jar
+     * does not resolve.
      *
      * @param rewires whether the bundles that use their packages change to the new versions, and must work with them
      */
     public void update(Map<Bundle, BundleJar> jars, boolean rewires)
+            throws BundleException, IOException, InterruptedException {
+        replace(jars, rewires ? BundleUpdate.Mode.REWIRE : BundleUpdate.Mode.KEEP_WIRES);
+    }
+
+    /** Undoes an earlier update. Unlike {@link #update}, it accepts a version that provides less than the present one. */
+    public void revert(Map<Bundle, BundleJar> jars) throws BundleException, IOException, InterruptedException {
+        replace(jars, BundleUpdate.Mode.REVERT);
+    }
+
+    private void replace(Map<Bundle, BundleJar> jars, BundleUpdate.Mode mode)
             throws BundleException, IOException, InterruptedException {
         Set<String> names = new HashSet<>();
         jars.forEach((bundle, jar) -> Collections.addAll(names, String.valueOf(bundle.getSymbolicName()), jar.name()));
         ServiceRegistration<?> isolation = VersionIsolation.open(context, names);
         try {
             if (jars.keySet().stream().anyMatch(bundle -> bundle.getState() != Bundle.INSTALLED)) {
+                requireSpace(jars.values());
                 TrialResolution.check(context, wiring, jars.values());
             }
-            new BundleUpdate(this, context, health, jars, rewires).run();
+            new BundleUpdate(this, context, health, jars, mode).run();
         } finally {
             isolation.unregister();
+        }
+    }
+
+    /** Throws unless the framework's cache has space for these jars, and for the libraries that it unpacks from them. */
+    void requireSpace(Collection<BundleJar> jars) throws IOException {
+        long neededBytes = SPACE_MARGIN_BYTES;
+        for (BundleJar jar : jars) {
+            neededBytes += Files.size(jar.file())
+                    * (jar.header(Constants.BUNDLE_CLASSPATH).contains(".jar") ? 2 : 1);
+        }
+        Path directory = directory();
+        long freeBytes = directory.toFile().getUsableSpace();
+        if (freeBytes < neededBytes) {
+            throw new IOException("the disk of " + directory + " is nearly full: the change needs " + neededBytes / 1024
+                    + " KiB more, and " + freeBytes / 1024 + " KiB are free");
         }
     }
 
@@ -241,9 +335,16 @@ public final class BundleReplacer {
     public void uninstall(Bundle bundle) throws BundleException {
         Bundle spare = context.getBundle(spareLocation(bundle));
         if (spare != null) {
-            spare.uninstall();
+            remove(spare);
         }
-        bundle.uninstall();
+        remove(bundle);
+    }
+
+    void remove(Bundle bundle) throws BundleException {
+        TimedCall call = TimedCall.stop(context, bundle);
+        try (call) {
+            bundle.uninstall();
+        }
     }
 
     static String spareLocation(Bundle bundle) {
@@ -268,9 +369,45 @@ public final class BundleReplacer {
                         hasFragment || withUsers(List.of(bundle)).stream().noneMatch(BundleReplacer::isOfDistribution))
                 .toList();
         if (!refreshed.isEmpty()) {
-            CountDownLatch done = new CountDownLatch(1);
-            wiring.refreshBundles(refreshed, event -> done.countDown());
-            done.await();
+            refreshAll(refreshed);
         }
+    }
+
+    /**
+     * Rewires these bundles and all their users. The framework would restart them on its own thread, which has no
+     * timeout, so this method stops and starts the deployed ones itself.
+     */
+    public void refreshAll(Collection<Bundle> bundles) throws InterruptedException {
+        List<Bundle> restarted = withUsers(bundles).stream()
+                .filter(bundle -> bundle.getState() == Bundle.ACTIVE && bundle.getBundleId() != 0)
+                .filter(bundle -> !isOfDistribution(bundle))
+                .sorted()
+                .toList();
+        for (int index = restarted.size() - 1; index >= 0; index--) {
+            try {
+                suspend(restarted.get(index));
+            } catch (BundleException e) {
+                logRestartFailure(restarted.get(index), e);
+            }
+        }
+        CountDownLatch done = new CountDownLatch(1);
+        wiring.refreshBundles(bundles, event -> done.countDown());
+        done.await();
+        for (Bundle bundle : restarted) {
+            try {
+                activate(bundle, Bundle.START_TRANSIENT);
+                logStart(bundle);
+            } catch (BundleException | IllegalStateException e) {
+                logRestartFailure(bundle, e);
+            }
+        }
+    }
+
+    static void logRestartFailure(Bundle bundle, Exception failure) {
+        LOG.warn(
+                "bundle {} {} was not restarted: {}",
+                bundle.getSymbolicName(),
+                bundle.getVersion(),
+                Printable.of(String.valueOf(failure.getMessage())));
     }
 }

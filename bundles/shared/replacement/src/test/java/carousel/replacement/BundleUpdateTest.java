@@ -5,7 +5,6 @@ import static carousel.replacement.TestBundle.Trait.FAULTY_PROVIDER;
 import static carousel.replacement.TestBundle.Trait.PROVIDER;
 import static carousel.replacement.TestBundle.Trait.RUNS_ONLY_ONCE;
 import static carousel.replacement.TestBundle.Trait.START_FAILS;
-import static carousel.replacement.TestBundle.Trait.STOP_FAILS;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -82,7 +81,12 @@ class BundleUpdateTest {
     @CsvSource({
         "COMPONENT_FAILS, its component part failed: java.lang.IllegalStateException: COMPONENT_FAILS in version 2.0.0",
         "START_FAILS, it failed to start: java.lang.IllegalStateException: START_FAILS in version 2.0.0",
-        "FAULTY_PROVIDER, its provider failed: it damages packets"
+        "FAULTY_PROVIDER, its provider failed: it damages packets",
+        "NEEDS_SERVICE, its component part waits for the service javax.sql.DataSource",
+        "NEEDS_CONFIGURATION, its component part waits for the configuration part",
+        "LACKS_DESCRIPTOR, 'its component part.xml failed: the manifest names this descriptor, but the jar lacks it'",
+        "START_HANGS, it did not start within 10 s",
+        "ACTIVATION_HANGS, it did not start within 10 s"
     })
     void versionThatDoesNotWorkIsRolledBack(Trait fault, String reason) throws Exception {
         Bundle bundle = run(jar("a", 1));
@@ -101,13 +105,106 @@ class BundleUpdateTest {
         assertBundles("a2");
     }
 
-    @Test
-    void versionThatFailsToStopCanBeReplaced() throws Exception {
-        Bundle bundle = run(jar("a", 1, STOP_FAILS));
+    @ParameterizedTest
+    @ValueSource(strings = {"STOP_FAILS", "STOP_HANGS", "DEACTIVATION_HANGS"})
+    void versionThatFailsToStopCanBeReplaced(Trait fault) throws Exception {
+        Bundle bundle = run(jar("a", 1, fault));
 
         update(bundle, jar("a", 2));
 
         assertBundles("a2");
+        assertFalse(Thread.interrupted());
+    }
+
+    @Test
+    void contentThatHasReplacedTheDistributionsIsTimedToo() throws Exception {
+        Bundle bundle = ship(jar("a", 1));
+
+        assertRejected("within 10 s" + RESTORED, () -> update(bundle, jar("a", 2, Trait.ACTIVATION_HANGS)));
+        update(bundle, jar("a", 3, Trait.DEACTIVATION_HANGS));
+        replacer.uninstall(bundle);
+
+        assertBundles("");
+    }
+
+    @Test
+    void refreshInterruptsAUserThatHangsInItsStop() throws Exception {
+        Bundle library = run(framework.jar("library", 1, EXPORTS_P));
+        run(framework.jar("user", 1, IMPORTS_P, Trait.DEACTIVATION_HANGS));
+        update(library, framework.jar("library", 2, EXPORTS_P));
+
+        replacer.uninstall(library);
+        replacer.refresh(List.of(library));
+
+        assertBundles("user1?");
+    }
+
+    @Test
+    void versionWithoutAnyComponentIsRolledBackUnlessAnActivatorReplacesThem() throws Exception {
+        Bundle bundle = run(jar("a", 1, Trait.NO_ACTIVATOR));
+
+        assertRejected(
+                "it has no working component" + RESTORED,
+                () -> update(bundle, jar("a", 2, Trait.NO_ACTIVATOR, Trait.NO_COMPONENT)));
+        update(bundle, jar("a", 3, Trait.NO_COMPONENT));
+
+        assertBundles("a3");
+    }
+
+    @Test
+    void oneOfSeveralComponentsMayBeRemovedButMustNotBreak() throws Exception {
+        Bundle bundle = run(jar("a", 1, Trait.NO_ACTIVATOR, Trait.SECOND_COMPONENT));
+
+        assertRejected(
+                "javax.sql.DataSource" + RESTORED,
+                () -> update(bundle, jar("a", 2, Trait.SECOND_COMPONENT, Trait.NEEDS_SERVICE)));
+        update(bundle, jar("a", 3, Trait.NO_ACTIVATOR, Trait.SECOND_COMPONENT, Trait.NO_COMPONENT));
+
+        assertBundles("a3");
+    }
+
+    @Test
+    void newComponentMayWaitForItsSettings() throws Exception {
+        Bundle bundle = run(jar("a", 1, Trait.SECOND_COMPONENT, Trait.NO_COMPONENT));
+
+        update(bundle, jar("a", 2, Trait.SECOND_COMPONENT, Trait.NEEDS_CONFIGURATION));
+
+        assertEquals(
+                "runs, but its component part waits for the configuration part",
+                replacer.parts(bundle).summary());
+    }
+
+    @Test
+    void waitingBundleCanBeUpdatedAndRevertedTo() throws Exception {
+        Path waiting = jar("a", 1, Trait.NEEDS_SERVICE);
+        Bundle bundle = install(waiting);
+        replacer.start(bundle, 0);
+        assertEquals(
+                "is waiting: its component part waits for the service javax.sql.DataSource",
+                replacer.parts(bundle).summary());
+
+        update(bundle, jar("a", 2, Trait.NEEDS_CONFIGURATION));
+        update(bundle, jar("a", 3));
+        try (BundleJar jar = replacer.read(waiting)) {
+            replacer.revert(Map.of(bundle, jar));
+        }
+
+        assertBundles("a1");
+    }
+
+    @Test
+    void bundleWhoseNewContentCannotBeStoredRestartsWithoutUsingTheDisk() throws Exception {
+        Bundle bundle = run(jar("a", 1));
+        framework.context().addBundleListener((SynchronousBundleListener) event -> {
+            if (event.getType() == BundleEvent.STOPPED && event.getBundle().equals(bundle)) {
+                Stream.of(framework.context().getDataFile("replacement").listFiles())
+                        .forEach(copy -> assertTrue(copy.delete()));
+            }
+        });
+
+        assertRejected(RESTORED, () -> update(bundle, jar("a", 2)));
+
+        assertBundles("a1");
     }
 
     @Test

@@ -7,9 +7,13 @@ import carousel.replacement.TestBundle.Trait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
@@ -20,6 +24,7 @@ import org.apache.felix.scr.info.ScrInfo;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.launch.Framework;
 import org.osgi.framework.launch.FrameworkFactory;
 
@@ -34,11 +39,8 @@ final class TestFramework {
             "org.osgi.service.component.runtime.dto;version=1.5",
             "org.osgi.util.promise;version=1.3");
 
-    private static final String COMPONENT = """
-            <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.3.0" name="part" immediate="true">
-              <implementation class="%s"/>
-            </scr:component>
-            """.formatted(TestBundle.Component.class.getName());
+    /** The clock for the timeouts. Only a bundle that hangs advances it. */
+    static final AtomicLong CLOCK_NANOS = new AtomicLong();
 
     private final Path directory;
     private final Framework framework;
@@ -59,13 +61,19 @@ final class TestFramework {
                         "0"));
         framework.start();
         context()
-                .installBundle(ScrInfo.class
-                        .getProtectionDomain()
-                        .getCodeSource()
-                        .getLocation()
-                        .toString())
+                .installBundle("reference:"
+                        + ScrInfo.class
+                                .getProtectionDomain()
+                                .getCodeSource()
+                                .getLocation()
+                                .toString())
                 .start();
         context().registerService(ProviderTrials.class, this::tryProvider, null);
+        context()
+                .registerService(
+                        LongSupplier.class,
+                        CLOCK_NANOS::get,
+                        FrameworkUtil.asDictionary(Map.of("carousel.time", "own")));
     }
 
     private Optional<String> tryProvider(long bundleId) {
@@ -86,18 +94,48 @@ final class TestFramework {
         main.putValue(Constants.BUNDLE_MANIFESTVERSION, "2");
         main.putValue(Constants.BUNDLE_SYMBOLICNAME, name);
         main.putValue(Constants.BUNDLE_VERSION, Integer.toString(version));
-        main.putValue(Constants.BUNDLE_ACTIVATOR, TestBundle.class.getName());
+        List<Trait> has = List.of(traits);
+        if (!has.contains(Trait.NO_ACTIVATOR)) {
+            main.putValue(Constants.BUNDLE_ACTIVATOR, TestBundle.class.getName());
+        }
         main.putValue(Constants.DYNAMICIMPORT_PACKAGE, "carousel.replacement");
-        main.putValue("Service-Component", "part.xml");
+        Map<String, String> descriptors = new TreeMap<>();
+        if (!has.contains(Trait.NO_COMPONENT)) {
+            descriptors.put("part.xml", descriptor("part", TestBundle.Component.class, has));
+        }
+        if (has.contains(Trait.SECOND_COMPONENT)) {
+            descriptors.put("second.xml", descriptor("second", TestBundle.Second.class, List.of()));
+        }
+        if (!descriptors.isEmpty()) {
+            main.putValue("Service-Component", String.join(",", descriptors.keySet()));
+        }
+        if (has.contains(Trait.LACKS_DESCRIPTOR)) {
+            descriptors.remove("part.xml");
+        }
         main.putValue(
                 TestBundle.TRAITS_HEADER, Stream.of(traits).map(Trait::name).collect(Collectors.joining(",")));
         headers.forEach(main::putValue);
         Path file = Files.createTempFile(directory, name, ".jar");
         try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(file), manifest)) {
-            jar.putNextEntry(new JarEntry("part.xml"));
-            jar.write(COMPONENT.getBytes(UTF_8));
+            for (Map.Entry<String, String> descriptor : descriptors.entrySet()) {
+                jar.putNextEntry(new JarEntry(descriptor.getKey()));
+                jar.write(descriptor.getValue().getBytes(UTF_8));
+            }
         }
         return file;
+    }
+
+    private static String descriptor(String name, Class<?> implementation, List<Trait> traits) {
+        return """
+                <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.3.0" name="%s" immediate="true"
+                    configuration-policy="%s">
+                  <implementation class="%s"/>%s
+                </scr:component>
+                """.formatted(
+                name,
+                traits.contains(Trait.NEEDS_CONFIGURATION) ? "require" : "optional",
+                implementation.getName(),
+                traits.contains(Trait.NEEDS_SERVICE) ? "<reference name='db' interface='javax.sql.DataSource'/>" : "");
     }
 
     void stop() throws BundleException, InterruptedException {

@@ -1,5 +1,6 @@
 package carousel.console.internal.action;
 
+import carousel.replacement.BundleReplacer;
 import carousel.api.cfg.Cfg;
 import carousel.api.cfg.ReloadResult;
 import carousel.api.cfg.ShutdownMode;
@@ -322,15 +323,19 @@ public final class ActionPlanner {
         return bundle.provides().contains("service quorum");
     }
 
-    private static void setActive(Bundle bundle, boolean active) {
+    private void setActive(Bundle bundle, boolean active) {
         try {
+            BundleReplacer replacer = new BundleReplacer(services.context());
             if (active) {
-                bundle.start();
+                replacer.start(bundle, 0);
             } else {
-                bundle.stop();
+                replacer.stop(bundle, 0);
             }
         } catch (BundleException | IllegalStateException e) {
             throw new ConsoleException(ConsoleException.messageOf(e));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ConsoleException("The start of the bundle was interrupted before it could be checked.");
         }
     }
 }

@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.wiring.BundleRequirement;
 import org.osgi.framework.wiring.BundleRevision;
-import org.osgi.service.component.runtime.ServiceComponentRuntime;
 
 /** Explains why a bundle or one of its components is not running. It changes nothing in the framework. */
 record BundleDiagnosis(Bundles bundles, Services services) {
@@ -27,10 +27,7 @@ record BundleDiagnosis(Bundles bundles, Services services) {
     List<String> problems(Bundle bundle) {
         return switch (bundle.getState()) {
             case Bundle.INSTALLED, Bundle.RESOLVED -> whyInactive(bundle);
-            case Bundle.ACTIVE ->
-                services.find(ServiceComponentRuntime.class)
-                        .map(runtime -> new ComponentDiagnosis(bundles, runtime).problems(bundle))
-                        .orElse(List.of());
+            case Bundle.ACTIVE -> new ComponentDiagnosis(bundles.parts(bundle)).problems();
             case Bundle.STARTING -> List.of("Its activator has not returned yet, or it waits for lazy activation.");
             default -> List.of("It is stopping, and its activator or a component has not returned yet.");
         };
@@ -44,9 +41,7 @@ record BundleDiagnosis(Bundles bundles, Services services) {
      */
     List<String> failures(Bundle bundle, Supplier<String> startError) {
         if (bundle.getState() == Bundle.ACTIVE) {
-            return services.find(ServiceComponentRuntime.class)
-                    .map(runtime -> new ComponentDiagnosis(bundles, runtime).failures(bundle))
-                    .orElse(List.of());
+            return new ComponentDiagnosis(bundles.replacer().components(bundle)).failures();
         }
         boolean isWanted = (bundle.getState() == Bundle.INSTALLED || bundle.getState() == Bundle.RESOLVED)
                 && !Bundles.isFragment(bundle)
@@ -99,7 +94,13 @@ record BundleDiagnosis(Bundles bundles, Services services) {
                         line.priority().equals("error") || line.priority().equals("warning"))
                 .filter(line -> name.matcher(line.text()).find())
                 .reduce((earlier, later) -> later)
-                .map(line -> ComponentDiagnosis.withoutFrames(line.text()));
+                .map(line -> withoutFrames(line.text()));
+    }
+
+    /** Reduces a stack trace to its messages. */
+    private static String withoutFrames(String stackTrace) {
+        return Printable.of(
+                stackTrace.lines().filter(line -> !line.startsWith("\t")).collect(Collectors.joining("; ")));
     }
 
     /** Describes the requirements that keep a bundle from resolving. */

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
@@ -139,7 +138,7 @@ public record BundleLifecycle(Bundles bundles, Services services) {
     private static final Set<String> SHELL_RUNTIMES = Set.of(GOGO, Bundles.SCR);
 
     private interface Change {
-        void apply(Bundle bundle) throws BundleException, IOException, InterruptedException;
+        void apply(BundleReplacer replacer, Bundle bundle) throws BundleException, IOException, InterruptedException;
     }
 
     public List<Builtin> builtins() {
@@ -155,14 +154,11 @@ public record BundleLifecycle(Bundles bundles, Services services) {
                 new Builtin(
                         "bundle:uninstall uninstall felix:uninstall",
                         UNINSTALL,
-                        call -> change(
-                                "uninstall",
-                                announcedRemoval(call, named(call)),
-                                new BundleReplacer(bundles.context())::uninstall)),
+                        call -> change("uninstall", announcedRemoval(call, named(call)), BundleReplacer::uninstall)),
                 new Builtin(
                         "bundle:resolve resolve felix:resolve",
                         RESOLVE,
-                        call -> change("resolve", named(call), this::resolve)),
+                        call -> change("resolve", named(call), (replacer, bundle) -> resolve(bundle))),
                 new Builtin("bundle:refresh refresh felix:refresh", REFRESH, this::refresh));
     }
 
@@ -187,7 +183,7 @@ public record BundleLifecycle(Bundles bundles, Services services) {
         int options = call.line().has("-t") ? Bundle.STOP_TRANSIENT : 0;
         List<Bundle> stopped = named(call);
         new ClientWarning(bundles).announceStop(call, stopped);
-        return change("stop", stopped, bundle -> bundle.stop(options));
+        return change("stop", stopped, (replacer, bundle) -> replacer.stop(bundle, options));
     }
 
     private @Nullable Object start(Invocation call) throws Exception {
@@ -200,23 +196,24 @@ public record BundleLifecycle(Bundles bundles, Services services) {
         }
         int options = (call.line().has("-t") ? Bundle.START_TRANSIENT : 0)
                 | (call.line().has("-p") ? Bundle.START_ACTIVATION_POLICY : 0);
-        return change("start", selected, bundle -> startNow(bundle, options));
+        return change("start", selected, (replacer, bundle) -> startNow(replacer, bundle, options));
     }
 
-    private static void startNow(Bundle bundle, int options) throws BundleException {
-        bundle.start(options);
+    private static void startNow(BundleReplacer replacer, Bundle bundle, int options)
+            throws BundleException, InterruptedException {
+        replacer.start(bundle, options);
         if ((bundle.getState() & (Bundle.ACTIVE | Bundle.STARTING)) == 0) {
             throw new BundleException(
                     "It is not running. Run \"bundle:diag " + Bundles.name(bundle) + "\" for the reason.");
         }
     }
 
-    private static void restart(Bundle bundle) throws BundleException {
+    private static void restart(BundleReplacer replacer, Bundle bundle) throws BundleException, InterruptedException {
         if (bundle.getBundleId() == 0) {
             throw new BundleException("It is the framework. Restart the node instead.");
         }
-        bundle.stop(Bundle.STOP_TRANSIENT);
-        startNow(bundle, 0);
+        replacer.stop(bundle, Bundle.STOP_TRANSIENT);
+        startNow(replacer, bundle, 0);
     }
 
     private String install(Invocation call) throws Exception {
@@ -229,7 +226,7 @@ public record BundleLifecycle(Bundles bundles, Services services) {
             installed.add(installFrom(location));
         }
         if (call.line().has("--start")) {
-            change("start the installed bundle", installed, bundle -> startNow(bundle, 0));
+            change("start the installed bundle", installed, (replacer, bundle) -> startNow(replacer, bundle, 0));
         }
         return installed.stream()
                 .map(bundle -> Long.toString(bundle.getBundleId()))
@@ -247,11 +244,10 @@ public record BundleLifecycle(Bundles bundles, Services services) {
     private @Nullable Object update(Invocation call) throws Exception {
         Bundle target = bundles.require(call.operand(0));
         String location = call.operands().size() == 1 ? "" : BundleLocations.of(call, call.operand(1));
-        return change("update", announcedRestart(call, List.of(target)), bundle -> {
+        return change("update", announcedRestart(call, List.of(target)), (replacer, bundle) -> {
             if (bundle.getBundleId() == 0) {
                 throw new BundleException("It is the framework. Restart the node instead.");
             }
-            BundleReplacer replacer = new BundleReplacer(bundles.context());
             String own = Objects.requireNonNullElse(
                     bundle.getHeaders().get(Constants.BUNDLE_UPDATELOCATION), bundle.getLocation());
             try (BundleJar jar = replacer.read(location.isEmpty() ? own : location)) {
@@ -281,7 +277,7 @@ public record BundleLifecycle(Bundles bundles, Services services) {
         }
     }
 
-    private @Nullable Object refresh(Invocation call) throws CommandFailure, InterruptedException {
+    private @Nullable Object refresh(Invocation call) throws CommandFailure, InterruptedException, ExecutionException {
         FrameworkWiring wiring = bundles.wiring();
         Collection<Bundle> selected =
                 withShellRuntime(call.operands().isEmpty() ? wiring.getRemovalPendingBundles() : named(call));
@@ -289,9 +285,14 @@ public record BundleLifecycle(Bundles bundles, Services services) {
                 .filter(bundle -> bundle.getState() == Bundle.ACTIVE)
                 .toList();
         new ClientWarning(bundles).announceRestart(call, active);
-        CountDownLatch done = new CountDownLatch(1);
-        wiring.refreshBundles(selected, event -> done.countDown());
-        done.await();
+        // A separate thread keeps Ctrl-C from leaving the deployed bundles stopped.
+        BundleReplacer replacer = bundles.replacer();
+        FutureTask<Boolean> task = new FutureTask<>(() -> {
+            replacer.refreshAll(selected);
+            return true;
+        });
+        DaemonThreads.start("carousel-shell-bundles", task);
+        task.get();
         List<String> stopped = active.stream()
                 // A bundle with lazy activation waits in STARTING for its next use.
                 .filter(bundle -> (bundle.getState() & (Bundle.ACTIVE | Bundle.STARTING)) == 0)
@@ -310,11 +311,12 @@ public record BundleLifecycle(Bundles bundles, Services services) {
      */
     private @Nullable Object change(String verb, List<Bundle> selected, Change change)
             throws CommandFailure, InterruptedException, ExecutionException {
+        BundleReplacer replacer = bundles.replacer();
         FutureTask<List<String>> task = new FutureTask<>(() -> {
             List<String> failures = new ArrayList<>();
             for (Bundle bundle : selected) {
                 try {
-                    change.apply(bundle);
+                    change.apply(replacer, bundle);
                 } catch (BundleException | IOException | IllegalStateException e) {
                     List<String> missing = new BundleDiagnosis(bundles, services).missingRequirements(bundle);
                     String failure = "Cannot " + verb + " " + Bundles.name(bundle) + ": "

@@ -2,11 +2,15 @@ package carousel.shell.internal.bundle;
 
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.ProblemSource;
+import carousel.replacement.BundlePart;
+import carousel.replacement.BundleParts;
 import carousel.shell.internal.command.Services;
+import carousel.text.Printable;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.osgi.framework.Bundle;
@@ -16,7 +20,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 
-/** Reports the deployed bundles that have failed to start or are stopped. */
+/** Reports the deployed bundles that have failed to start, are stopped, or wait for something. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = ProblemSource.class, immediate = true)
 public final class BundleProblems implements ProblemSource {
     /** An update stops the bundle and those that use it for a moment. */
@@ -62,11 +66,28 @@ public final class BundleProblems implements ProblemSource {
                             Bundles.name(bundle),
                             "The deployed bundle " + Bundles.name(bundle) + " is not running.",
                             "Run \"carousel bundle:start " + Bundles.name(bundle) + "\" there, or remove it."));
+                } else {
+                    waiting(bundle).ifPresent(problems::add);
                 }
             }
             errors = current;
         }
         return CompletableFuture.completedFuture(problems);
+    }
+
+    /** An administrator may leave a bundle without settings on some nodes, so that alone is only a note. */
+    private Optional<Problem> waiting(Bundle bundle) {
+        BundleParts parts = bundles.replacer().components(bundle);
+        if (parts.needs().isEmpty()) {
+            return Optional.empty();
+        }
+        boolean isFault = parts.isWaiting() && !parts.has(BundlePart.State.NEEDS_CONFIGURATION);
+        return Optional.of(new Problem(
+                isFault ? Problem.Severity.WARNING : Problem.Severity.NOTE,
+                "bundle_waiting",
+                Bundles.name(bundle),
+                "The deployed bundle " + Bundles.name(bundle) + " " + Printable.of(parts.summary()) + ".",
+                "Provide what it needs, or remove it."));
     }
 
     /** A library works without being started. */

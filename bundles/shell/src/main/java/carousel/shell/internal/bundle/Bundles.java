@@ -1,5 +1,6 @@
 package carousel.shell.internal.bundle;
 
+import carousel.replacement.BundleParts;
 import carousel.replacement.BundleReplacer;
 import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
@@ -69,6 +70,20 @@ public record Bundles(BundleContext context) {
                         .toLowerCase(Locale.ROOT)
                         .contains(text.toLowerCase(Locale.ROOT)))
                 .toList();
+    }
+
+    BundleReplacer replacer() {
+        return new BundleReplacer(context);
+    }
+
+    /** Returns the state of a bundle's components and services. After an interrupt, it omits the services. */
+    public BundleParts parts(Bundle bundle) {
+        try {
+            return replacer().parts(bundle);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return replacer().components(bundle);
+        }
     }
 
     FrameworkWiring wiring() {

@@ -13,8 +13,10 @@ import java.util.stream.Collectors;
  *
  * @param from the location from which the framework read it
  * @param changedAt when it was installed or last replaced
+ * @param needs what its waiting components and services need, or an empty string
  */
-record DeployedBundle(String name, String version, long id, String state, String from, Instant changedAt) {
+record DeployedBundle(
+        String name, String version, long id, String state, String from, Instant changedAt, String needs) {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
 
     /** Formats the bundles as JSON. Times are ISO 8601 in UTC. */
@@ -26,7 +28,8 @@ record DeployedBundle(String name, String version, long id, String state, String
                         .with("bundle_id", bundle.id)
                         .with("bundle_state", bundle.state)
                         .with("since", bundle.changedAt.toString())
-                        .with("from", bundle.from))
+                        .with("from", bundle.from)
+                        .with("needs", bundle.needs))
                 .toList();
     }
 
@@ -41,7 +44,14 @@ record DeployedBundle(String name, String version, long id, String state, String
     }
 
     private String line(ZoneId zone) {
-        return "%s %s (bundle %s, %s) since %s from %s"
-                .formatted(name, version, id, state, TIME.format(changedAt.atZone(zone)), from);
+        return "%s %s (bundle %s, %s) since %s from %s%s"
+                .formatted(
+                        name,
+                        version,
+                        id,
+                        state,
+                        TIME.format(changedAt.atZone(zone)),
+                        from,
+                        needs.isEmpty() ? "" : "\n    waiting: " + needs);
     }
 }

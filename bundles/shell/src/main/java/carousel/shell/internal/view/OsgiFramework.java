@@ -6,7 +6,9 @@ import carousel.api.providers.ProviderStatus;
 import carousel.api.providers.ProviderUse;
 import carousel.api.service.ClusterService;
 import carousel.api.transport.TransportProvider;
+import carousel.shell.internal.bundle.Bundles;
 import carousel.shell.internal.view.Provider.Kind;
+import carousel.text.Printable;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,9 +23,13 @@ import org.osgi.framework.Constants;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.wiring.BundleRevision;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The framework that this bundle runs in. */
 public final class OsgiFramework {
+    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+
     private final BundleContext context;
 
     public OsgiFramework(BundleContext context) {
@@ -105,10 +111,16 @@ public final class OsgiFramework {
             for (ServiceReference<T> reference : references) {
                 T service = context.getService(reference);
                 Bundle bundle = reference.getBundle();
-                if (service != null && bundle != null) {
-                    action.accept(service, bundle);
+                try {
+                    if (service != null && bundle != null) {
+                        action.accept(service, bundle);
+                    }
+                } catch (RuntimeException | LinkageError e) {
+                    // One faulty service must not hide the others. The node reports it as a problem.
+                    LOG.debug("The service {} cannot be listed", reference, e);
+                } finally {
+                    context.ungetService(reference);
                 }
-                context.ungetService(reference);
             }
         } catch (InvalidSyntaxException e) {
             throw new IllegalStateException("The framework rejected a service query without a filter.", e);
@@ -160,7 +172,8 @@ public final class OsgiFramework {
                         bundle.getBundleId(),
                         state(bundle.getState()),
                         bundle.getLocation(),
-                        Instant.ofEpochMilli(bundle.getLastModified())))
+                        Instant.ofEpochMilli(bundle.getLastModified()),
+                        Printable.of(new Bundles(context).parts(bundle).needs())))
                 .toList();
     }
 

@@ -12,7 +12,8 @@ class DeployedBundleTest {
     void printsLocationAndTimeOfDeployedBundles() {
         assertEquals(
                 "\n\nDeployed at run time:"
-                        + "\n  savings 1.2.0 (bundle 48, active) since 2026-01-02 03:04:05 from file:/deploy/savings.jar",
+                        + "\n  savings 1.2.0 (bundle 48, active) since 2026-01-02 03:04:05 from file:/deploy/savings.jar"
+                        + "\n    waiting: its component a waits for the configuration a",
                 DeployedBundle.text(
                         List.of(new DeployedBundle(
                                 "savings",
@@ -20,7 +21,8 @@ class DeployedBundleTest {
                                 48,
                                 "active",
                                 "file:/deploy/savings.jar",
-                                Instant.parse("2026-01-02T03:04:05Z"))),
+                                Instant.parse("2026-01-02T03:04:05Z"),
+                                "its component a waits for the configuration a")),
                         ZoneOffset.UTC));
     }
 
