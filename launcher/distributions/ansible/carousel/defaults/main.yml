@@ -21,3 +21,8 @@ carousel_name: "{{ inventory_hostname_short }}"
 # One address for each link, separated by commas. If it is empty, the node chooses one.
 carousel_address: ""
 carousel_witness: false
+
+# For the tasks "satellite": present, latest (which also upgrades) or absent.
+carousel_satellite_state: present
+# Further sections of a satellite's corosync.conf, such as uidgid and logging.
+carousel_satellite_sections: ""

@@ -18,6 +18,12 @@
     update_cache: true
   when: not carousel_program.stat.exists and not ansible_check_mode
 
+- name: Share the join secret of the satellites
+  ansible.builtin.include_tasks: join-secret.yml
+  vars:
+    carousel_secret_path: "{{ carousel_join_secret_paths | last }}"
+  when: carousel_join_secret_paths | length > 0
+
 - name: Set up the members
   ansible.builtin.import_tasks: members.yml
 
@@ -26,7 +32,7 @@
   when: carousel_member | length > 0
 
 - name: Check the cluster
-  ansible.builtin.import_tasks: health.yml
+  ansible.builtin.include_tasks: "{{ 'parent-health.yml' if carousel_has_satellites | bool else 'health.yml' }}"
   when:
     - not ansible_check_mode
     # With "serial", a service may need a host that has not had its turn.

@@ -18,7 +18,7 @@
 # A reinstalled host must not found a second cluster while the first one is out of reach.
 - name: Check that all hosts are known to be empty, or that a server is a member
   ansible.builtin.assert:
-    that: carousel_members | intersect(carousel_servers) or not (carousel_members or carousel_unreachable)
+    that: carousel_members | intersect(carousel_servers) | length > 0 or not (carousel_members or carousel_unreachable)
     fail_msg: >-
       No reachable server is a member, but a cluster may exist on {{ (carousel_members + carousel_unreachable) | join(', ') }}.
     quiet: true

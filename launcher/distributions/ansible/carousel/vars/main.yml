@@ -13,3 +13,12 @@ carousel_witnesses: >-
 carousel_servers: "{{ carousel_hosts | difference(carousel_witnesses) | sort }}"
 carousel_founder: "{{ (carousel_servers | select('in', ansible_play_batch) | list + ['']) | first }}"
 carousel_retries: "{{ [carousel_health_timeout_seconds | int // 2, 1] | max }}"
+carousel_has_satellites: >-
+  {{ lookup('ansible.builtin.template', carousel_template) is search('(?m)^[ \t]*satellites[ \t]*[{.]') }}
+carousel_join_secret_paths: >-
+  {{ lookup('ansible.builtin.template', carousel_template)
+     | regex_findall('(?m)^[ \t]*(?:satellites[.])?secretfile[ \t]*:[ \t]*(.*[^ \t\r\n])') }}
+# A file with certificates names the satellite's own key, which no parent has.
+carousel_satellite_secret_paths: >-
+  {{ [] if carousel_satellite_file is search('(?m)^ *cafile:')
+     else carousel_satellite_file | regex_findall('(?m)^ *(?:secretfile|keyfile): (.+)') }}
