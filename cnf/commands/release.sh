@@ -10,12 +10,12 @@ help_release() {
 Builds this version, and writes a directory that any static web server can serve. It uploads nothing.
 
   index.html   the commands for users, with your address
-  apt/         a signed apt repository with the distribution full
-  rpm/         a signed dnf repository with the distribution full
+  apt/         a signed apt repository with the packages carousel (full) and carousel-satellite
+  rpm/         a signed dnf repository with the same packages
   ansible/     the Ansible role
   maven/       a Maven repository with all bundles, the launcher, the libraries, the Maven plugin and the BOM
   osgi/        all bundles and their dependencies as an OSGi repository, for bnd
-  downloads/   the archives of full and satellite, their SBOMs, the executable jar, the RPM, and signed checksums
+  downloads/   the archives of full and satellite, their SBOMs, the executable jar, the RPMs, and signed checksums
   manual/      the manual's site
 
   --key KEY       sign with this secret key of GnuPG, given by its fingerprint or user id
@@ -135,8 +135,12 @@ END
 }
 
 add_to_pool() {
-    [ "$(dpkg-deb --field -- "$1" Package)" = carousel ] || fail 1 "$1 is not a Debian package of Carousel."
-    pooled=$staging/apt/pool/main/c/carousel/carousel_$(dpkg-deb --field -- "$1" Version)_all.deb
+    pooled_name=$(dpkg-deb --field -- "$1" Package) || true
+    case $pooled_name in
+        carousel | carousel-satellite) ;;
+        *) fail 1 "$1 is not a Debian package of Carousel." ;;
+    esac
+    pooled=$staging/apt/pool/main/c/carousel/${pooled_name}_$(dpkg-deb --field -- "$1" Version)_all.deb
     [ ! -e "$pooled" ] || cmp -s -- "$1" "$pooled" ||
         fail 1 "the apt repository already has a different package with the version of $1."
     install -D -m 644 -- "$1" "$pooled"
@@ -145,8 +149,9 @@ add_to_pool() {
 write_downloads() {
     downloads=$staging/downloads/$maven_version
     mkdir -p "$downloads"
-    dist satellite > /dev/null
-    cp "$output.tar.gz" "$output.cdx.json" "$downloads"
+    dist satellite --deb --rpm > /dev/null
+    cp "$output.tar.gz" "$output.cdx.json" "$output.rpm" "$downloads"
+    add_to_pool "$output.deb"
     satellite_version=$own_version
     dist full --deb --rpm > /dev/null
     [ "$satellite_version" = "$own_version" ] ||
@@ -187,14 +192,15 @@ write_apt_repository() (
     } > carousel.sources
 )
 
-# The RPM in downloads stays unsigned, so that it is reproducible.
+# The RPMs in downloads stay unsigned, so that they are reproducible.
 write_dnf_repository() (
     mkdir -p "$staging/rpm/packages"
-    package=packages/$(basename -- "$output.rpm")
-    cp "$output.rpm" "$staging/rpm/$package"
     cd "$staging/rpm" || exit 1
-    rpmsign --define "__gpg $(command -v gpg)" --define "_gpg_name $fingerprint" --define '_gpg_digest_algo sha256' \
-        --addsign "$package" > /dev/null
+    for package in "$downloads"/*.rpm; do
+        cp "$package" packages
+        rpmsign --define "__gpg $(command -v gpg)" --define "_gpg_name $fingerprint" \
+            --define '_gpg_digest_algo sha256' --addsign "packages/${package##*/}" > /dev/null
+    done
     rm -rf repodata
     createrepo_c --quiet --no-database .
     sign --detach-sign repodata/repomd.xml

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the packages of {@code full}, which has all files of {@code standard}, with rpm, rpmlint and lintian. */
+/** Checks the packages of {@code satellite} and of {@code full}, which has all files of {@code standard}. */
 class PackageLintIT {
     private static final int TIMEOUT_SECONDS = 500;
     private static final String VERSION = "0.3.0+git20261226.111902.872.772d82d2";
@@ -48,6 +48,17 @@ class PackageLintIT {
     void rpmPassesRpmlint() throws Exception {
         String exceptions = Packages.PACKAGING.resolve("rpm/rpmlint.toml").toString();
         String report = run("rpmlint", "--strict", "--config", exceptions, rpm.toString());
+        assertTrue(report.contains("1 packages and 0 specfiles checked; 0 errors, 0 warnings"), report);
+    }
+
+    @Test
+    void satellitePackagesPassBothLinters() throws Exception {
+        Path satellite = Path.of(System.getProperty("satellite.dir"));
+        Path deb = Packages.build(satellite, "satellite", VERSION, directory.resolve("satellite.deb"));
+        run("lintian", "--no-cfg", "--allow-root", "--fail-on", "error,warning", deb.toString());
+        Path ownRpm = Packages.build(satellite, "satellite", VERSION, directory.resolve("satellite.rpm"));
+        String exceptions = Packages.PACKAGING.resolve("rpm/rpmlint.toml").toString();
+        String report = run("rpmlint", "--strict", "--config", exceptions, ownRpm.toString());
         assertTrue(report.contains("1 packages and 0 specfiles checked; 0 errors, 0 warnings"), report);
     }
 

@@ -30,6 +30,7 @@ final class DebianPackage {
 
     /** Writes the package, with {@code time} as the modification time of all files. */
     void write(String name, String version, Instant time, Path target) throws IOException {
+        PackageName packageName = PackageName.of(name, version);
         boolean isCustom = PackageLayout.isCustom(name, version);
         String packageVersion =
                 (isCustom ? PackageLayout.CUSTOM_EPOCH + ":" : "") + PackageLayout.version(name, version);
@@ -40,18 +41,23 @@ final class DebianPackage {
         PackageLayout.addPackageScripts(files, packaging.resolveSibling(""));
         files.file("etc/needrestart/conf.d/carousel.conf", read("needrestart"));
         files.file("etc/logrotate.d/carousel", read("logrotate"));
-        files.file("usr/share/lintian/overrides/carousel", read("lintian-overrides"));
-        files.file(PackageLayout.DOCUMENTS + "/copyright", read("copyright"));
-        files.file(PackageLayout.DOCUMENTS + "/README", read("README"));
+        files.file(
+                "usr/share/lintian/overrides/" + packageName.text(), read(packageName.variantOf("lintian-overrides")));
+        String documents = "usr/share/doc/" + packageName.text();
+        files.file(documents + "/copyright", read("copyright"));
+        files.file(documents + "/README", read(packageName.variantOf("README")));
         // Debian requires a changelog in its own format. This one only refers to the project's changelog.
         files.compressedFile(
-                PackageLayout.DOCUMENTS + "/changelog.gz",
-                read("changelog")
+                documents + "/changelog.gz",
+                packageName
+                        .fillIn(read("changelog"))
                         .replace("@VERSION@", packageVersion)
                         .replace("@DATE@", CHANGELOG_DATE.format(time.atOffset(ZoneOffset.UTC))));
         DebianArchive archive = new DebianArchive(files);
         for (Path script : list(packaging.resolve("control"))) {
-            String text = PackageLayout.script(script, packaging.resolveSibling(""))
+            String text = packageName
+                    .fillIn(PackageLayout.script(script, packaging.resolveSibling("")))
+                    .replace("@DESCRIPTION@\n", read(packageName.variantOf("description")))
                     .replace("@NAME@", name)
                     .replace("@VERSION@", packageVersion)
                     .replace("@SIZE@", Long.toString(archive.installedKibibytes()));

@@ -73,10 +73,11 @@ final class PackageLayout {
 
     /**
      * Returns the version for dpkg and rpm, in which a snapshot sorts before its release. It includes the name of the
-     * distribution, so that packages of different distributions replace each other.
+     * distribution, so that packages of different distributions replace each other. The satellite's package has its own name.
      */
     static String version(String name, String version) {
-        return version.replace('-', '~') + (name.equals("standard") ? "" : "+" + name.replace('-', '.'));
+        boolean isPlain = name.equals("standard") || PackageName.of(name, version) == PackageName.SATELLITE;
+        return version.replace('-', '~') + (isPlain ? "" : "+" + name.replace('-', '.'));
     }
 
     /** Returns whether a distribution is a user's. The Maven plugin appends the project's version to Carousel's. */

@@ -30,7 +30,7 @@ import org.eclipse.packager.rpm.header.Header;
 
 /** Packages a distribution as an RPM, for Fedora, the RHEL family and SUSE. The output is reproducible. */
 final class RpmPackage {
-    private static final String LICENCES = "usr/share/licenses/carousel";
+    private static final String LICENCES = "usr/share/licenses/";
 
     // These are the numbers of header tags in rpmtag.h.
     private static final int CHANGELOG_TIME = 1080;
@@ -52,10 +52,11 @@ final class RpmPackage {
 
     /** Writes the package, with {@code time} as the build time and as the modification time of all files. */
     void write(String name, String version, Instant time, Path target) throws IOException {
+        PackageName packageName = PackageName.of(name, version);
         Path debian = packaging.resolveSibling("debian");
         FileTree files = PackageLayout.of(distribution, name, packaging.resolveSibling(""), "/etc/sysconfig/corosync");
-        files.file(LICENCES + "/LICENSE", Files.readString(distribution.resolve("LICENSE")));
-        files.file(LICENCES + "/copyright", Files.readString(debian.resolve("copyright")));
+        files.file(LICENCES + packageName.text() + "/LICENSE", Files.readString(distribution.resolve("LICENSE")));
+        files.file(LICENCES + packageName.text() + "/copyright", Files.readString(debian.resolve("copyright")));
 
         boolean isCustom = PackageLayout.isCustom(name, version);
         if (isCustom) {
@@ -68,14 +69,15 @@ final class RpmPackage {
         BuilderOptions options = new BuilderOptions();
         options.setFileDigestAlgorithm(DigestAlgorithm.SHA256); // Hosts in FIPS mode reject the default, MD5.
         Files.deleteIfExists(target);
-        try (RpmBuilder builder = new RpmBuilder("carousel", rpmVersion, "noarch", target, options)) {
-            describe(builder.getInformation(), name, rpmVersion);
-            addDependencies(builder);
+        try (RpmBuilder builder = new RpmBuilder(packageName.text(), rpmVersion, "noarch", target, options)) {
+            describe(builder.getInformation(), packageName, name, rpmVersion);
+            addDependencies(builder, packageName);
             addFiles(builder.newContext(), files, time);
-            builder.setPreInstallationScript(script("pre").replace("@VERSION@", rpmVersion.toString()));
-            builder.setPostTransactionScript(script("posttrans"));
-            builder.setPreRemoveScript(script("preun"));
-            builder.setPostRemoveScript(script("postun"));
+            builder.setPreInstallationScript(
+                    packageName.fillIn(script("pre")).replace("@VERSION@", rpmVersion.toString()));
+            builder.setPostTransactionScript(packageName.fillIn(script("posttrans")));
+            builder.setPreRemoveScript(packageName.fillIn(script("preun")));
+            builder.setPostRemoveScript(packageName.fillIn(script("postun")));
             builder.setHeaderCustomizer(header -> {
                 addChangelog(header, rpmVersion, time);
                 makeReproducible(header, time);
@@ -84,19 +86,21 @@ final class RpmPackage {
         }
     }
 
-    private void describe(RpmBuilder.PackageInformation information, String name, RpmVersion version)
+    private void describe(
+            RpmBuilder.PackageInformation information, PackageName packageName, String name, RpmVersion version)
             throws IOException {
         information.setSummary("Corosync-compatible cluster engine (distribution " + name + ")");
-        information.setDescription(read("description").strip());
+        information.setDescription(read(packageName.variantOf("description")).strip());
         information.setLicense("Apache-2.0 AND MIT AND BSD-2-Clause AND BSD-3-Clause AND 0BSD");
         information.setGroup("System Environment/Daemons");
         information.setPackager("Carousel");
         information.setBuildHost("localhost");
         // Tools treat a package without this tag as a source package.
-        information.setSourcePackage("carousel-" + version.getVersion() + "-1.src.rpm");
+        information.setSourcePackage(packageName.text() + "-" + version.getVersion() + "-1.src.rpm");
     }
 
-    private static void addDependencies(RpmBuilder builder) {
+    private static void addDependencies(RpmBuilder builder, PackageName packageName) {
+        builder.addConflicts(packageName.conflict().text(), "");
         builder.addRequirement("corosync", "3", GREATER, EQUAL);
         // Only a system's default Java provides the name without a version, and that Java may be too old.
         builder.addRequirement("(jre-17-headless or jre-21-headless or jre-25-headless or jre-headless >= 1:17)", "");
@@ -110,8 +114,10 @@ final class RpmPackage {
             builder.addRequirement(tools, "", SCRIPT_PRE);
         }
         builder.addRecommends("iproute", "");
-        for (String optional : List.of("libbpf", "lksctp-tools", "nftables", "pacemaker", "pcs")) {
-            builder.addSuggests(optional, "");
+        if (packageName == PackageName.MEMBER) {
+            for (String optional : List.of("libbpf", "lksctp-tools", "nftables", "pacemaker", "pcs")) {
+                builder.addSuggests(optional, "");
+            }
         }
     }
 

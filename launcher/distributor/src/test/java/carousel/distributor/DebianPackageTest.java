@@ -172,9 +172,12 @@ class DebianPackageTest {
         "0.6.0+1.0.0+lean, 0.7.0+full, 1",
         "0.6.0+1.0.0+lean, 1:0.7.0+1.0.0+lean, 0",
         "0.6.0+git1.a+full, 0.7.0+full, 0",
-        "0.6.0, 0.7.0+git1.a+full, 0"
+        "0.6.0, 0.7.0+git1.a+full, 0",
+        "0.7.0+git1.a+satellite, 0.8.0+full, 1",
+        "0.7.0+satellite, 1:0.8.0+1.0.0+edge, 0"
     })
-    void stockPackageDoesNotUpgradeACustomOneWithoutEpoch(String installed, String next, int status) throws Exception {
+    void stockPackageUpgradesNeitherASatelliteNorACustomOneWithoutEpoch(String installed, String next, int status)
+            throws Exception {
         String script = PackageLayout.script(PACKAGING.resolve("control/preinst"), PACKAGING.resolveSibling(""));
         String guard = script.substring(0, script.indexOf('\n', script.lastIndexOf("keep_custom_package")));
         assertEquals(
@@ -182,6 +185,18 @@ class DebianPackageTest {
                 new ProcessBuilder("sh", "-c", guard, "preinst", "upgrade", installed, next)
                         .start()
                         .waitFor());
+    }
+
+    @Test
+    void satelliteHasItsOwnPackage() throws Exception {
+        Map<String, String> satellite = read(pack("satellite"));
+        String control = satellite.getOrDefault("control/control", "");
+        assertTrue(control.startsWith("644 Package: carousel-satellite\nVersion: 1.2.0~SNAPSHOT\n"), control);
+        assertTrue(control.contains("\nConflicts: carousel\nReplaces: carousel\nDescription: satellite"), control);
+        assertTrue(satellite.containsKey("data/usr/lib/systemd/system/corosync.service.d/carousel.conf"));
+        assertTrue(
+                read(pack("full")).getOrDefault("control/control", "").contains("\nConflicts: carousel-satellite\n"));
+        assertEquals(PackageName.MEMBER, PackageName.of("satellite", "0.8.0+1.0.0"));
     }
 
     @Test
