@@ -45,6 +45,7 @@ nav:
       - tutorials/database.md
       - tutorials/keepalived.md
       - tutorials/manual-setup.md
+      - tutorials/satellites.md
       - tutorials/first-application.md
       - tutorials/own-transport.md
   - Operating a cluster:

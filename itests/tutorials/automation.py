@@ -121,19 +121,25 @@ def check_changed_address(machines: Machines) -> None:
     first.await_output("carousel cluster status --check", lambda text: "OK - 3 of 3" in text, "OK")
 
 
-def run_role(machines: Machines, steps: list[Step]) -> None:
+def prepare_control(machines: Machines) -> Shell:
+    """Returns the shell of a control machine that can log in to all hosts."""
     directory = machines.work / "control"
     directory.mkdir()
-    expect(shutil.which("ansible-lint") is not None, "ansible-lint is missing")
     enter = ["ip", "netns", "exec", machines.hosts.switch, "env", f"HOME={directory}", "LC_ALL=C.UTF-8", "no_proxy=*"]
     control = Shell("control", enter, str(directory))
     control.run("ip link set lo up")  # for the web server in the same network
     key = control.run(SETTINGS)
     for shell in machines.running():
         shell.run(f"{SKIP_CACHES}; {OPEN_PORTS}; {PREPARE_SSH}", key)
+    return control
+
+
+def run_role(machines: Machines, steps: list[Step]) -> None:
+    expect(shutil.which("ansible-lint") is not None, "ansible-lint is missing")
+    control = prepare_control(machines)
     for step in steps:
         control.perform(with_url(step, URL))
-    control.run("ansible-lint --offline --profile production roles/carousel cluster.yml upgrade.yml")
+    control.run("ansible-lint --offline --profile production roles/carousel cluster.yml upgrade.yml satellites.yml")
     ids = on_all(machines, "corosync-quorumtool -s | sed -n 's/^Node ID: *//p'")
     expect(ids == [name[-1] for name in ADDRESSES], f"the nodes have the ids {ids}")
     expect_service(machines, SERVICE_ADDRESS)

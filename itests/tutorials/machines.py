@@ -44,11 +44,17 @@ ufw allow ssh
 
 
 class Machines:
-    def __init__(self, work: Path, hardware: Mapping[str, str] | None = None, count: int = len(ADDRESSES)) -> None:
-        """Takes an empty directory, variables for booted-hosts and the number of hosts."""
+    def __init__(
+        self,
+        work: Path,
+        hardware: Mapping[str, str] | None = None,
+        count: int | None = None,
+        addresses: Mapping[str, str] = ADDRESSES,
+    ) -> None:
+        """Takes an empty directory, variables for booted-hosts, and the hosts, of which it boots the first "count"."""
         self.work = work
         self.tasks = Tasks()
-        self.hosts = Hosts(self.tasks, dict(list(ADDRESSES.items())[:count]), hardware or {})
+        self.hosts = Hosts(self.tasks, dict(list(addresses.items())[:count]), hardware or {})
         self.shells = {name: Shell(name, self.hosts.prefix(name), "/root", self.tasks) for name in self.hosts.names}
         self.traffic = Traffic(self.hosts)
         self.servers = ExitStack()

@@ -10,7 +10,7 @@ language of a block says what it is:
     other     the content of the file that the preceding paragraph names first, in backticks
 
 A comment such as <!-- test: power off the owner --> names an action or check that is not a command; see machines.py,
-database.py and keepalived.py.
+database.py, fleet.py and keepalived.py.
 """
 
 import re

@@ -1,9 +1,9 @@
-"""Installs the RPM from the release's repository with Debian's dnf, by the commands of docs/operating/install.md."""
+"""Installs the RPMs from the release's repository with Debian's dnf, by the commands of docs/operating/install.md."""
 
 from machines import Machines
 from page import Commands, Step
 from release import URL, with_url
-from shell import expect
+from shell import Shell, expect
 
 # Debian's rpm has an empty database, so one package stands for the dependencies that RHEL and SUSE have in common.
 PREPARE = """
@@ -20,6 +20,18 @@ rpmbuild --quiet --define '_rpmdir /root' -bb base.spec
 dnf --releasever 9 --nogpgcheck install noarch/base-1-1.noarch.rpm
 dnf() { command dnf --releasever 9 "$@"; }
 """
+SATELLITE_FILE = """
+totem {
+    version: 2
+    cluster_name: fleet
+}
+satellites {
+    edge {
+        nodeid: 1001
+        address: 192.0.2.0/24
+    }
+}
+"""
 
 
 def install_with_dnf(machines: Machines, steps: list[Step]) -> None:
@@ -34,3 +46,18 @@ def install_with_dnf(machines: Machines, steps: list[Step]) -> None:
     expect("Key ID" in signature, f"the package is not signed: {signature}")
     shell.run("\n".join(start))
     expect("OPERATIONAL" in shell.run("carousel status"), "no node runs")
+    check_satellite_package(shell)
+
+
+def check_satellite_package(shell: Shell) -> None:
+    """Replaces the package with the satellite's, and removes that."""
+    dnf = "dnf --releasever 9"
+    conflict = shell.attempt(f"{dnf} install carousel-satellite")
+    expect(conflict.returncode != 0 and "conflicts with" in conflict.stdout, f"no conflict: {conflict.stdout}")
+    shell.run(f"{dnf} --setopt clean_requirements_on_remove=0 swap carousel carousel-satellite")
+    shell.run("cat > /etc/corosync/corosync.conf; corosync-keygen; systemctl enable corosync", SATELLITE_FILE)
+    shell.run("carousel check --strict; systemctl restart corosync")
+    shell.await_output("corosync-cmapctl -g runtime.satellite.nodeid", lambda text: "= 1002" in text, "the id 1002")
+    shell.run(f"{dnf} remove --noautoremove carousel-satellite")
+    state = shell.attempt("systemctl is-active corosync || systemctl is-enabled corosync").stdout.split()
+    expect(state == ["inactive", "disabled"], f"after the removal, the service is {state}")
