@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -44,6 +45,9 @@ class SatelliteTrustIT {
                 }
             }
             """;
+
+    private static final String CHANGED = "certificates for satellite connections have changed";
+    private static final String REPLACED = "The connection to the parent was replaced";
 
     @TempDir
     Path directory;
@@ -114,11 +118,7 @@ class SatelliteTrustIT {
 
     @Test
     void acceptsParentWithCertificatesFromTheManual() throws Exception {
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/openssl")), "skipped: openssl is not installed");
-        String commands = Files.readAllLines(Path.of(System.getProperty("docs.dir"), "features/satellites.md")).stream()
-                .filter(line -> line.startsWith("    new"))
-                .collect(Collectors.joining("\n"))
-                .replace("IP:10.0.0.21", "DNS:localhost");
+        String commands = commandsOfTheManual();
         make(commands);
         NodeProcess satellite = start("satellite", 1001, certificates("edge"));
         NodeProcess parent = start("full", 1, certificates("parent"));
@@ -139,6 +139,96 @@ class SatelliteTrustIT {
         awaitOutput(parent, "carousel:satellites status", "ca.pem expires at");
         parent.awaitProblem("The certificate of satellite 1001 expires at");
         satellite.awaitProblem("edge.pem expires at");
+    }
+
+    private static String commandsOfTheManual() throws IOException {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/openssl")), "skipped: openssl is not installed");
+        return Files.readAllLines(Path.of(System.getProperty("docs.dir"), "features/satellites.md")).stream()
+                .filter(line -> line.startsWith("    new"))
+                .collect(Collectors.joining("\n"))
+                .replace("IP:10.0.0.21", "DNS:localhost");
+    }
+
+    private static long count(NodeProcess node, String text) {
+        return node.log().lines().filter(line -> line.contains(text)).count();
+    }
+
+    /** A parent and its satellite, which go through the steps of the manual's rotations. */
+    private final class Pair {
+        final NodeProcess satellite;
+        final NodeProcess parent;
+
+        Pair(String trust) throws IOException, InterruptedException {
+            satellite = start("satellite", 1001, trust);
+            parent = start("full", 1, trust);
+            awaitHeld(parent);
+        }
+
+        void reload(NodeProcess node, String trust) throws IOException, InterruptedException {
+            long before = count(node, CHANGED);
+            configure(node.equals(parent) ? 1 : 1001, trust);
+            node.shell("carousel:cfgtool -R");
+            Await.until("the node has read its new credentials", () -> count(node, CHANGED) > before);
+        }
+
+        void renew(NodeProcess node, String trust) throws IOException, InterruptedException {
+            long before = count(satellite, REPLACED);
+            reload(node, trust);
+            Await.until("the connection is replaced", () -> count(satellite, REPLACED) > before);
+            assertFalse(parent.shell("carousel:satellites status").contains("previous credentials"));
+        }
+
+        /** Runs three steps. Each function returns the settings of the holder "parent" or "edge". */
+        void rotate(UnaryOperator<String> acceptNew, UnaryOperator<String> useNew, UnaryOperator<String> finished)
+                throws IOException, InterruptedException {
+            reload(parent, acceptNew.apply("parent"));
+            reload(satellite, acceptNew.apply("edge"));
+            renew(parent, useNew.apply("parent"));
+            renew(satellite, useNew.apply("edge"));
+            reload(parent, finished.apply("parent"));
+            reload(satellite, finished.apply("edge"));
+        }
+
+        void assertNeverDisconnected() throws IOException {
+            assertTrue(satellite.shell("carousel:cmapctl -g totem.cluster_name").contains("trust"));
+            assertEquals(0, count(parent, "disconnected") + count(satellite, "Disconnected"), parent::log);
+        }
+    }
+
+    @Test
+    void rotationsOfTheManualKeepTheSatelliteConnected() throws Exception {
+        String commands = commandsOfTheManual();
+        make(commands);
+        String first = secret("a");
+        String second = secret("b");
+        Pair pair = new Pair(first);
+
+        pair.rotate(holder -> first + "\nextra_" + second, holder -> second + "\nextra_" + first, holder -> second);
+        pair.assertNeverDisconnected();
+
+        pair.rotate(
+                holder -> second + "\ncafile: " + directory.resolve("ca.pem"),
+                holder -> certificates(holder) + "\nextra_" + second,
+                this::certificates);
+        pair.assertNeverDisconnected();
+
+        make(commands.replace("new ca\n", "\n").replace("-days 3650", "-days 10"));
+        pair.renew(pair.parent, certificates("parent"));
+        pair.renew(pair.satellite, certificates("edge"));
+        pair.parent.awaitProblem("The certificate of satellite 1001 expires at");
+        pair.assertNeverDisconnected();
+
+        make("mkdir next\ncd next\n" + commands + "\ncat ca.pem ../ca.pem > ../both.pem");
+        UnaryOperator<String> finished = holder -> certificates("next/" + holder).replace("/ca.pem", "/next/ca.pem");
+        pair.rotate(
+                holder -> certificates(holder).replace("/ca.pem", "/both.pem"),
+                holder -> certificates("next/" + holder).replace("/ca.pem", "/both.pem"),
+                finished);
+        pair.assertNeverDisconnected();
+
+        pair.reload(pair.parent, certificates("next/parent"));
+        awaitOutput(pair.parent, "carousel:satellites", "1001 (edge) has no parent: it failed to authenticate");
+        assertEquals(1, count(pair.parent, "disconnected: the parent no longer trusts"), pair.parent::log);
     }
 
     private void make(String commands) throws IOException, InterruptedException {

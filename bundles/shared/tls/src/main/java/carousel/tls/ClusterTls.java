@@ -29,6 +29,7 @@ public final class ClusterTls {
 
     private final String ownRole;
     private final String peerRole;
+    private final KeyManager identity;
     private final ClusterKeyTrustManager trust;
     private final SSLContext context;
 
@@ -50,8 +51,8 @@ public final class ClusterTls {
         trust = new ClusterKeyTrustManager(
                 acceptedKeys.stream().map(byte[]::clone).toList(), peerRole);
         context = SSLContext.getInstance(VERSION);
-        context.init(
-                new KeyManager[] {new SingleKeyManager(ownKey.clone(), ownRole)}, new TrustManager[] {trust}, null);
+        identity = new SingleKeyManager(ownKey.clone(), ownRole);
+        context.init(new KeyManager[] {identity}, new TrustManager[] {trust}, null);
         context.getServerSessionContext().setSessionTimeout(NO_TICKETS_SECONDS);
     }
 
@@ -68,6 +69,16 @@ public final class ClusterTls {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("The JDK no longer offers " + VERSION + ".", e);
         }
+    }
+
+    /** Returns this end's credentials, for a TLS context that also trusts other peers. */
+    public KeyManager keyManager() {
+        return identity;
+    }
+
+    /** Returns the check of peers, for a TLS context that also trusts other peers. */
+    public X509TrustManager trustManager() {
+        return trust;
     }
 
     /**

@@ -108,7 +108,7 @@ final class HistoryCommands {
         Origin origin = Origin.now(localName, context.caller().user(), "backup");
         Backup backup = Backup.of(origin, newest, store.isPrivate(), history, modes);
         backup.save(file, line.has("--overwrite"));
-        List<String> others = Stream.of("secretfile", "certfile", "keyfile", "cafile")
+        List<String> others = Stream.of("secretfile", "extra_secretfile", "certfile", "keyfile", "cafile")
                 .flatMap(key -> newest.text().value("satellites", key).stream())
                 .toList();
         if (line.isJson()) {

@@ -93,7 +93,7 @@ final class KnownKeys {
                     + " restart_longest_pause unit memory_max tasks_max mount_without_watchdog fall disk_timeout"
                     + " disk_reservation",
             "satellites",
-            "secretfile certfile keyfile cafile rebalance rebalance_delay rebalance_rate",
+            "secretfile extra_secretfile certfile keyfile cafile rebalance rebalance_delay rebalance_rate",
             SATELLITE,
             "nodeid address port count parents cmap_read cmap_write",
             "nozzle",

@@ -7,8 +7,11 @@ import carousel.text.value.KeyTable;
 final class CredentialKeys {
     static final KeyTable TABLE = new KeyTable("satellites", "satellites");
 
-    /** The file with a join secret, which replaces the cluster key. It cannot be combined with certificates. */
+    /** The file with a join secret, which replaces the cluster key. It cannot be combined with {@code certfile}. */
     static final Key SECRETFILE = TABLE.add(Key.text("satellites.secretfile"));
+
+    /** The file with a further join secret, which this node accepts from its peers during a rotation. */
+    static final Key EXTRA_SECRETFILE = TABLE.add(Key.text("satellites.extra_secretfile"));
 
     /** This node's certificate, in a PEM file of at most 1 MiB. It requires {@code keyfile} and {@code cafile}. */
     static final Key CERTFILE = TABLE.add(Key.text("satellites.certfile"));
@@ -16,7 +19,7 @@ final class CredentialKeys {
     /** The certificate's private key, in a PEM file of at most 1 MiB. */
     static final Key KEYFILE = TABLE.add(Key.text("satellites.keyfile"));
 
-    /** The certificate of the authority, in a PEM file of at most 1 MiB. */
+    /** The certificates of the authorities, in a PEM file of at most 1 MiB. */
     static final Key CAFILE = TABLE.add(Key.text("satellites.cafile"));
 
     private CredentialKeys() {}

@@ -23,6 +23,7 @@ import java.util.List;
  * Response, MapChange                 -->
  * Datagram                            <->  Datagram (if both greetings have at least DATAGRAM_VERSION)
  * Ping                                <->  Ping (when the connection has been idle for a while)
+ *                                     <--  RenewalRequest (and then a {@link Switchover})
  * </pre>
  */
 public sealed interface Frame {
@@ -34,6 +35,9 @@ public sealed interface Frame {
 
     /** The version that adds {@link Changes}. */
     int CHANGES_VERSION = 4;
+
+    /** The version of a satellite that adds {@link Replacement} and {@link Switch}. */
+    int SWITCH_VERSION = 5;
 
     /**
      * The parent's greeting.
@@ -92,6 +96,18 @@ public sealed interface Frame {
 
     /** Sets how long the satellite waits for input from its parent. Release 0.7.0 reads it as a {@link Ping}. */
     record IdleTimeout(long millis) implements Frame {}
+
+    /** Asks the parent to replace the connection. Release 0.7.0 reads it as a {@link Ping}. */
+    record RenewalRequest() implements Frame {}
+
+    /** Tests a standby connection. The satellite returns it, whereas release 0.7.0 reads it as a {@link Ping}. */
+    record Probe() implements Frame {}
+
+    /** Announces that a standby connection is to replace the active one. The satellite responds with {@link Probe}. */
+    record Replacement(int parentId, int satelliteId) implements Frame {}
+
+    /** Marks the point in the stream at which a connection is replaced; see {@link Switchover}. */
+    record Switch() implements Frame {}
 
     /** The parent's quorum state. */
     record Quorum(QuorumState state) implements Frame {}

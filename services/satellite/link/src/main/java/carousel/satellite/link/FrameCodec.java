@@ -34,9 +34,13 @@ public final class FrameCodec {
     private static final int STANDBY = 16;
     private static final int DATAGRAM = 17;
     static final int CHANGES = 18;
+    private static final int REPLACEMENT = 19;
+    private static final int SWITCH = 20;
 
     // These kinds follow the kind PING. Release 0.7.0 ignores the rest of a keepalive, but rejects an unknown kind.
     private static final int PING_IDLE_TIMEOUT = 1;
+    private static final int PING_RENEWAL_REQUEST = 2;
+    private static final int PING_PROBE = 3;
 
     private FrameCodec() {}
 
@@ -122,6 +126,14 @@ public final class FrameCodec {
             putOptional(out, event.oldValue());
         } else if (frame instanceof Frame.IdleTimeout timeout) {
             out.writeByte(PING).writeByte(PING_IDLE_TIMEOUT).writeLong(timeout.millis());
+        } else if (frame instanceof Frame.RenewalRequest) {
+            out.writeByte(PING).writeByte(PING_RENEWAL_REQUEST);
+        } else if (frame instanceof Frame.Probe) {
+            out.writeByte(PING).writeByte(PING_PROBE);
+        } else if (frame instanceof Frame.Replacement replacement) {
+            out.writeByte(REPLACEMENT).writeInt(replacement.parentId()).writeInt(replacement.satelliteId());
+        } else if (frame instanceof Frame.Switch) {
+            out.writeByte(SWITCH);
         } else if (frame instanceof Frame.Standby) {
             out.writeByte(STANDBY);
         } else if (frame instanceof Frame.Ready) {
@@ -168,6 +180,8 @@ public final class FrameCodec {
                 new Frame.SatelliteHello(in.readInt(), FrameFields.text(in), in.readInt(), FrameFields.text(in));
             case REJECTION -> new Frame.Rejection(FrameFields.text(in));
             case STANDBY -> new Frame.Standby();
+            case REPLACEMENT -> new Frame.Replacement(in.readInt(), in.readInt());
+            case SWITCH -> new Frame.Switch();
             case READY -> new Frame.Ready();
             case RING -> new Frame.Ring(FrameFields.numbers(in), FrameFields.numbers(in), FrameFields.ring(in));
             case RING_DONE -> new Frame.RingDone();
@@ -196,6 +210,8 @@ public final class FrameCodec {
     private static Frame extendedPing(ByteBuf in) {
         return switch (in.readByte()) {
             case PING_IDLE_TIMEOUT -> new Frame.IdleTimeout(in.readLong());
+            case PING_RENEWAL_REQUEST -> new Frame.RenewalRequest();
+            case PING_PROBE -> new Frame.Probe();
             default -> new Frame.Ping();
         };
     }

@@ -20,10 +20,7 @@ import io.netty.handler.timeout.IdleStateHandler;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * One end of a connection between a satellite and its parent. Sends and receives frames and keepalives, and records why
  * the connection closed. Use only on the channel's thread.
  */
+@ChannelHandler.Sharable // only because a Switchover moves it to another pipeline
 public final class LinkChannel extends ChannelInboundHandlerAdapter {
     /** Receives the connection's events, on the channel's thread. */
     public interface Listener {
@@ -55,6 +53,9 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         default void writable(LinkChannel channel) {
             // only senders that pause need this
         }
+
+        /** Signals that a {@link Switchover} has given the connection a new socket. */
+        default void switched(LinkChannel channel) {}
 
         /** Signals, exactly once, that the connection has closed. The reason is a clause for log messages. */
         void closed(LinkChannel channel, String reason);
@@ -84,22 +85,21 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     /** A standby connection is closed at its first missing keepalive, because it is the evidence for "may stop". */
     private static final long STANDBY_IDLE_TIMEOUT_MILLIS = STANDBY_PING_INTERVAL_MILLIS + IDLE_TIMEOUT_MILLIS;
 
-    /** Certificate expiry is rechecked at least this often, because the wall clock can jump. */
-    private static final long MAX_EXPIRY_CHECK_INTERVAL_MILLIS = 60_000;
-
     private final Listener listener;
-    private final Channel channel;
     private final InstantSource clock;
+    private Channel channel;
 
     /** Why the connection closes; null while it is in use. */
     private @Nullable String reason;
 
     private boolean hasAuthenticationFailed;
-    private @Nullable CertificateExpiry expiry;
-    private @Nullable CertificateExpiry peerExpiry;
-    private @Nullable Future<?> expiryCheck;
+    private @Nullable PeerSession session;
+    private @Nullable Switchover switchover;
 
-    private final FrameQueue queued = new FrameQueue();
+    private FrameQueue queued = new FrameQueue();
+    /** The frames that wait for the new socket of a {@link Switchover}, or null if none has begun. */
+    private @Nullable FrameQueue held;
+
     /** Whether the socket has not accepted all of the last record that {@link #flush} wrote. */
     private boolean isSocketFull;
 
@@ -194,14 +194,18 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         return hasAuthenticationFailed;
     }
 
-    /** Returns the certificate of either end that expires first, or null before the handshake. */
-    public @Nullable CertificateExpiry expiry() {
-        return expiry;
+    /** Returns the peer's certificate that expires first, or null if it has not authenticated with one. */
+    public @Nullable CertificateExpiry peerExpiry() {
+        return session == null ? null : session.peerExpiry();
     }
 
-    /** Returns the peer's certificate that expires first, or null before the handshake. */
-    public @Nullable CertificateExpiry peerExpiry() {
-        return peerExpiry;
+    /** Returns whether the peer has authenticated with the cluster key, and so could also join the ring. */
+    public boolean hasClusterKey() {
+        return session != null && session.isOf(TrustAnchor.Kind.CLUSTER_KEY);
+    }
+
+    TrustedPeers.@Nullable Authentication authentication() {
+        return session == null ? null : session.authentication();
     }
 
     /** Returns whether a peer accepts an encoded frame of this length. */
@@ -216,17 +220,17 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
 
     /** Returns whether the data queued for the peer is below the limit. */
     public boolean isWritable() {
-        return channel.isWritable() && queued.bytes() < channel.bytesBeforeUnwritable();
+        return channel.isWritable() && queuedBytes() < channel.bytesBeforeUnwritable();
     }
 
     /** Returns the size of the frames that wait for {@link #flush}. */
     public long queuedBytes() {
-        return queued.bytes();
+        return queued.bytes() + (held == null ? 0 : held.bytes());
     }
 
     /** Returns the number of buffers that wait for {@link #flush}. */
     public int queuedBuffers() {
-        return queued.buffers();
+        return queued.buffers() + (held == null ? 0 : held.buffers());
     }
 
     /** Returns whether frames are queued and the socket can take more. */
@@ -236,7 +240,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
 
     /** Returns whether the socket has taken all frames. */
     public boolean isDrained() {
-        return queued.isEmpty() && !isSocketFull;
+        return queuedBytes() == 0 && !isSocketFull;
     }
 
     /** Returns why frames are queued. It needs a system call. */
@@ -247,7 +251,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     /** Sends a frame immediately, unless more than a TLS record is queued before it. */
     public void send(Frame frame) {
         ByteBuf bytes = FrameCodec.encode(channel.alloc(), frame);
-        if (queued.isEmpty() && !isTruncated) {
+        if (queued.isEmpty() && !isTruncated && (held == null || frame instanceof Frame.Ping)) {
             keepalive.sent();
             Futures.ignore(channel.writeAndFlush(bytes));
         } else {
@@ -274,14 +278,17 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     /** Queues encoded frames until {@link #flush}. Retains the buffer, whose content and indexes must no longer change. */
     public void write(ByteBuf frames) {
         if (channel.isOpen() && !isTruncated) {
-            queued.add(frames);
+            (held == null ? queued : held).add(frames);
         }
     }
 
     /** Frees the queued frames. The connection sends nothing more, and must be closed. */
     public void discardQueued() {
-        isTruncated |= !queued.isEmpty();
+        isTruncated |= queuedBytes() > 0;
         queued.clear();
+        if (held != null) {
+            held.clear();
+        }
     }
 
     /**
@@ -341,6 +348,51 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         }
     }
 
+    // ---- for Switchover
+
+    @Nullable
+    Switchover switchover() {
+        return switchover;
+    }
+
+    void setSwitchover(@Nullable Switchover newSwitchover) {
+        switchover = newSwitchover;
+    }
+
+    /** Ends the frames on the current socket, except for keepalives. */
+    void holdOutput() {
+        send(new Frame.Switch());
+        held = new FrameQueue();
+    }
+
+    /** Exchanges the sockets of two connections, and continues with the held frames. */
+    void swapSockets(LinkChannel other) {
+        Channel oldChannel = channel;
+        IdleStateHandler oldIdleHandler = idleHandler;
+        PeerSession oldSession = session;
+        oldChannel.pipeline().remove(this);
+        other.channel.pipeline().replace(other, null, this);
+        oldChannel.pipeline().addLast(other);
+        other.channel.config().setAutoRead(oldChannel.config().isAutoRead());
+        oldChannel.config().setAutoRead(true);
+        useSocket(other.channel, other.idleHandler, other.session);
+        other.useSocket(oldChannel, oldIdleHandler, oldSession);
+        listener.switched(this);
+        listener.writable(this);
+    }
+
+    private void useSocket(Channel newChannel, IdleStateHandler newIdleHandler, @Nullable PeerSession newSession) {
+        channel = newChannel;
+        idleHandler = newIdleHandler;
+        session = newSession;
+        isSocketFull = false;
+        queued.clear();
+        queued = held == null ? queued : held;
+        held = null;
+        restartTimers();
+        watchExpiry();
+    }
+
     // ---- from Netty
 
     @Override
@@ -356,6 +408,8 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
                 close(PeerText.printable(rejection.reason()));
             } else if (frame instanceof Frame.Ping) {
                 listener.keepaliveReceived(this);
+            } else if (frame instanceof Frame.Switch && switchover != null) {
+                switchover.received(this);
             } else {
                 listener.received(this, frame);
             }
@@ -393,6 +447,10 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     private void keepaliveDue() {
         if (reason != null) {
             Futures.ignore(channel.close()); // the peer has not read the rejection frame, so stop waiting
+        } else if (held != null) {
+            if (queued.isEmpty()) {
+                send(new Frame.Ping());
+            }
         } else {
             listener.keepaliveDue(this);
         }
@@ -401,34 +459,23 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     private void handshakeFinished() {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         try {
-            expiry = tls == null ? null : CertificateExpiry.first(tls.engine().getSession());
-            peerExpiry = tls == null
-                    ? null
-                    : CertificateExpiry.firstOfPeer(tls.engine().getSession());
+            session = tls == null ? null : new PeerSession(tls.engine().getSession());
         } catch (SSLPeerUnverifiedException e) {
             fail(e);
         }
-        checkExpiry();
+        watchExpiry();
         if (reason == null) {
             listener.authenticated(this);
         }
     }
 
-    /** Closes the connection when a certificate expires. TLS itself checks expiry only during the handshake. */
-    private void checkExpiry() {
-        CertificateExpiry first = expiry;
-        if (first == null || reason != null) {
-            return;
-        }
-        Instant now = clock.instant();
-        if (first.hasPassed(now)) {
-            hasAuthenticationFailed = true;
-            close(first.describe(now));
-        } else {
-            long delayMillis = Math.min(
-                    MAX_EXPIRY_CHECK_INTERVAL_MILLIS,
-                    Duration.between(now, first.notAfter()).toMillis() + 1);
-            expiryCheck = channel.eventLoop().schedule(this::checkExpiry, delayMillis, TimeUnit.MILLISECONDS);
+    private void watchExpiry() {
+        if (session != null && reason == null) {
+            session.stopWatching();
+            session.watchExpiry(channel.eventLoop(), clock, message -> {
+                hasAuthenticationFailed |= reason == null;
+                close(message);
+            });
         }
     }
 
@@ -446,12 +493,14 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         recordReason("the connection was closed");
-        Future<?> check = expiryCheck;
-        if (check != null) {
-            check.cancel(false);
+        if (session != null) {
+            session.stopWatching();
         }
         keepalive.stop();
-        queued.clear();
+        discardQueued();
+        if (switchover != null) {
+            switchover.abandon();
+        }
         listener.closed(this, String.valueOf(reason));
     }
 }

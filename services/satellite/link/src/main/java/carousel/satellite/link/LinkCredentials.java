@@ -20,8 +20,8 @@ public final class LinkCredentials {
     /** Receives the result of {@link LinkCredentials#load} on the event loop, unless the credentials are unchanged. */
     public interface Listener {
         /**
-         * Reports that credentials were loaded for the first time or have changed. Connections that use the previous
-         * credentials must be closed.
+         * Reports that credentials were loaded for the first time or have changed. Open connections must be checked with
+         * {@link LinkSecurity#standing}.
          */
         void changed(LinkSecurity security);
 
@@ -103,7 +103,7 @@ public final class LinkCredentials {
         LinkSecurity before = current;
         if (before == null || !before.hasSameCredentials(security)) {
             if (before != null) {
-                LOG.info("The key or certificates for satellite connections changed; closing the old connections");
+                LOG.info("The key or certificates for satellite connections have changed");
             }
             current = security;
             listener.changed(security);

@@ -4,17 +4,31 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.tls.ClusterTls;
 import carousel.tls.KeyFiles;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslProvider;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
 
 /** TLS between a parent and a satellite of the same cluster. */
 public final class LinkSecurity {
@@ -36,13 +50,36 @@ public final class LinkSecurity {
         }
     }
 
+    /** How the credentials of an open connection relate to the current ones. */
+    public enum Standing {
+        CURRENT,
+        /** This end has other credentials now. The connection should be replaced. */
+        OUTDATED,
+        /** The peer's key, secret or authority is no longer trusted. The connection must be closed. */
+        WITHDRAWN
+    }
+
     private static final String JOIN_SECRET = CredentialKeys.SECRETFILE.name();
+    private static final String EXTRA_SECRET = CredentialKeys.EXTRA_SECRETFILE.name();
+    private static final String OWN = CredentialKeys.CERTFILE.name();
+    private static final String KEY = CredentialKeys.KEYFILE.name();
+    private static final String AUTHORITY = CredentialKeys.CAFILE.name();
     private static final long HANDSHAKE_SECONDS = 5;
 
-    private final Function<InetSocketAddress, SslHandler> handlers;
-    private final boolean usesClusterKey;
-    private final byte[] fingerprint;
-    private final List<CertificateExpiry> expiries;
+    /**
+     * A session timeout that disables TLS session resumption, because the JDK issues no session tickets for a timeout
+     * above seven days. Resumption would skip the check of the peer's certificate.
+     */
+    private static final long NO_RESUMPTION_TIMEOUT_SECONDS = TimeUnit.DAYS.toSeconds(8);
+
+    private final Role role;
+    private final Map<TrustAnchor, X509TrustManager> anchors = new LinkedHashMap<>();
+    private final List<CertificateExpiry> expiries = new ArrayList<>();
+
+    /** The fingerprint of the credentials that this end presents. */
+    private final String identity;
+
+    private final SslContext context;
 
     /**
      * Derives the credentials from the cluster key. It generates a key pair, so it must not be called on the event
@@ -51,69 +88,162 @@ public final class LinkSecurity {
      * @param clusterKey the content of the cluster's authkey
      */
     public LinkSecurity(byte[] clusterKey, Role role) throws GeneralSecurityException {
-        this(clusterKey, role, true);
+        this.role = role;
+        identity = fingerprint(clusterKey);
+        try {
+            context = build(presenting(trust(TrustAnchor.Kind.CLUSTER_KEY, clusterKey)));
+        } catch (SSLException e) {
+            throw new GeneralSecurityException(e.getMessage(), e);
+        }
     }
 
-    private LinkSecurity(byte[] secret, Role role, boolean isClusterKey) throws GeneralSecurityException {
-        ClusterTls tls = new ClusterTls(secret, role.purpose, role.peer().purpose);
-        handlers = satellite -> tls.newHandler(role == Role.PARENT, Handshakes.executor());
-        usesClusterKey = isClusterKey;
-        fingerprint = fingerprint(List.of(secret));
-        expiries = List.of();
-    }
-
-    LinkSecurity(SslContext certified, List<byte[]> files, List<CertificateExpiry> expiries)
-            throws GeneralSecurityException {
-        handlers = satellite -> certified.newHandler(
-                ByteBufAllocator.DEFAULT, satellite.getHostString(), satellite.getPort(), Handshakes.executor());
-        usesClusterKey = false;
-        fingerprint = fingerprint(files);
-        this.expiries = List.copyOf(expiries);
-    }
-
-    private static byte[] fingerprint(List<byte[]> contents) throws GeneralSecurityException {
-        MessageDigest digest = MessageDigest.getInstance("SHA-256");
-        contents.forEach(digest::update);
-        return digest.digest();
+    /** Reads the files that the keys name. {@code clusterKey} is called only if they name no other credentials. */
+    LinkSecurity(Map<String, String> keys, ClusterKey clusterKey, Role role)
+            throws IOException, GeneralSecurityException {
+        this.role = role;
+        String secretFile = keys.get(JOIN_SECRET);
+        boolean hasCertificate = keys.containsKey(OWN) || keys.containsKey(KEY);
+        if (secretFile != null && hasCertificate) {
+            throw new IOException(JOIN_SECRET + " and certificates are both configured. Remove one of them, or name the"
+                    + " secret as " + EXTRA_SECRET + " during a rotation.");
+        }
+        SslContextBuilder builder;
+        try {
+            if (keys.containsKey(AUTHORITY) || hasCertificate) {
+                trustAuthorities(keys);
+            }
+            if (secretFile != null || anchors.isEmpty()) {
+                byte[] secret = secretFile == null ? clusterKey.bytes() : KeyFiles.read(Path.of(secretFile));
+                identity = fingerprint(secret);
+                builder = presenting(trust(
+                        secretFile == null ? TrustAnchor.Kind.CLUSTER_KEY : TrustAnchor.Kind.JOIN_SECRET, secret));
+            } else {
+                byte[] own = Certificates.read(keys, OWN);
+                byte[] key = Certificates.read(keys, KEY);
+                identity = fingerprint(own, key);
+                builder = presenting(new ByteArrayInputStream(own), new ByteArrayInputStream(key));
+                expiries.addAll(0, expiriesOf(Certificates.parse(own), keys.get(OWN)));
+            }
+        } catch (IllegalArgumentException | CertificateException e) {
+            String expected = hasCertificate
+                    ? keys.get(OWN) + " and " + keys.get(AUTHORITY) + ", and an unencrypted PKCS #8 key in "
+                            + keys.get(KEY) + ", all"
+                    : keys.get(AUTHORITY) + ",";
+            throw new IOException(
+                    "Expected certificates in " + expected + " in PEM format (ASCII): " + e.getMessage(), e);
+        }
+        String extraFile = keys.get(EXTRA_SECRET);
+        if (extraFile != null) {
+            trust(TrustAnchor.Kind.JOIN_SECRET, KeyFiles.read(Path.of(extraFile)));
+        }
+        context = build(builder);
     }
 
     /**
      * Uses the certificates or the join secret that the configuration names, or else the cluster key, even if the ring
      * is unencrypted. Reads files, so it must not be called on the event loop.
+     *
+     * @throws IOException with a message for the user if a file is missing or invalid
      */
     public static LinkSecurity of(ClusterConfiguration configuration, Role role)
             throws IOException, GeneralSecurityException {
-        Map<String, String> keys = configuration.keys();
-        String secret = keys.get(JOIN_SECRET);
-        if (Certificates.areConfigured(keys)) {
-            if (secret != null) {
-                throw new IOException(JOIN_SECRET + " and certificates are both configured. Remove one of them.");
-            }
-            return Certificates.security(keys, role);
+        return new LinkSecurity(configuration.keys(), () -> configuration.key().bytes(), role);
+    }
+
+    interface ClusterKey {
+        byte[] bytes() throws IOException;
+    }
+
+    private void trustAuthorities(Map<String, String> keys) throws IOException, GeneralSecurityException {
+        List<X509Certificate> authorities = Certificates.parse(Certificates.read(keys, AUTHORITY));
+        for (X509Certificate authority : authorities) {
+            // An authority whose certificate is issued again for the same key stays the same.
+            String fingerprint = fingerprint(
+                    authority.getSubjectX500Principal().getEncoded(),
+                    authority.getPublicKey().getEncoded());
+            anchors.put(new TrustAnchor(TrustAnchor.Kind.AUTHORITY, fingerprint), Certificates.trustManager(authority));
         }
-        return secret == null
-                ? new LinkSecurity(configuration.key().bytes(), role)
-                : new LinkSecurity(KeyFiles.read(Path.of(secret)), role, false);
+        expiries.addAll(expiriesOf(authorities, keys.get(AUTHORITY)));
     }
 
-    /** Returns whether peers authenticate with the cluster key, and so could also join the ring. */
-    public boolean usesClusterKey() {
-        return usesClusterKey;
+    private static List<CertificateExpiry> expiriesOf(List<X509Certificate> certificates, @Nullable String file) {
+        return certificates.stream()
+                .map(certificate -> CertificateExpiry.of(certificate, "in " + file))
+                .toList();
     }
 
-    /** Returns whether {@code other} was made from the same key, secret or certificates. */
+    /** Accepts the peers that have a secret, and returns the credentials with which this end can prove that it has. */
+    private KeyManager trust(TrustAnchor.Kind kind, byte[] secret) throws GeneralSecurityException {
+        ClusterTls tls = new ClusterTls(secret, role.purpose, role.peer().purpose);
+        anchors.put(new TrustAnchor(kind, fingerprint(secret)), tls.trustManager());
+        return tls.keyManager();
+    }
+
+    private SslContextBuilder presenting(KeyManager own) {
+        return role == Role.PARENT ? SslContextBuilder.forClient().keyManager(own) : SslContextBuilder.forServer(own);
+    }
+
+    private SslContextBuilder presenting(InputStream certificate, InputStream key) {
+        return role == Role.PARENT
+                ? SslContextBuilder.forClient().keyManager(certificate, key)
+                : SslContextBuilder.forServer(certificate, key);
+    }
+
+    private SslContext build(SslContextBuilder builder) throws SSLException {
+        if (role == Role.PARENT) {
+            // A certificate must name the satellite's address, so that one satellite cannot impersonate another.
+            builder.endpointIdentificationAlgorithm("HTTPS");
+        } else {
+            builder.clientAuth(ClientAuth.REQUIRE).sessionTimeout(NO_RESUMPTION_TIMEOUT_SECONDS);
+        }
+        return builder.trustManager(new TrustedPeers(anchors, identity))
+                .sslProvider(SslProvider.JDK)
+                .protocols("TLSv1.3")
+                .ciphers(List.of("TLS_AES_256_GCM_SHA384", "TLS_AES_128_GCM_SHA256"))
+                .build();
+    }
+
+    private static String fingerprint(byte[]... contents) throws GeneralSecurityException {
+        MessageDigest digest = MessageDigest.getInstance("SHA-256");
+        for (byte[] content : contents) {
+            digest.update(content);
+        }
+        return HexFormat.of().formatHex(digest.digest());
+    }
+
+    /** Returns the keys, secrets and authorities with which peers may authenticate. */
+    public Set<TrustAnchor> anchors() {
+        return Set.copyOf(anchors.keySet());
+    }
+
+    /** Returns whether this end presents the same credentials with {@code other}. */
+    public boolean hasSameIdentity(LinkSecurity other) {
+        return identity.equals(other.identity);
+    }
+
+    /** Returns whether {@code other} was made from the same keys, secrets and certificates. */
     boolean hasSameCredentials(LinkSecurity other) {
-        return usesClusterKey == other.usesClusterKey && MessageDigest.isEqual(fingerprint, other.fingerprint);
+        return hasSameIdentity(other) && anchors().equals(other.anchors()) && expiries.equals(other.expiries);
+    }
+
+    /** Judges a connection that may have been made with earlier credentials. An unfinished handshake is withdrawn. */
+    public Standing standing(LinkChannel link) {
+        TrustedPeers.Authentication proof = link.authentication();
+        if (proof == null || !anchors.containsKey(proof.peer())) {
+            return Standing.WITHDRAWN;
+        }
+        return identity.equals(proof.identity()) ? Standing.CURRENT : Standing.OUTDATED;
     }
 
     /** Returns the expiry of each certificate in this node's files. */
     public List<CertificateExpiry> expiries() {
-        return expiries;
+        return List.copyOf(expiries);
     }
 
     /** Creates the TLS handler for one connection to or from the satellite that listens on this address. */
     public SslHandler newHandler(InetSocketAddress satellite) {
-        SslHandler handler = handlers.apply(satellite);
+        SslHandler handler = context.newHandler(
+                ByteBufAllocator.DEFAULT, satellite.getHostString(), satellite.getPort(), Handshakes.executor());
         handler.setHandshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);
         handler.setCumulator(HeapCumulator.INSTANCE);
         return handler;

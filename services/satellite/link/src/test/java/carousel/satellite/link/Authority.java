@@ -3,10 +3,12 @@ package carousel.satellite.link;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import carousel.itest.doubles.KeyOnlyConfiguration;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.Map;
 
 /** Issues certificates by the commands of docs/features/satellites.md. */
@@ -34,6 +36,12 @@ final class Authority {
                 "satellites.certfile", directory + "/" + holder + ".pem",
                 "satellites.keyfile", directory + "/" + holder + ".key",
                 "satellites.cafile", directory + "/" + name + ".pem");
+    }
+
+    /** Reads the files that the keys name, on a node without a cluster key. */
+    static LinkSecurity security(Map<String, String> keys, LinkSecurity.Role role)
+            throws IOException, GeneralSecurityException {
+        return LinkSecurity.of(KeyOnlyConfiguration.of(Path.of("corosync.conf"), keys), role);
     }
 
     private void make(String holder, String options) throws IOException, InterruptedException {

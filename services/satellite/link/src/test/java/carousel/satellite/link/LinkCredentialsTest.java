@@ -36,7 +36,8 @@ class LinkCredentialsTest {
             new LinkCredentials.Listener() {
                 @Override
                 public void changed(LinkSecurity security) {
-                    events.add(security.usesClusterKey() ? CLUSTER_KEY : OTHER);
+                    TrustAnchor.Kind kind = security.anchors().iterator().next().kind();
+                    events.add(kind == TrustAnchor.Kind.CLUSTER_KEY ? CLUSTER_KEY : OTHER);
                 }
 
                 @Override

@@ -29,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -47,9 +48,11 @@ class LinkTest {
         final BlockingQueue<String> output = new LinkedBlockingQueue<>();
         volatile InstantSource clock = InstantSource.system();
         volatile boolean hasAuthenticationFailed;
+        final CompletableFuture<LinkChannel> link = new CompletableFuture<>();
 
         @Override
         public void authenticated(LinkChannel channel) {
+            link.complete(channel);
             output.add("proved");
             channel.send(new Frame.Ready());
         }
@@ -175,9 +178,9 @@ class LinkTest {
     void connectionClosesWhenACertificateExpires(@TempDir Path directory) throws Exception {
         Authority ours = new Authority(directory, "ours");
         LinkSecurity ofSatellite =
-                Certificates.security(ours.issue("edge", "serverAuth", "127.0.0.1"), LinkSecurity.Role.SATELLITE);
+                Authority.security(ours.issue("edge", "serverAuth", "127.0.0.1"), LinkSecurity.Role.SATELLITE);
         LinkSecurity ofParent =
-                Certificates.security(ours.issue("parent", "clientAuth", "127.0.0.1"), LinkSecurity.Role.PARENT);
+                Authority.security(ours.issue("parent", "clientAuth", "127.0.0.1"), LinkSecurity.Role.PARENT);
         Instant notAfter = ofSatellite.expiries().get(0).notAfter();
         Notes parent = new Notes();
         parent.clock = InstantSource.fixed(notAfter.minusMillis(20));
@@ -196,7 +199,7 @@ class LinkTest {
     void expiryOfOwnCertificateAndAuthorityIsNearThirtyDaysBefore(@TempDir Path directory) throws Exception {
         Map<String, String> keys = new Authority(directory, "ours").issue("edge", "serverAuth", "127.0.0.1");
         List<CertificateExpiry> expiries =
-                Certificates.security(keys, LinkSecurity.Role.SATELLITE).expiries();
+                Authority.security(keys, LinkSecurity.Role.SATELLITE).expiries();
         assertEquals(
                 List.of("\"CN=edge\" in " + directory + "/edge.pem", "\"CN=ours\" in " + directory + "/ours.pem"),
                 expiries.stream().map(CertificateExpiry::certificate).toList());
@@ -209,10 +212,10 @@ class LinkTest {
     void parentOfARemovedAuthorityCannotResumeItsSession(@TempDir Path directory) throws Exception {
         Authority old = new Authority(directory, "old");
         LinkSecurity ofParent =
-                Certificates.security(old.issue("parent", "clientAuth", "127.0.0.1"), LinkSecurity.Role.PARENT);
+                Authority.security(old.issue("parent", "clientAuth", "127.0.0.1"), LinkSecurity.Role.PARENT);
         Map<String, String> keys = new HashMap<>(old.issue("edge", "serverAuth", "127.0.0.1"));
         Notes before = new Notes();
-        connect(ofParent, before, Certificates.security(keys, LinkSecurity.Role.SATELLITE), new Notes());
+        connect(ofParent, before, Authority.security(keys, LinkSecurity.Role.SATELLITE), new Notes());
         assertEquals(List.of("proved", "received Ready[]"), List.of(before.next(), before.next()));
 
         keys.put(
@@ -221,7 +224,7 @@ class LinkTest {
                         .issue("other", "clientAuth", "127.0.0.1")
                         .getOrDefault("satellites.cafile", ""));
         Notes satellite = new Notes();
-        connect(ofParent, new Notes(), Certificates.security(keys, LinkSecurity.Role.SATELLITE), satellite);
+        connect(ofParent, new Notes(), Authority.security(keys, LinkSecurity.Role.SATELLITE), satellite);
         assertRejected("certificate", satellite.next());
         assertTrue(satellite.hasAuthenticationFailed);
     }
@@ -232,9 +235,9 @@ class LinkTest {
         Notes parent = new Notes();
         Notes satellite = new Notes();
         connect(
-                Certificates.security(ofParent, LinkSecurity.Role.PARENT),
+                Authority.security(ofParent, LinkSecurity.Role.PARENT),
                 parent,
-                Certificates.security(ofSatellite, LinkSecurity.Role.SATELLITE),
+                Authority.security(ofSatellite, LinkSecurity.Role.SATELLITE),
                 satellite);
         return List.of(parent.next(), satellite.next());
     }
@@ -258,6 +261,63 @@ class LinkTest {
         assertRejected("certification path", meet(parent, untrusted).get(0));
     }
 
+    private static Map<String, String> with(Map<String, String> keys, String name, Object value) {
+        Map<String, String> changed = new HashMap<>(keys);
+        changed.put("satellites." + name, value.toString());
+        return changed;
+    }
+
+    /** Connects, and returns how the parent judges that connection with other files. */
+    private LinkSecurity.Standing standingAfterReload(
+            Map<String, String> ofParent, Map<String, String> ofSatellite, Map<String, String> reloaded)
+            throws Exception {
+        Notes parent = new Notes();
+        connect(
+                Authority.security(ofParent, LinkSecurity.Role.PARENT),
+                parent,
+                Authority.security(ofSatellite, LinkSecurity.Role.SATELLITE),
+                new Notes());
+        assertEquals(List.of("proved", "received Ready[]"), List.of(parent.next(), parent.next()));
+        return Authority.security(reloaded, LinkSecurity.Role.PARENT).standing(parent.link.join());
+    }
+
+    @Test
+    void withdrawsExactlyTheHoldersOfARemovedAuthority(@TempDir Path directory) throws Exception {
+        // Both authorities have the same name, as they do if the manual's commands are repeated.
+        Path oldFiles = Files.createDirectory(directory.resolve("old"));
+        Path newFiles = Files.createDirectory(directory.resolve("new"));
+        Authority old = new Authority(oldFiles, "ca");
+        Authority next = new Authority(newFiles, "ca");
+        Path both = Files.writeString(
+                directory.resolve("both.pem"),
+                Files.readString(oldFiles.resolve("ca.pem")) + Files.readString(newFiles.resolve("ca.pem")));
+        Map<String, String> finished = next.issue("parent", "clientAuth", "127.0.0.1");
+        Map<String, String> parent = with(finished, "cafile", both);
+        Map<String, String> oldEdge = with(old.issue("edge", "serverAuth", "127.0.0.1"), "cafile", both);
+        Map<String, String> newEdge = with(next.issue("edge", "serverAuth", "127.0.0.1"), "cafile", both);
+        assertEquals(LinkSecurity.Standing.WITHDRAWN, standingAfterReload(parent, oldEdge, finished));
+        assertEquals(LinkSecurity.Standing.CURRENT, standingAfterReload(parent, newEdge, finished));
+        assertEquals(
+                LinkSecurity.Standing.OUTDATED,
+                standingAfterReload(parent, newEdge, next.issue("renewed", "clientAuth", "127.0.0.1")));
+        assertRejected(
+                "127.0.0.1",
+                meet(parent, old.issue("other", "serverAuth", "127.0.0.2")).get(0));
+    }
+
+    @Test
+    void extraSecretIsAcceptedUntilItIsRemoved(@TempDir Path directory) throws Exception {
+        Path first = Files.write(directory.resolve("first"), key(1));
+        Path second = Files.write(directory.resolve("second"), key(2));
+        Map<String, String> finished = with(Map.of(), "secretfile", second);
+        Map<String, String> early = with(with(Map.of(), "secretfile", first), "extra_secretfile", second);
+        Map<String, String> late = with(finished, "extra_secretfile", first);
+        assertEquals(LinkSecurity.Standing.OUTDATED, standingAfterReload(early, early, late));
+        assertEquals(LinkSecurity.Standing.WITHDRAWN, standingAfterReload(late, early, finished));
+        assertEquals(LinkSecurity.Standing.CURRENT, standingAfterReload(late, late, finished));
+        assertRejected("cluster key", meet(finished, early).get(0));
+    }
+
     @Test
     void readsCertificatesAsEditorsSaveThem(@TempDir Path directory) throws Exception {
         Authority ours = new Authority(directory, "ours");
@@ -275,7 +335,7 @@ class LinkTest {
         Map<String, String> keys =
                 new HashMap<>(new Authority(directory, "ours").issue("edge", "serverAuth", "127.0.0.1"));
         Supplier<String> problem = () -> String.valueOf(
-                assertThrows(IOException.class, () -> Certificates.security(keys, LinkSecurity.Role.SATELLITE))
+                assertThrows(IOException.class, () -> Authority.security(keys, LinkSecurity.Role.SATELLITE))
                         .getMessage());
         Path key = Files.writeString(directory.resolve("edge.key"), "nonsense");
         assertTrue(problem.get().contains("unencrypted PKCS #8 key in " + key), problem);

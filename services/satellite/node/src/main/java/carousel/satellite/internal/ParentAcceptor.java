@@ -8,6 +8,7 @@ import carousel.satellite.link.LinkChannel;
 import carousel.satellite.link.LinkSecurity;
 import carousel.satellite.link.LinkSockets;
 import carousel.satellite.link.PeerText;
+import carousel.satellite.link.Switchover;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,6 +69,13 @@ final class ParentAcceptor implements LinkChannel.Listener {
     private final Queue<LinkChannel> standbys = new ArrayDeque<>();
     private @Nullable Channel serverChannel;
     private @Nullable LinkSecurity security;
+
+    /** The connection of the latest parent. */
+    private @Nullable LinkChannel active;
+
+    /** The connection to which the parent is about to switch. */
+    private @Nullable LinkChannel replacement;
+
     private boolean closed;
 
     ParentAcceptor(EventLoop loop, ParentLink parent, Identity identity) {
@@ -125,13 +134,40 @@ final class ParentAcceptor implements LinkChannel.Listener {
                 .channel();
     }
 
-    /** Uses other credentials from now on, and closes every connection that was made with the previous ones. */
+    /**
+     * Uses other credentials from now on. A parent that is no longer trusted is disconnected, and any other is asked to
+     * replace its connection. The nodes reopen the spare connections that are closed.
+     */
     void replaceSecurity(LinkSecurity newSecurity) {
         security = newSecurity;
         String reason = "the satellite's key or certificates changed";
-        closeAllButParent(reason);
-        parent.disconnect(reason);
+        Stream.concat(pending.stream(), standbys.stream())
+                .filter(connection -> newSecurity.standing(connection) != LinkSecurity.Standing.CURRENT)
+                .toList()
+                .forEach(connection -> connection.close(reason));
+        if (replacement != null && newSecurity.standing(replacement) == LinkSecurity.Standing.WITHDRAWN) {
+            replacement.close(reason);
+        }
+        reviewParent();
         rejectionLog.reset();
+    }
+
+    private void reviewParent() {
+        if (active == null || security == null || !parent.isCurrent(active)) {
+            return;
+        }
+        switch (security.standing(active)) {
+            case WITHDRAWN -> parent.disconnect("the satellite no longer trusts the parent's key, secret or authority");
+            case OUTDATED -> active.send(new Frame.RenewalRequest());
+            case CURRENT -> {}
+        }
+    }
+
+    @Override
+    public void switched(LinkChannel channel) {
+        replacement = null;
+        LOG.info("The connection to the parent was replaced, and uses the current key or certificates");
+        reviewParent(); // the credentials may have changed again
     }
 
     /** Stops accepting connections. The current parent stays connected. */
@@ -183,6 +219,10 @@ final class ParentAcceptor implements LinkChannel.Listener {
             if (standbys.size() > MAX_STANDBYS) {
                 standbys.remove().reject("the satellite has too many spare connections");
             }
+        } else if (frame instanceof Frame.Probe && standbys.contains(channel)) {
+            channel.send(frame);
+        } else if (frame instanceof Frame.Replacement request && standbys.remove(channel)) {
+            allowReplacement(channel, request);
         } else if (frame instanceof Frame.ParentHello hello
                 && (pending.contains(channel) || standbys.remove(channel))) {
             channel.setStandingBy(false);
@@ -191,7 +231,8 @@ final class ParentAcceptor implements LinkChannel.Listener {
             if (rejection == null) {
                 pending.remove(channel);
                 channel.send(new Frame.SatelliteHello(
-                        Frame.CHANGES_VERSION, identity.cluster(), identity.nodeId(), identity.name()));
+                        Frame.SWITCH_VERSION, identity.cluster(), identity.nodeId(), identity.name()));
+                active = channel;
                 parent.replaceWith(channel, hello);
             } else {
                 if (mismatch != null) {
@@ -209,6 +250,18 @@ final class ParentAcceptor implements LinkChannel.Listener {
             channel.setIdleTimeout(timeout.millis());
         } else {
             parent.received(frame);
+        }
+    }
+
+    private void allowReplacement(LinkChannel channel, Frame.Replacement request) {
+        if (active != null
+                && parent.isCurrent(active)
+                && request.parentId() == parent.parentId()
+                && request.satelliteId() == identity.nodeId()) {
+            replacement = channel;
+            Switchover.allow(active, channel);
+        } else {
+            channel.reject("the satellite has no connection to this parent that could be replaced");
         }
     }
 
@@ -261,6 +314,7 @@ final class ParentAcceptor implements LinkChannel.Listener {
     @Override
     public void writable(LinkChannel channel) {
         if (parent.isCurrent(channel)) {
+            channel.flush(Integer.MAX_VALUE); // frames are queued only during a switchover
             parent.writable();
         }
     }

@@ -138,7 +138,7 @@ class ParentAcceptorTest {
     }
 
     private static void assertLetIn(Caller caller) throws InterruptedException {
-        assertEquals("SatelliteHello[version=4, cluster=cluster, nodeId=1001, name=edge]", caller.next());
+        assertEquals("SatelliteHello[version=5, cluster=cluster, nodeId=1001, name=edge]", caller.next());
         assertEquals("Ready[]", caller.next());
     }
 
@@ -200,7 +200,7 @@ class ParentAcceptorTest {
         LinkSecurity next = new LinkSecurity(key(2), LinkSecurity.Role.SATELLITE);
         onLoop(() -> entrance.replaceSecurity(next));
         assertEquals(0, parent.parentId());
-        assertEquals("closed: the satellite's key or certificates changed", first.next());
+        assertEquals("closed: the satellite no longer trusts the parent's key, secret or authority", first.next());
         assertTrue(standby.next().startsWith("closed: "));
         assertTrue(new Caller(1, hello(2, true, 8, 1, 2, 3)).next().startsWith("closed: it failed to authenticate"));
         assertLetIn(new Caller(2, hello(2, true, 8, 1, 2, 3)));

@@ -78,6 +78,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     private final Roster roster;
     private final ParentGroup parents;
     private final Standbys standbys;
+    private final Renewals renewals;
     private final ReachTable reaches;
     private final SpareResults spareResults;
     private final Successors successors;
@@ -137,6 +138,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         successors = new Successors(node.nodeId(), roster, reaches);
         handovers = new Handovers(successors);
         standbys = new Standbys(this::newConnection, dialler, spareResults);
+        renewals = new Renewals(node.nodeId(), this::newConnection, dialler, log);
         list = new SatelliteStatuses(roster, this::names);
         rebalancer = new Rebalancer(node.nodeId(), roster, standbys, settings.rebalance(), events, this);
         relay.setListener(new FanOut(node.loop(), connections, sending.budget()));
@@ -151,6 +153,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         closed = true;
         poll.cancel();
         dialler.close();
+        renewals.close();
         standbys.keepOnly(Set.of());
         List.copyOf(connections.values())
                 .forEach(connection -> connection.closeNow(Reason.NODEDOWN, "the parent is stopping"));
@@ -195,13 +198,11 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         dialler.loadCredentials(configuration);
     }
 
-    /** Closes all connections, including those in their handshake, and reconnects. */
+    /** Closes the connections that are no longer trusted or still in their handshake, and starts to replace others. */
     void credentialsChanged() {
         overview = null;
-        standbys.keepOnly(Set.of());
-        roster.satellites().keySet().forEach(spareResults::forget);
-        List.copyOf(connections.values())
-                .forEach(connection -> connection.close(Reason.LEAVE, "the parent's key or certificates changed"));
+        standbys.credentialsChanged(roster.satellites().keySet());
+        renewals.credentialsChanged(connections.values());
         log.reset();
         scheduleConnects();
     }
@@ -304,6 +305,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
                 .forEach(connection -> connection.close(Reason.NODEDOWN, "the connection setup timed out"));
         updateIdleTimeout();
         standbys.updateResults();
+        renewals.poll();
         handovers.flush(parents);
         changed();
         if (recentJoins >= BUSY_JOINS_PER_POLL && !queue.isEmpty()) {
@@ -454,6 +456,25 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     @Override
     public void standingBy(SatelliteConnection connection) {
         standbys.ready(connection);
+        renewals.standingBy(connection);
+    }
+
+    @Override
+    public void responded(SatelliteConnection connection) {
+        renewals.responded(connection);
+    }
+
+    @Override
+    public void renewalRequested(SatelliteConnection connection) {
+        if (connection.isMember()) {
+            renewals.add(connection);
+        }
+    }
+
+    @Override
+    public void switched(SatelliteConnection connection) {
+        reportConnected(connection);
+        renewals.switched(connection);
     }
 
     @Override
@@ -481,19 +502,18 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         connection.send(new Frame.Quorum(services.quorum()));
         parents.send(Kind.HELD, 0, id);
         reportConnected(connection);
+        renewals.review(connection); // a standby connection can be older than the credentials
         scheduleConnects();
     }
 
     private void reportConnected(SatelliteConnection connection) {
-        // A certificate that is derived from a cluster key or join secret never needs renewal.
-        CertificateExpiry expiry = dialler.certificates().isEmpty() ? null : connection.expiry();
+        CertificateExpiry expiry = connection.expiry();
         list.connected(connection.satellite().nodeId(), expiry == null ? null : expiry.notAfter());
     }
 
     @Override
     public SatelliteRequestHandler requestHandler(SatelliteConnection connection) {
-        // The connection uses the current credentials, because changing them closes all connections.
-        SatelliteRights rights = new SatelliteRights(connection.satellite(), dialler.usesClusterKey());
+        SatelliteRights rights = new SatelliteRights(connection.satellite(), connection.hasClusterKey());
         return new SatelliteRequestHandler(node.loop(), services, rights, connection::send);
     }
 
@@ -501,6 +521,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     public void lost(SatelliteConnection connection, boolean wasMember, String reason) {
         int id = connection.satellite().nodeId();
         standbys.lost(connection, reason);
+        renewals.lost(connection, reason);
         if (!wasMember && connection.hasAuthenticationFailed()) {
             log.authenticationFailed(connection.satellite(), reason); // logged even for a standby connection
         }
@@ -548,6 +569,11 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         long ready =
                 wanted.stream().map(Satellite::nodeId).filter(standbys::isReady).count();
         return new StandbyCount((int) ready, wanted.size());
+    }
+
+    /** Returns the number of active and standby connections that were made with earlier credentials. */
+    int outdatedCount() {
+        return renewals.remaining() + standbys.outdatedCount();
     }
 
     /** Returns the configuration of a satellite, or null if there is none with this id. */

@@ -4,6 +4,7 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.loop.EventLoop;
 import carousel.satellite.link.CertificateExpiry;
 import carousel.satellite.link.LinkCredentials;
+import carousel.satellite.link.LinkSecurity;
 import java.io.IOException;
 import java.util.List;
 
@@ -20,9 +21,9 @@ interface Dialler {
         return true;
     }
 
-    /** Returns whether satellites must authenticate with the cluster key. */
-    default boolean usesClusterKey() {
-        return false;
+    /** Judges a connection by the current credentials. */
+    default LinkSecurity.Standing standing(SatelliteConnection connection) {
+        return LinkSecurity.Standing.CURRENT;
     }
 
     /** Returns the certificates in this node's files. There are none with a cluster key or join secret. */

@@ -53,9 +53,10 @@ record NettyDialler(NettyEventLoop loop, LinkCredentials credentials) implements
     }
 
     @Override
-    public boolean usesClusterKey() {
+    public LinkSecurity.Standing standing(SatelliteConnection connection) {
         LinkSecurity security = credentials.current();
-        return security != null && security.usesClusterKey();
+        LinkChannel channel = connection.channel();
+        return security == null || channel == null ? LinkSecurity.Standing.WITHDRAWN : security.standing(channel);
     }
 
     @Override

@@ -10,6 +10,7 @@ import carousel.satellite.link.FrameCodec;
 import carousel.satellite.link.LinkChannel;
 import carousel.satellite.link.PeerText;
 import carousel.satellite.link.Result;
+import carousel.satellite.link.Switchover;
 import carousel.service.satellite.internal.config.Satellite;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -34,6 +35,15 @@ final class SatelliteConnection implements LinkChannel.Listener {
 
         /** Signals that a standby connection has completed its handshake. */
         void standingBy(SatelliteConnection connection);
+
+        /** Signals that the satellite has responded on a standby connection. */
+        default void responded(SatelliteConnection connection) {}
+
+        /** Signals that the satellite has new credentials. */
+        default void renewalRequested(SatelliteConnection connection) {}
+
+        /** Signals that {@link #switchTo} has finished. */
+        default void switched(SatelliteConnection connection) {}
 
         /** Signals that the satellite has been admitted. */
         void joined(SatelliteConnection connection);
@@ -102,6 +112,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
     private boolean acceptsDatagrams;
     private boolean acceptsChangeLists;
     private boolean hasSentDatagram;
+    private boolean acceptsSwitch;
 
     SatelliteConnection(Satellite satellite, GroupRelay relay, Outbox.Shared shared, Owner owner) {
         this.satellite = satellite;
@@ -136,6 +147,35 @@ final class SatelliteConnection implements LinkChannel.Listener {
         });
     }
 
+    /** Sends a frame on a standby connection, to which the satellite responds. */
+    void ask(Frame question) {
+        if (isStandingBy()) {
+            enqueue(question);
+        }
+    }
+
+    /** Returns whether the satellite can continue on a standby connection, with the rights that it has now. */
+    boolean canSwitchTo(SatelliteConnection standby) {
+        return acceptsSwitch && hasClusterKey() == standby.hasClusterKey();
+    }
+
+    /** Starts to move to the socket of a standby connection, which receives the old socket. */
+    void switchTo(SatelliteConnection standby) {
+        if (channel != null && standby.channel != null) {
+            Switchover.start(channel, standby.channel);
+        }
+    }
+
+    /** Returns the channel, or null until the TCP connection is established. */
+    @Nullable
+    LinkChannel channel() {
+        return channel;
+    }
+
+    boolean hasClusterKey() {
+        return channel != null && channel.hasClusterKey();
+    }
+
     Satellite satellite() {
         return satellite;
     }
@@ -163,7 +203,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
         return channel != null && channel.hasAuthenticationFailed();
     }
 
-    /** Returns the satellite's certificate that expires first, or null before the handshake. */
+    /** Returns the satellite's certificate that expires first, or null if it has none. */
     @Nullable
     CertificateExpiry expiry() {
         return channel == null ? null : channel.peerExpiry();
@@ -333,6 +373,11 @@ final class SatelliteConnection implements LinkChannel.Listener {
                 state = State.MEMBER;
                 requestHandler = owner.requestHandler(this);
                 owner.joined(this);
+            } else if (frame instanceof Frame.Probe) {
+                hasReceivedKeepalive = true;
+                owner.responded(this);
+            } else if (frame instanceof Frame.RenewalRequest) {
+                owner.renewalRequested(this);
             } else if (state == State.MEMBER) {
                 handleMemberFrame(from, frame);
             } else if (state != State.CLOSED) {
@@ -354,6 +399,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
             from.reject("it is satellite " + Integer.toUnsignedString(hello.nodeId()) + ", not " + satellite);
         } else {
             state = State.RECEIVING_JOINS;
+            acceptsSwitch = hello.version() >= Frame.SWITCH_VERSION;
             acceptsDatagrams = hello.version() >= Frame.DATAGRAM_VERSION;
             acceptsChangeLists = hello.version() >= Frame.CHANGES_VERSION;
         }
@@ -400,6 +446,11 @@ final class SatelliteConnection implements LinkChannel.Listener {
     @Override
     public void keepaliveReceived(LinkChannel from) {
         hasReceivedKeepalive = true;
+    }
+
+    @Override
+    public void switched(LinkChannel renewed) {
+        owner.switched(this);
     }
 
     @Override

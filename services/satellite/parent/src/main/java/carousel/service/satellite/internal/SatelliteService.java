@@ -97,6 +97,7 @@ final class SatelliteService extends AbstractClusterService implements LocalServ
 
     @Override
     public void changed(LinkSecurity security) {
+        SatellitesValidator.setCredentialsInUse(security);
         if (connections != null) {
             connections.credentialsChanged();
         }
@@ -117,6 +118,7 @@ final class SatelliteService extends AbstractClusterService implements LocalServ
     private void stopParent() {
         Connections parent = connections;
         connections = null;
+        SatellitesValidator.setCredentialsInUse(null);
         if (parent != null) {
             parent.close();
         }

@@ -99,7 +99,12 @@ public final class SatellitesCommand {
         if (line.isJson()) {
             return text.json();
         }
-        return line.subcommand().equals("status") ? text.status() : text.list();
+        return line.subcommand().equals("status") ? text.status() + renewal() : text.list();
+    }
+
+    private String renewal() throws CommandFailure, InterruptedException {
+        int count = await(service.outdatedCount());
+        return count == 0 ? "" : "\nconnections of this node with previous credentials: " + count;
     }
 
     private String sharedFile() throws CommandFailure, InterruptedException {

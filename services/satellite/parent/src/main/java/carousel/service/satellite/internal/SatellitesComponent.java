@@ -45,6 +45,10 @@ public final class SatellitesComponent implements Satellites, ServiceReport.Sour
         return query(Connections::standbyCount);
     }
 
+    CompletableFuture<Integer> outdatedCount() {
+        return query(Connections::outdatedCount);
+    }
+
     @Override
     public CompletableFuture<Void> move(int satelliteId, int parentId) {
         return submit(RosterMessage.of(Kind.MOVE, parentId, List.of(satelliteId)));

@@ -5,23 +5,36 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.NodeConfiguration;
 import carousel.api.config.SectionValidator;
 import carousel.satellite.link.LinkSecurity;
+import carousel.satellite.link.TrustAnchor;
 import carousel.service.satellite.internal.config.Satellite;
 import carousel.service.satellite.internal.config.SatelliteSettings;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Validates a parent's {@code satellites} section and its key or certificates for {@code carousel check}. */
 public final class SatellitesValidator implements SectionValidator {
     private static final Pattern PARENTS_KEY = Pattern.compile("satellites\\.[^.]+\\.parents");
     private static final int TESTED_SATELLITES = 5000;
     private static final int TESTED_SATELLITES_PER_PARENT = 2500;
+
+    /**
+     * The credentials of the parent in this bundle, or null outside a node. The running configuration cannot tell them,
+     * because its files may have been replaced since they were read.
+     */
+    private static volatile @Nullable LinkSecurity credentialsInUse;
+
+    static void setCredentialsInUse(@Nullable LinkSecurity security) {
+        credentialsInUse = security;
+    }
 
     @Override
     public List<String> validate(ClusterConfiguration configuration) {
@@ -57,11 +70,51 @@ public final class SatellitesValidator implements SectionValidator {
 
     @Override
     public List<ChangeEffect> effects(ClusterConfiguration running, ClusterConfiguration next) {
+        Map<Integer, Satellite> before = SatelliteSettings.of(running).satellites();
         Map<Integer, Satellite> after = SatelliteSettings.of(next).satellites();
-        List<String> names = SatelliteSettings.of(running).satellites().values().stream()
+        List<ChangeEffect> effects = new ArrayList<>(effectsOfSections(before, after));
+        if (!before.isEmpty() && !after.isEmpty()) {
+            effects.addAll(effectsOfCredentials(running, next));
+        }
+        return effects;
+    }
+
+    private static List<ChangeEffect> effectsOfCredentials(ClusterConfiguration running, ClusterConfiguration next) {
+        LinkSecurity before = credentialsInUse;
+        LinkSecurity after;
+        try {
+            after = LinkSecurity.of(next, LinkSecurity.Role.PARENT);
+            before = before == null ? LinkSecurity.of(running, LinkSecurity.Role.PARENT) : before;
+        } catch (IOException | GeneralSecurityException e) {
+            return List.of(); // validate reports unusable files, which change no connection
+        }
+        Set<TrustAnchor> kept = after.anchors();
+        List<ChangeEffect> effects = new ArrayList<>();
+        before.anchors().stream()
+                .filter(anchor -> !kept.contains(anchor))
+                .map(anchor -> switch (anchor.kind()) {
+                    case CLUSTER_KEY -> "the previous cluster key";
+                    case JOIN_SECRET -> "the removed join secret";
+                    case AUTHORITY -> "a certificate of a removed authority";
+                })
+                .distinct()
+                .sorted()
+                .forEach(withdrawn -> effects.add(ChangeEffect.disruptive(
+                        "Satellites that are still connected with " + withdrawn + " are disconnected.")));
+        if (!before.hasSameIdentity(after) && !Collections.disjoint(before.anchors(), kept)) {
+            effects.add(ChangeEffect.harmless(
+                    "The connections to satellites are replaced gradually, with the parents' new credentials."));
+        }
+        return effects;
+    }
+
+    private static List<ChangeEffect> effectsOfSections(Map<Integer, Satellite> before, Map<Integer, Satellite> after) {
+        List<String> names = before.values().stream()
                 .filter(old -> {
                     Satellite now = after.get(old.nodeId());
-                    return now == null || !now.address().equals(old.address());
+                    return now == null
+                            || !now.address().equals(old.address())
+                            || !now.grants().equals(old.grants());
                 })
                 .map(Satellite::name)
                 .toList();

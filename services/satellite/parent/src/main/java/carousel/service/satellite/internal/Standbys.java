@@ -5,9 +5,11 @@ import carousel.service.satellite.internal.config.RebalanceSettings;
 import carousel.service.satellite.internal.config.Satellite;
 import carousel.service.satellite.internal.reach.SpareResults;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -28,7 +30,7 @@ final class Standbys {
      * In TLS 1.3, this end completes its handshake before the satellite checks this end's certificate. A connection
      * therefore counts only when it has lasted for this many polls, which is at least one second.
      */
-    private static final int CONFIRMATION_POLLS = 2;
+    static final int CONFIRMATION_POLLS = 2;
 
     private final Function<Satellite, SatelliteConnection> factory;
     private final Dialler dialler;
@@ -43,6 +45,9 @@ final class Standbys {
 
     /** The polls since the handshake of each connection that the satellite may still reject. */
     private final Map<Integer, Integer> unconfirmed = new HashMap<>();
+
+    /** The connections that were made with earlier credentials of this node. A few are reopened at each poll. */
+    private final Set<SatelliteConnection> outdated = new LinkedHashSet<>();
 
     Standbys(Function<Satellite, SatelliteConnection> factory, Dialler dialler, SpareResults results) {
         this.factory = factory;
@@ -71,12 +76,47 @@ final class Standbys {
      */
     void poll(Set<Satellite> wanted) {
         keepOnly(wanted);
+        outdated.stream()
+                .limit(Math.max(0, MAX_CONCURRENT_CONNECTS - connecting.size()))
+                .toList()
+                .forEach(this::closeOutdated);
         wanted.stream()
                 .filter(satellite -> !connections.containsKey(satellite.nodeId()) && !isBackingOff(satellite.nodeId()))
                 .sorted(Comparator.<Satellite, Boolean>comparing(satellite -> results.hasFailed(satellite.nodeId()))
                         .thenComparingLong(satellite -> results.retryDelaySeconds(satellite.nodeId())))
                 .forEachOrdered(unopened::add);
         connectMore();
+    }
+
+    /**
+     * Closes the connections whose satellites are no longer trusted, and schedules those that are outdated. A result
+     * without an open connection says nothing about the new credentials.
+     */
+    void credentialsChanged(Collection<Integer> satellites) {
+        pause();
+        for (int id : satellites) {
+            SatelliteConnection connection = connections.get(id);
+            if (connection == null) {
+                results.forget(id);
+            } else {
+                switch (dialler.standing(connection)) {
+                    case WITHDRAWN -> closeOutdated(connection);
+                    case OUTDATED -> outdated.add(connection);
+                    case CURRENT -> outdated.remove(connection);
+                }
+            }
+        }
+    }
+
+    private void closeOutdated(SatelliteConnection connection) {
+        take(connection.satellite().nodeId());
+        results.forget(connection.satellite().nodeId());
+        connection.close(Reason.LEAVE, "the parent's key or certificates changed");
+    }
+
+    /** Returns the number of connections that still have to be reopened with new credentials. */
+    int outdatedCount() {
+        return outdated.size();
     }
 
     /** Starts no handshake before the next {@link #poll}. */
@@ -86,9 +126,12 @@ final class Standbys {
 
     /** Starts the next handshake when one has succeeded. After a failure, the next poll does that. */
     void ready(SatelliteConnection connection) {
-        connecting.remove(connection.satellite().nodeId());
-        unconfirmed.put(connection.satellite().nodeId(), 0);
-        connectMore();
+        int id = connection.satellite().nodeId();
+        if (connection.equals(connections.get(id))) {
+            connecting.remove(id);
+            unconfirmed.put(id, 0);
+            connectMore();
+        }
     }
 
     private void connectMore() {
@@ -134,7 +177,9 @@ final class Standbys {
     SatelliteConnection take(int satellite) {
         connecting.remove(satellite);
         unconfirmed.remove(satellite);
-        return connections.remove(satellite);
+        SatelliteConnection connection = connections.remove(satellite);
+        outdated.remove(connection);
+        return connection;
     }
 
     void lost(SatelliteConnection connection, String reason) {
@@ -142,6 +187,7 @@ final class Standbys {
         if (!connections.remove(id, connection)) {
             return;
         }
+        outdated.remove(connection);
         boolean wasConnecting = connecting.remove(id);
         boolean wasUnconfirmed = unconfirmed.remove(id) != null;
         if (wasConnecting || wasUnconfirmed) {

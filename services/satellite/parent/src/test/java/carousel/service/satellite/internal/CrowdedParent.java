@@ -14,6 +14,7 @@ import carousel.itest.doubles.KeyOnlyConfiguration;
 import carousel.itest.doubles.ManualLoop;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.LinkChannel;
+import carousel.satellite.link.LinkSecurity.Standing;
 import carousel.service.satellite.internal.config.SatelliteSettings;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -45,6 +46,7 @@ final class CrowdedParent implements Dialler, GroupRelay, Connections.OtherServi
 
     final Connections connections;
     boolean isReachable = true;
+    Standing standing = Standing.CURRENT;
     IntPredicate isSilent = satellite -> false;
     long attempts;
     long writes;
@@ -80,6 +82,11 @@ final class CrowdedParent implements Dialler, GroupRelay, Connections.OtherServi
         } else {
             connection.failed("Network is unreachable"); // the kernel reports this immediately
         }
+    }
+
+    @Override
+    public Standing standing(SatelliteConnection connection) {
+        return standing;
     }
 
     private final class Wire extends EmbeddedChannel {

@@ -24,6 +24,7 @@ import carousel.itest.doubles.SimulatedGroup;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.FrameCodec;
 import carousel.satellite.link.LinkChannel;
+import carousel.satellite.link.LinkSecurity.Standing;
 import carousel.service.satellite.internal.roster.RosterMessage;
 import carousel.service.satellite.internal.roster.RosterMessage.Kind;
 import io.netty.buffer.ByteBuf;
@@ -217,6 +218,7 @@ final class ParentCluster {
 
         private final int id;
         private final ManualLoop loop = new ManualLoop();
+        private final Map<SatelliteConnection, Standing> earlier = new HashMap<>();
         private final ClusterConfiguration configuration;
 
         private Parent(int id) {
@@ -245,6 +247,17 @@ final class ParentCluster {
 
         void submit(Kind kind, int parent, Integer... satellites) {
             connections().submit(RosterMessage.of(kind, parent, List.of(satellites)));
+        }
+
+        /** Reloads with credentials under which all open connections have this standing. */
+        void changeCredentials(Standing ofOpenConnections) {
+            wires.forEach(wire -> earlier.put(wire.connection, ofOpenConnections));
+            connections().credentialsChanged();
+        }
+
+        @Override
+        public Standing standing(SatelliteConnection connection) {
+            return earlier.getOrDefault(connection, Standing.CURRENT);
         }
 
         @Override

@@ -9,6 +9,7 @@ import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ServiceId;
 import carousel.api.internal.ServiceOffer;
 import carousel.api.internal.ServiceReport;
+import carousel.satellite.link.LinkSecurity.Standing;
 import carousel.service.satellite.internal.ParentCluster.Fault;
 import carousel.service.satellite.internal.roster.RosterMessage.Kind;
 import java.util.List;
@@ -174,7 +175,7 @@ class ParentOfferTest {
     void changedCredentialsEndTheEvidenceImmediately() {
         ParentCluster cluster = startAll(1);
         cluster.faults = (parent, satellite) -> parent == 1 ? Fault.NONE : Fault.WRONG_SECRET;
-        Stream.of(2, 3).forEach(id -> cluster.parent(id).connections().credentialsChanged());
+        Stream.of(2, 3).forEach(id -> cluster.parent(id).changeCredentials(Standing.WITHDRAWN));
         assertFalse(cluster.mayStop(1));
     }
 

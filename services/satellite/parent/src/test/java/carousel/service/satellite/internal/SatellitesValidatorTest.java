@@ -6,12 +6,15 @@ import carousel.api.config.ChangeEffect;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.NodeConfiguration;
 import carousel.itest.doubles.KeyOnlyConfiguration;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -52,6 +55,29 @@ class SatellitesValidatorTest {
     void warnsAboveTheTestedSize(int count, int nodes, boolean warns) {
         List<String> messages = new SatellitesValidator().validate(rack(count, "1", nodes));
         assertEquals(warns, messages.stream().anyMatch(message -> message.contains("more than the tested size")));
+    }
+
+    private static ClusterConfiguration withSecrets(Path own, Path extra) {
+        Map<String, String> keys = new TreeMap<>(rack(1, "1").keys());
+        keys.put("satellites.secretfile", own.toString());
+        keys.put("satellites.extra_secretfile", extra.toString());
+        return KeyOnlyConfiguration.of(Path.of("corosync.conf"), keys);
+    }
+
+    @Test
+    void predictsTheEffectOfOtherCredentials(@TempDir Path directory) throws IOException {
+        Path first = Files.writeString(directory.resolve("first"), "a".repeat(256));
+        Path second = Files.writeString(directory.resolve("second"), "b".repeat(256));
+        SatellitesValidator validator = new SatellitesValidator();
+        assertEquals(List.of(), validator.effects(withSecrets(first, first), withSecrets(first, second)));
+        assertEquals(
+                List.of(ChangeEffect.harmless(
+                        "The connections to satellites are replaced gradually, with the parents' new credentials.")),
+                validator.effects(withSecrets(first, second), withSecrets(second, first)));
+        assertEquals(
+                List.of(ChangeEffect.disruptive(
+                        "Satellites that are still connected with the removed join secret are disconnected.")),
+                validator.effects(withSecrets(first, first), withSecrets(second, second)));
     }
 
     @Test

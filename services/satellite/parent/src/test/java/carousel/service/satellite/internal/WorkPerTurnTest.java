@@ -8,6 +8,7 @@ import carousel.api.quorum.QuorumState;
 import carousel.itest.doubles.SimulatedGroup;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.LinkChannel;
+import carousel.satellite.link.LinkSecurity.Standing;
 import carousel.service.satellite.internal.roster.RosterMessage;
 import carousel.service.satellite.internal.roster.RosterMessage.Kind;
 import java.util.ArrayList;
@@ -162,7 +163,9 @@ class WorkPerTurnTest {
     @Test
     void credentialsChange() {
         connectAll();
+        one.standing = Standing.WITHDRAWN;
         inOneTurn(one.connections::credentialsChanged);
+        one.standing = Standing.CURRENT;
         runUntil(() -> one.closes >= SATELLITES && one.admitted.size() + two.admitted.size() == SATELLITES);
     }
 }
