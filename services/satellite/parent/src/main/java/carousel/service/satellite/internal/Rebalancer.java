@@ -185,7 +185,17 @@ final class Rebalancer {
         requestConnected(planner);
         chooseMore(planner);
         // The moves of other parents can still leave this one with too few satellites.
-        isRunning &= hasMovesInProgress() || nowSeconds - lastTakeSeconds <= SETTLE_SECONDS;
+        isRunning &= hasMovesInProgress() || nowSeconds - lastTakeSeconds <= SETTLE_SECONDS || awaitsOthers(planner);
+    }
+
+    /** Returns whether another parent is probably in one of the two steps of a move. */
+    private boolean awaitsOthers(MovePlanner planner) {
+        if (nowSeconds - Math.max(lastTakeSeconds, settledAtSeconds) > 2 * STEP_TIMEOUT_SECONDS) {
+            return false;
+        }
+        return roster.satellites().keySet().stream().anyMatch(id -> roster.requestedParent(id) != 0)
+                || reports.receivers().stream()
+                        .anyMatch(other -> other != nodeId && planner.next(other, satellite -> true) != null);
     }
 
     private boolean hasMovesInProgress() {

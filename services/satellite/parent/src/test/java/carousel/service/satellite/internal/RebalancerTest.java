@@ -64,6 +64,28 @@ class RebalancerTest implements Rebalancer.Owner {
     }
 
     @Test
+    void runOutlastsASlowMoveOfAnotherParent() {
+        roster.held(1, FIRST);
+        List.of(FIRST + 1, FIRST + 2).forEach(id -> roster.held(2, id));
+        roster.held(3, FIRST + 3);
+        rebalancer.received(2, READY);
+        rebalancer.received(3, READY);
+        roster.released(2, FIRST + 1, 3);
+        poll(RebalanceSettings.DEFAULT.delaySeconds() + 12);
+        roster.held(3, FIRST + 1);
+        roster.released(1, FIRST, 0);
+        roster.held(2, FIRST);
+        poll(1);
+        assertEquals(1, rebalancer.incoming().size());
+    }
+
+    private void poll(int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            rebalancer.poll(true);
+        }
+    }
+
+    @Test
     void pausesUntilEachParentHasReported() {
         requestAll(true);
         assertEquals(List.of(), released);
