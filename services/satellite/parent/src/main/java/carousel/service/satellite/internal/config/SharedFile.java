@@ -12,6 +12,8 @@ import java.util.NavigableMap;
 public final class SharedFile {
     private static final String INDENT = "    ";
     private static final String SECRETFILE = "satellites.secretfile";
+    private static final String EXTRA_SECRETFILE = "satellites.extra_secretfile";
+    private static final String CERTFILE = "satellites.certfile";
     private static final String CAFILE = "satellites.cafile";
     private static final String CLUSTER_KEYFILE = "totem.keyfile";
 
@@ -51,16 +53,17 @@ public final class SharedFile {
     private void addSatellites() {
         lines.add("");
         lines.add("satellites {");
-        if (keys.containsKey(CAFILE)) {
+        if (keys.containsKey(CERTFILE)) {
             // The parent's own certificate and key must stay on the parent.
             lines.add(INDENT + "# Put each satellite's own certificate and key, and the authority, into these files.");
             lines.add(INDENT + "certfile: /etc/corosync/satellite.pem");
             lines.add(INDENT + "keyfile: /etc/corosync/satellite.key");
-            copy(INDENT, CAFILE);
         } else if (keys.containsKey(SECRETFILE)) {
             lines.add(INDENT + "# Copy the join secret to this file.");
             copy(INDENT, SECRETFILE);
         }
+        copy(INDENT, CAFILE);
+        copy(INDENT, EXTRA_SECRETFILE);
         for (String section : SatelliteSection.subsections(keys)) {
             lines.add(INDENT + section + " {");
             for (String key : SatelliteSection.KEYS.names()) {
