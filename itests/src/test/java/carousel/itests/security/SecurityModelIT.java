@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -290,7 +291,7 @@ class SecurityModelIT {
         return token.find() ? Long.parseLong(token.group(1)) : 0;
     }
 
-    /** A parent that waits for a member calls no satellite, so it would not get back the one that it has released. */
+    /** A parent that waits for a member plans no drain, so it would not find that it is the only parent. */
     private static void staySilent(Actor actor) throws Exception {
         List<RawMember> members = new ArrayList<>();
         try {
@@ -299,11 +300,8 @@ class SecurityModelIT {
             members.add(cluster.join(actor, SUPERVISORS));
             changeBalancerLocally();
             restartSingleton();
-            long arrivals = count("Satellite 1001 (edge) is here");
-            shell("carousel:satellites drain 2");
-            Await.until(
-                    "the parent has called its satellite again",
-                    () -> count("Satellite 1001 (edge) is here") > arrivals);
+            IOException drain = assertThrows(IOException.class, () -> shell("carousel:satellites drain 2"));
+            assertTrue(drain.toString().contains("no other parent accepts satellites"), drain::toString);
             shell("carousel:satellites resume 2");
             cluster.awaitSatellite();
             changeBalancerLocally();

@@ -12,7 +12,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * parent, and TRY_AGAIN if the node is stopping.
  *
  * <p>The future of a request completes when the request is queued for the parents; {@link #overview} shows its effect
- * later. When a satellite moves, its processes leave their groups and join them again.
+ * later. Only {@link #moveAndWait} and {@link #drainAndWait} wait for the effect. When a satellite moves, its processes leave their groups and join them again.
  */
 @ProviderType
 public interface Satellites {
@@ -22,18 +22,32 @@ public interface Satellites {
     /**
      * Moves a satellite to a parent and pins it there, so that automatic rebalancing does not move it away. The pin
      * lasts until {@link #unpin}, {@link #spread}, another move, or a restart of that parent. Fails with
-     * INVALID_PARAM, and disconnects nothing, if that parent is drained or is known to be unable to connect.
+     * INVALID_PARAM, and disconnects nothing, if that parent is drained or is known to be unable to connect. If its
+     * attempt to connect fails, the satellite stays with its parent, without a pin.
      */
     CompletableFuture<Void> move(int satelliteId, int parentId);
+
+    /**
+     * Moves a satellite like {@link #move}, and completes when it is connected to that parent. Fails with
+     * FAILED_OPERATION and the reason if it has not moved, at the latest after 30 seconds.
+     */
+    CompletableFuture<Void> moveAndWait(int satelliteId, int parentId);
 
     /** Lets automatic rebalancing move a satellite again. */
     CompletableFuture<Void> unpin(int satelliteId);
 
     /**
      * Moves all satellites off a parent, which accepts no more until {@link #resume} or its restart. A satellite stays
-     * while all other parents are known to be unable to connect to it.
+     * until another parent has connected to it.
      */
     CompletableFuture<Void> drain(int parentId);
+
+    /**
+     * Drains a parent like {@link #drain}, and completes when all its satellites are connected to other parents. Fails
+     * with FAILED_OPERATION, and names the remaining satellites, if no other parent can connect to them or none has moved
+     * for 30 seconds. The parent then stays drained.
+     */
+    CompletableFuture<Void> drainAndWait(int parentId);
 
     /** Lets a drained parent accept satellites again. */
     CompletableFuture<Void> resume(int parentId);

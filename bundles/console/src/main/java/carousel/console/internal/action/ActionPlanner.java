@@ -22,6 +22,7 @@ import carousel.api.sam.Sam;
 import carousel.api.sam.SingletonStatus;
 import carousel.api.totem.FailoverTimes;
 import carousel.api.totem.RingState;
+import carousel.common.log.Futures;
 import carousel.console.internal.support.Blocking;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.NodeServices;
@@ -37,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
@@ -55,8 +57,33 @@ public final class ActionPlanner {
      * @param completion completes when the action has taken effect, which can be minutes after the task has returned
      */
     public record Plan(Action.Preview preview, Runnable task, CompletableFuture<Void> completion) {
+        /** A stop or a drain can take minutes. After this time, the page shows progress, and the timeline a failure. */
+        private static final long RESPONSE_SECONDS = 5;
+
         Plan(String title, String effect, QuorumStatus.Outcome quorum, Runnable task) {
             this(new Action.Preview(title, effect, quorum), task, CompletableFuture.completedFuture(null));
+        }
+
+        /** Plans a request that may take longer than a browser should wait. Its task then returns early. */
+        static <S> Plan ofSlowRequest(
+                Action.Preview preview,
+                NodeServices services,
+                Class<S> type,
+                Function<S, CompletableFuture<Void>> request) {
+            CompletableFuture<Void> completion = new CompletableFuture<>();
+            Runnable task = () -> services.query(
+                    type,
+                    service -> request.apply(service)
+                            .whenComplete((nothing, failure) -> {
+                                if (failure == null) {
+                                    completion.complete(null);
+                                } else {
+                                    completion.completeExceptionally(Futures.cause(failure));
+                                }
+                            })
+                            .copy()
+                            .completeOnTimeout(null, RESPONSE_SECONDS, TimeUnit.SECONDS));
+            return new Plan(preview, task, completion);
         }
     }
 

@@ -2,20 +2,15 @@ package carousel.console.internal.action;
 
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.Sam;
-import carousel.common.log.Futures;
 import carousel.console.internal.action.ActionPlanner.Plan;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.NodeServices;
 import carousel.console.internal.view.QuorumStatus.Outcome;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 
 /** Plans the actions on one supervised application of this node. */
 final class ApplicationPlanner {
-    /** A stop can take minutes. After this time, the page shows its progress, and the timeline a failure. */
-    private static final long RESPONSE_SECONDS = 5;
-
     private final NodeServices services;
     private final ApplicationStatus application;
 
@@ -69,19 +64,10 @@ final class ApplicationPlanner {
             String verb, String effect, Outcome impact, BiFunction<Sam, String, CompletableFuture<Void>> request) {
         String title =
                 verb + " " + application.name() + " on " + services.status().nodeName();
-        CompletableFuture<Void> completion = new CompletableFuture<>();
-        Runnable task = () -> services.query(
+        return Plan.ofSlowRequest(
+                new Action.Preview(title, effect, impact),
+                services,
                 Sam.class,
-                sam -> request.apply(sam, application.name())
-                        .whenComplete((nothing, failure) -> {
-                            if (failure == null) {
-                                completion.complete(null);
-                            } else {
-                                completion.completeExceptionally(Futures.cause(failure));
-                            }
-                        })
-                        .copy()
-                        .completeOnTimeout(null, RESPONSE_SECONDS, TimeUnit.SECONDS));
-        return new Plan(new Action.Preview(title, effect, impact), task, completion);
+                sam -> request.apply(sam, application.name()));
     }
 }

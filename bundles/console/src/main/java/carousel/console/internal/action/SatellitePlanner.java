@@ -7,7 +7,7 @@ import carousel.console.internal.action.ActionPlanner.Plan;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.NodeServices;
 import carousel.console.internal.view.QuorumStatus.Outcome;
-import java.util.concurrent.Future;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Plans the assignment of satellites to parents. Previews contain no counts, which change while satellites move. */
@@ -34,7 +34,7 @@ final class SatellitePlanner {
                 "Move " + satellite.name() + " to " + name(parent),
                 "The satellite is pinned to that parent, so automatic rebalancing does not move it away.",
                 MOVES,
-                satellites -> satellites.move(satellite.nodeId(), parent.nodeId()));
+                satellites -> satellites.moveAndWait(satellite.nodeId(), parent.nodeId()));
     }
 
     Plan unpin(String satelliteId) {
@@ -53,7 +53,7 @@ final class SatellitePlanner {
                 "Drain " + name(parent),
                 "Its satellites move to other parents. It accepts no satellites until you resume it or it restarts.",
                 isLast ? new Outcome(true, "No other parent accepts satellites.") : MOVES,
-                satellites -> satellites.drain(parent.nodeId()));
+                satellites -> satellites.drainAndWait(parent.nodeId()));
     }
 
     Plan resume(String parentId) {
@@ -94,7 +94,9 @@ final class SatellitePlanner {
                 .getOrDefault(parent.nodeId(), "node " + Integer.toUnsignedString(parent.nodeId()));
     }
 
-    private Plan plan(String title, String effect, Outcome impact, Function<Satellites, Future<Void>> request) {
-        return new Plan(title, effect, impact, () -> services.query(Satellites.class, request));
+    /** Plans a request. A failure that comes too late for the response is recorded in the timeline. */
+    private Plan plan(
+            String title, String effect, Outcome impact, Function<Satellites, CompletableFuture<Void>> request) {
+        return Plan.ofSlowRequest(new Action.Preview(title, effect, impact), services, Satellites.class, request);
     }
 }

@@ -1,7 +1,5 @@
 package carousel.service.satellite.internal;
 
-import carousel.api.CorosyncException;
-import carousel.api.CorosyncStatus;
 import carousel.api.cmap.Icmap;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.cpg.Cpg;
@@ -20,6 +18,7 @@ import carousel.satellite.link.Frame;
 import carousel.satellite.link.LinkChannel;
 import carousel.service.satellite.internal.config.Satellite;
 import carousel.service.satellite.internal.config.SatelliteSettings;
+import carousel.service.satellite.internal.move.MoveRequests;
 import carousel.service.satellite.internal.reach.Handovers;
 import carousel.service.satellite.internal.reach.ParentHealth;
 import carousel.service.satellite.internal.reach.ReachTable;
@@ -40,6 +39,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
  * Connects to the satellites that the roster assigns to this node, and disconnects the others. Use it on the event loop
  * only.
  */
-final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner, Rebalancer.Owner {
+final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner {
     /** The node's services that satellites use. */
     interface OtherServices extends SatelliteRequestHandler.Services {
         QuorumState quorum();
@@ -88,6 +88,9 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     private final EventLog events;
     private final ConnectionLog log;
     private final Rebalancer rebalancer;
+    private final Moves moves;
+    private final Arrivals arrivals;
+    private final MoveRequests requests;
     private final SatelliteStatuses list;
     private final SatelliteKeys keys;
     private final ConnectLimit connectLimit = new ConnectLimit();
@@ -97,8 +100,6 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     private final Map<Integer, SatelliteConnection> connections = new HashMap<>();
     /** The satellites in {@link #connections} that have not been admitted yet. */
     private final Set<Integer> connecting = new HashSet<>();
-    /** The requested new parent of each satellite that is being moved. */
-    private final Map<Integer, Integer> moves = new HashMap<>();
 
     private List<Integer> members = List.of();
     private RingId ring = RingId.NONE;
@@ -109,8 +110,6 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     private int recentJoins;
     private long idleTimeoutMillis;
 
-    private boolean draining;
-    private boolean isSpreadWanted;
     private boolean areConnectsScheduled;
     private boolean closed;
 
@@ -140,7 +139,10 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         standbys = new Standbys(this::newConnection, dialler, spareResults);
         renewals = new Renewals(node.nodeId(), this::newConnection, dialler, log);
         list = new SatelliteStatuses(roster, this::names);
-        rebalancer = new Rebalancer(node.nodeId(), roster, standbys, settings.rebalance(), events, this);
+        moves = new Moves(node.nodeId(), roster, successors, connections, pacer, this::send, this::names);
+        arrivals = new Arrivals(node.nodeId(), roster, standbys, node.loop(), this::send);
+        requests = new MoveRequests(roster, successors, this::names);
+        rebalancer = new Rebalancer(node.nodeId(), roster, standbys, settings.rebalance(), events, moves);
         relay.setListener(new FanOut(node.loop(), connections, sending.budget()));
         updateIdleTimeout();
         poll = node.loop().newTimer(this::poll);
@@ -154,6 +156,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         poll.cancel();
         dialler.close();
         renewals.close();
+        requests.close();
         standbys.keepOnly(Set.of());
         List.copyOf(connections.values())
                 .forEach(connection -> connection.closeNow(Reason.NODEDOWN, "the parent is stopping"));
@@ -215,10 +218,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         if (!isActive()) {
             return;
         }
-        if (isSpreadWanted) { // rebalance only now that every satellite is assigned to a parent
-            isSpreadWanted = false;
-            roster.spread().forEach((id, next) -> inTurn(id, () -> releaseIfUsable(id, next)));
-        }
+        moves.spreadIfWanted();
         roster.takeChanged().forEach(this::reconcile);
         scheduleConnects();
     }
@@ -314,13 +314,16 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         if (isActive()) {
             handovers.takeDeclined().forEach(this::reconcile);
             queue.endBackoffs().forEach(this::reconcile);
-            releaseDrained(handovers.continueDrain());
             scheduleConnects();
         }
+        moves.poll();
+        arrivals.poll();
+        requests.poll();
         rebalancer.poll(services.quorum().quorate());
         Set<Satellite> wanted = new LinkedHashSet<>(rebalancer.incoming());
         boolean isBusy = recentJoins >= BUSY_JOINS_PER_POLL || connectLimit.isCongested(connecting.size());
         if (dialler.isReady() && roster.isComplete() && (!isBusy || !wanted.isEmpty())) {
+            wanted.addAll(arrivals.incoming());
             wanted.addAll(successors.wantedSpares(standbys::isOpen));
             standbys.poll(wanted);
         }
@@ -353,9 +356,10 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         return idleTimeoutMillis;
     }
 
-    @Override
-    public void send(Notice notice) {
-        parents.send(notice);
+    private void send(Notice notice) {
+        if (!closed) {
+            parents.send(notice);
+        }
     }
 
     @Override
@@ -372,22 +376,24 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
             list.received(sender, outcomes);
         } else if (notice instanceof Notice.Reaches results) {
             reaches.received(sender, results);
+        } else if (notice instanceof Notice.Prepare prepare && prepare.target() == node.nodeId()) {
+            arrivals.prepare(prepare.satellites());
+        } else if (notice instanceof Notice.Stayed stayed) {
+            requests.received(stayed);
         } else {
+            moves.received(sender, notice);
             rebalancer.received(sender, notice);
         }
     }
 
     @Override
     public Collection<Integer> held() {
-        return connections.values().stream()
-                .filter(SatelliteConnection::isMember)
-                .map(connection -> connection.satellite().nodeId())
-                .toList();
+        return moves.held();
     }
 
     @Override
     public boolean isDraining() {
-        return draining;
+        return moves.isDraining();
     }
 
     @Override
@@ -395,59 +401,10 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         overview = null;
         list.received(request);
         rebalancer.received(request);
-        switch (request.kind()) {
-            case STATE ->
-                connections.values().stream()
-                        .filter(SatelliteConnection::isMember)
-                        .forEach(this::reportConnected);
-            case MOVE -> request.satellites().forEach(satellite -> releaseIfUsable(satellite, request.argument()));
-            case SPREAD -> isSpreadWanted = true;
-            case DRAIN, RESUME -> {
-                if (request.argument() == node.nodeId()) {
-                    draining = request.kind() == Kind.DRAIN;
-                    releaseDrained(handovers.startDrain(draining ? held() : List.of()));
-                }
-            }
-            default -> {}
-        }
-    }
-
-    /** Releases a connected satellite to another parent, or to any parent if {@code next} is 0. */
-    @Override
-    public boolean release(int satellite, int next) {
-        SatelliteConnection connection = connections.get(satellite);
-        if (connection != null && connection.isMember() && next != node.nodeId()) {
-            moves.put(satellite, next);
-            connection.closeNow(Reason.LEAVE, "it is moving to another parent");
-            return true;
-        }
-        return false;
-    }
-
-    private void releaseIfUsable(int satellite, int next) {
-        if (successors.allowsMove(satellite, next)) {
-            release(satellite, next);
-        }
-    }
-
-    /** Releases satellites to their next parents. The drain ends if the parent is resumed meanwhile. */
-    private void releaseDrained(Map<Integer, Integer> nextParents) {
-        nextParents.forEach((satellite, next) -> inTurn(satellite, () -> {
-            if (draining) {
-                release(satellite, successors.accepts(next) ? next : 0);
-            }
-        }));
-    }
-
-    /** Runs the release of one of many satellites later, unless its connection has ended by then. */
-    private void inTurn(int satellite, Runnable release) {
-        SatelliteConnection connection = connections.get(satellite);
-        if (connection != null) {
-            pacer.add(unused -> {
-                if (connection.isMember()) {
-                    release.run();
-                }
-            });
+        requests.received(request);
+        moves.received(request);
+        if (request.kind() == Kind.STATE) {
+            connections.values().stream().filter(SatelliteConnection::isMember).forEach(this::reportConnected);
         }
     }
 
@@ -455,12 +412,18 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
 
     @Override
     public void standingBy(SatelliteConnection connection) {
-        standbys.ready(connection);
+        if (standbys.contains(connection)) {
+            standbys.ready(connection);
+            arrivals.standingBy(connection.satellite().nodeId());
+        }
         renewals.standingBy(connection);
     }
 
     @Override
     public void responded(SatelliteConnection connection) {
+        if (standbys.contains(connection)) {
+            arrivals.responded(connection.satellite().nodeId());
+        }
         renewals.responded(connection);
     }
 
@@ -520,7 +483,10 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
     @Override
     public void lost(SatelliteConnection connection, boolean wasMember, String reason) {
         int id = connection.satellite().nodeId();
-        standbys.lost(connection, reason);
+        if (standbys.contains(connection)) {
+            standbys.lost(connection, reason);
+            arrivals.lost(id, reason);
+        }
         renewals.lost(connection, reason);
         if (!wasMember && connection.hasAuthenticationFailed()) {
             log.authenticationFailed(connection.satellite(), reason); // logged even for a standby connection
@@ -535,7 +501,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         }
         spareResults.lost(id);
         if (wasMember) {
-            Integer next = moves.remove(id);
+            Integer next = moves.disconnected(id);
             if (next != null) {
                 spareResults.released(id);
             }
@@ -598,47 +564,24 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner,
         return overview;
     }
 
-    /**
-     * Sends an administrator's request to all parents.
-     *
-     * @throws CorosyncException with a message for the user if the request names an unknown satellite or parent, or
-     *     moves a satellite to a parent that cannot take it
-     */
+    /** Sends an administrator's request to all parents, unless {@link MoveRequests#check} rejects it. */
     void submit(RosterMessage request) {
-        request.satellites().forEach(this::requireSatellite);
-        if (request.kind() != Kind.SPREAD && !roster.isParent(request.argument())) {
-            throw new CorosyncException(
-                    CorosyncStatus.INVALID_PARAM,
-                    names().describe(request.argument()) + " is not a parent. The parents are "
-                            + names().list(roster.parents()) + ".");
-        }
-        int target = request.argument();
-        for (int satellite : request.satellites()) {
-            if (!successors.allowsMove(satellite, target)) {
-                throw new CorosyncException(
-                        CorosyncStatus.INVALID_PARAM,
-                        "The satellite stays with its parent, because " + names().describe(target) + " "
-                                + successors.obstacle(satellite, target) + ".");
-            }
-        }
+        requests.check(request);
         parents.send(request);
     }
 
-    @Override
-    public NodeNames names() {
+    /** Submits a move or a drain, and returns its outcome. */
+    CompletableFuture<Void> submitAndFollow(RosterMessage request) {
+        submit(request);
+        return requests.follow(request);
+    }
+
+    private NodeNames names() {
         return NodeNames.of(node.control().configuration());
     }
 
     void unpin(int satellite) {
-        requireSatellite(satellite);
+        requests.requireSatellite(satellite);
         parents.send(new Notice.Unpin(satellite));
-    }
-
-    private void requireSatellite(int satellite) {
-        if (roster.satellite(satellite) == null) {
-            throw new CorosyncException(
-                    CorosyncStatus.INVALID_PARAM,
-                    "There is no satellite " + satellite + "; carousel satellites lists all.");
-        }
     }
 }

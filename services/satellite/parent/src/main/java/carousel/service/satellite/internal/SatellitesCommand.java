@@ -43,7 +43,8 @@ public final class SatellitesCommand {
               satellites spread                   Remove all pins, and even out the satellites now.
 
             SATELLITE and PARENT are node ids. When a satellite moves, its processes leave their groups
-            and join them again. "standby" is a deprecated alias of "spares".
+            and join them again. "move" and "drain" wait for the result, and fail with the names of the
+            satellites that could not move. "standby" is a deprecated alias of "spares".
 
             Options:
               --json  Print JSON.
@@ -52,6 +53,10 @@ public final class SatellitesCommand {
               satellites move 1001 3
               satellites drain 2""";
     private static final long TIMEOUT_SECONDS = 5;
+
+    /** The service ends the wait much earlier if the satellites stop moving. */
+    private static final long MOVES_TIMEOUT_SECONDS = 3600;
+
     private static final long MAX_NODE_ID = 0xFFFF_FFFFL;
 
     private final SatellitesComponent service;
@@ -72,9 +77,10 @@ public final class SatellitesCommand {
         return switch (line.subcommand()) {
             case "spares", "standby" -> spares(line.isJson());
             case "config" -> sharedFile();
-            case "move" -> request(service.move(id(line, "SATELLITE", 0), id(line, "PARENT", 1)));
+            case "move" -> 
+                    awaitMoves(service.moveAndWait(id(line, "SATELLITE", 0), id(line, "PARENT", 1)), "the satellite has moved");
             case "unpin" -> request(service.unpin(id(line, "SATELLITE", 0)));
-            case "drain" -> request(service.drain(id(line, "PARENT", 0)));
+            case "drain" -> awaitMoves(service.drainAndWait(id(line, "PARENT", 0)), "the parent has no satellites left");
             case "resume" -> request(service.resume(id(line, "PARENT", 0)));
             case "spread" -> request(service.spread());
             default -> overview(line);
@@ -134,14 +140,24 @@ public final class SatellitesCommand {
         return await(queued.thenApply(unused -> "request sent to the parents"));
     }
 
+    private static String awaitMoves(CompletableFuture<Void> outcome, String success)
+            throws CommandFailure, InterruptedException {
+        return await(outcome.thenApply(unused -> success), MOVES_TIMEOUT_SECONDS);
+    }
+
     private static <T> T await(CompletableFuture<T> result) throws CommandFailure, InterruptedException {
+        return await(result, TIMEOUT_SECONDS);
+    }
+
+    private static <T> T await(CompletableFuture<T> result, long timeoutSeconds)
+            throws CommandFailure, InterruptedException {
         return Futures.await(
                 result,
-                Duration.ofSeconds(TIMEOUT_SECONDS),
+                Duration.ofSeconds(timeoutSeconds),
                 cause -> new CommandFailure(
                         cause instanceof CorosyncException
                                 ? String.valueOf(cause.getMessage())
                                 : "The command failed: " + cause),
-                () -> new CommandFailure("The node did not respond within " + TIMEOUT_SECONDS + " s."));
+                () -> new CommandFailure("The node did not respond within " + timeoutSeconds + " s."));
     }
 }

@@ -55,6 +55,16 @@ public final class SatellitesComponent implements Satellites, ServiceReport.Sour
     }
 
     @Override
+    public CompletableFuture<Void> moveAndWait(int satelliteId, int parentId) {
+        return submitAndWait(RosterMessage.of(Kind.MOVE, parentId, List.of(satelliteId)));
+    }
+
+    @Override
+    public CompletableFuture<Void> drainAndWait(int parentId) {
+        return submitAndWait(RosterMessage.of(Kind.DRAIN, parentId, List.of()));
+    }
+
+    @Override
     public CompletableFuture<Void> unpin(int satelliteId) {
         return run(connections -> connections.unpin(satelliteId));
     }
@@ -76,6 +86,11 @@ public final class SatellitesComponent implements Satellites, ServiceReport.Sour
 
     private CompletableFuture<Void> submit(RosterMessage request) {
         return run(connections -> connections.submit(request));
+    }
+
+    private CompletableFuture<Void> submitAndWait(RosterMessage request) {
+        return query(connections -> connections.submitAndFollow(request))
+                .thenCompose(outcome -> outcome.whenCompleteAsync((result, failure) -> {}, ThreadPools.shared()));
     }
 
     private CompletableFuture<Void> run(Consumer<Connections> action) {

@@ -1,6 +1,7 @@
 package carousel.service.satellite.internal;
 
 import carousel.api.cpg.GroupChange.Reason;
+import carousel.satellite.link.Frame;
 import carousel.service.satellite.internal.config.RebalanceSettings;
 import carousel.service.satellite.internal.config.Satellite;
 import carousel.service.satellite.internal.reach.SpareResults;
@@ -127,22 +128,55 @@ final class Standbys {
     /** Starts the next handshake when one has succeeded. After a failure, the next poll does that. */
     void ready(SatelliteConnection connection) {
         int id = connection.satellite().nodeId();
-        if (connection.equals(connections.get(id))) {
-            connecting.remove(id);
-            unconfirmed.put(id, 0);
-            connectMore();
-        }
+        connecting.remove(id);
+        unconfirmed.put(id, 0);
+        connectMore();
     }
 
     private void connectMore() {
         for (int free = MAX_CONCURRENT_CONNECTS - connecting.size(); free > 0 && !unopened.isEmpty(); free--) {
             Satellite satellite = unopened.remove();
-            SatelliteConnection connection = factory.apply(satellite);
-            connection.standBy();
-            connections.put(satellite.nodeId(), connection);
-            connecting.add(satellite.nodeId());
-            dialler.connect(connection);
+            if (!connections.containsKey(satellite.nodeId())) {
+                open(satellite);
+            }
         }
+    }
+
+    private void open(Satellite satellite) {
+        SatelliteConnection connection = factory.apply(satellite);
+        connection.standBy();
+        connections.put(satellite.nodeId(), connection);
+        connecting.add(satellite.nodeId());
+        dialler.connect(connection);
+    }
+
+    /** Opens a new connection now, unless one is in its handshake. Returns false if this node has no credentials. */
+    boolean reopen(Satellite satellite) {
+        if (dialler.isReady() && !connecting.contains(satellite.nodeId())) {
+            SatelliteConnection old = take(satellite.nodeId());
+            if (old != null) {
+                old.close(Reason.LEAVE, "the spare connection is being reopened");
+            }
+            open(satellite);
+        }
+        return dialler.isReady();
+    }
+
+    /** Asks a satellite to respond on its connection. */
+    void probe(int satellite) {
+        SatelliteConnection connection = connections.get(satellite);
+        if (connection != null) {
+            connection.ask(new Frame.Probe());
+        }
+    }
+
+    boolean contains(SatelliteConnection connection) {
+        return connection.equals(connections.get(connection.satellite().nodeId()));
+    }
+
+    /** Returns whether the connection to a satellite has lasted for so long that the satellite must have accepted it. */
+    boolean isConfirmed(int satellite) {
+        return isOpen(satellite) && !unconfirmed.containsKey(satellite);
     }
 
     void keepOnly(Set<Satellite> wanted) {
@@ -182,11 +216,10 @@ final class Standbys {
         return connection;
     }
 
+    /** Handles the end of a connection that this instance {@link #contains}. */
     void lost(SatelliteConnection connection, String reason) {
         int id = connection.satellite().nodeId();
-        if (!connections.remove(id, connection)) {
-            return;
-        }
+        connections.remove(id);
         outdated.remove(connection);
         boolean wasConnecting = connecting.remove(id);
         boolean wasUnconfirmed = unconfirmed.remove(id) != null;

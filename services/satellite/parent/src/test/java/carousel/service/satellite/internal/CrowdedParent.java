@@ -13,10 +13,12 @@ import carousel.itest.doubles.FakeNode;
 import carousel.itest.doubles.KeyOnlyConfiguration;
 import carousel.itest.doubles.ManualLoop;
 import carousel.satellite.link.Frame;
+import carousel.satellite.link.FrameCodec;
 import carousel.satellite.link.LinkChannel;
 import carousel.satellite.link.LinkSecurity.Standing;
 import carousel.service.satellite.internal.config.SatelliteSettings;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.ByteBuffer;
@@ -36,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 /** A real parent whose satellites are stand-ins. It counts the operations on their sockets. */
 final class CrowdedParent implements Dialler, GroupRelay, Connections.OtherServices {
     private static final int PARENT_HELLO = 1;
+    private static final ByteBuf PROBE = FrameCodec.encode(UnpooledByteBufAllocator.DEFAULT, new Frame.Probe());
 
     final ManualLoop loop = new ManualLoop();
     final FakeIcmap icmap = new FakeIcmap();
@@ -112,6 +115,9 @@ final class CrowdedParent implements Dialler, GroupRelay, Connections.OtherServi
             if (!isGreeted && bytes.getByte(Integer.BYTES) == PARENT_HELLO) {
                 isGreeted = true;
                 inputs.add(this::respond);
+            }
+            if (bytes.equals(PROBE)) {
+                inputs.add(() -> connection.received(link, new Frame.Probe()));
             }
             bytes.release();
         }

@@ -28,6 +28,7 @@ import carousel.satellite.link.LinkSecurity.Standing;
 import carousel.service.satellite.internal.roster.RosterMessage;
 import carousel.service.satellite.internal.roster.RosterMessage.Kind;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
@@ -44,6 +45,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import javax.net.ssl.SSLHandshakeException;
@@ -56,6 +58,7 @@ final class ParentCluster {
     private static final int PARENT_HELLO = 1;
     private static final int SPARE_KEEPALIVE_MILLIS = 15_000;
 
+    private static final ByteBuf PROBE = FrameCodec.encode(UnpooledByteBufAllocator.DEFAULT, new Frame.Probe());
     private static final QuorumState QUORATE = new QuorumState(true, true, RingId.NONE, List.of());
 
     /** The state of the path between a parent and a satellite. */
@@ -73,6 +76,9 @@ final class ParentCluster {
 
     /** The fault of each pair of parent and satellite. */
     BiFunction<Integer, Integer, Fault> faults = (parent, satellite) -> Fault.NONE;
+
+    /** Whether the satellites respond to probes, which those of release 0.7.0 do not. */
+    boolean respondsToProbes = true;
 
     /** The token timeout of all parents. */
     long tokenMillis = 1000;
@@ -249,6 +255,10 @@ final class ParentCluster {
             connections().submit(RosterMessage.of(kind, parent, List.of(satellites)));
         }
 
+        CompletableFuture<Void> follow(Kind kind, int parent, Integer... satellites) {
+            return connections().submitAndFollow(RosterMessage.of(kind, parent, List.of(satellites)));
+        }
+
         /** Reloads with credentials under which all open connections have this standing. */
         void changeCredentials(Standing ofOpenConnections) {
             wires.forEach(wire -> earlier.put(wire.connection, ofOpenConnections));
@@ -360,6 +370,9 @@ final class ParentCluster {
                     respond(new Frame.SatelliteHello(Frame.VERSION, cluster, satellite, "edge"));
                     respond(new Frame.Ready());
                 });
+            }
+            if (respondsToProbes && bytes.equals(PROBE)) {
+                inputs.add(() -> respond(new Frame.Probe()));
             }
             bytes.release();
         }

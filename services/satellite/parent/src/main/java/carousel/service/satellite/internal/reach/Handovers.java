@@ -2,16 +2,12 @@ package carousel.service.satellite.internal.reach;
 
 import carousel.service.satellite.internal.roster.ParentGroup;
 import carousel.service.satellite.internal.roster.RosterMessage.Kind;
-import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Keeps the satellites that this parent gives up, until the others know of it or one of them can take over. Use it on
- * the event loop only.
+ * Keeps the satellites that this parent gives up, until the others know of it. Use it on the event loop only.
  */
 public final class Handovers {
     private final Successors successors;
@@ -21,9 +17,6 @@ public final class Handovers {
 
     /** The satellites that this parent has declined since the last poll. */
     private final Set<Integer> declined = new TreeSet<>();
-
-    /** The satellites that a drain has left on this parent, because no other parent can connect to them. */
-    private final Set<Integer> stranded = new LinkedHashSet<>();
 
     public Handovers(Successors successors) {
         this.successors = successors;
@@ -60,23 +53,5 @@ public final class Handovers {
         successors.passOn(unreached).forEach((satellite, next) -> parents.send(Kind.RELEASED, next, satellite));
         unreached.forEach(satellite -> parents.send(Kind.UNABLE, 0, satellite));
         unreached.clear();
-    }
-
-    /** Starts a drain, and returns the satellites that can move now, each with its next parent or with 0 for any. */
-    public Map<Integer, Integer> startDrain(Collection<Integer> held) {
-        stranded.clear();
-        stranded.addAll(held);
-        return takeMovable();
-    }
-
-    /** Returns the satellites that the drain had to leave here, and that have a successor now. */
-    public Map<Integer, Integer> continueDrain() {
-        return successors.otherAcceptingParents().isEmpty() ? Map.of() : takeMovable();
-    }
-
-    private Map<Integer, Integer> takeMovable() {
-        Map<Integer, Integer> plan = successors.planDrain(stranded);
-        stranded.removeAll(plan.keySet());
-        return plan;
     }
 }

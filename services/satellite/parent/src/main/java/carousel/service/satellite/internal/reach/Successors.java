@@ -6,12 +6,12 @@ import carousel.service.satellite.internal.roster.Roster;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
@@ -51,7 +51,12 @@ public final class Successors {
         return table.of(parent, satellite);
     }
 
-    List<Integer> otherAcceptingParents() {
+    /** Returns whether another parent takes part in tests of connections, which release 0.7.0 does not. */
+    public boolean testsConnections(int parent) {
+        return table.hasReported(parent);
+    }
+
+    public List<Integer> otherAcceptingParents() {
         return roster.parents().stream()
                 .filter(parent -> parent != nodeId && accepts(parent))
                 .toList();
@@ -196,31 +201,36 @@ public final class Successors {
 
     /**
      * Plans the drain of this parent's satellites. A satellite goes to a parent with a confirmed connection as long as
-     * the load stays even. The result omits the satellites for which other parents exist, but none is promising.
+     * the load stays even. The result omits the satellites for which no other parent is promising.
      *
-     * @return the next parent of each satellite, or 0 if the roster is to choose. The latter come last, so that the roster
-     *     can even out the load with them
+     * @param planned the number of satellites that are already about to move to each parent. It is updated
+     * @param hasFailed tests a satellite and a parent that is not to be tried again
+     * @return the next parent of each satellite
      */
-    public Map<Integer, Integer> planDrain(Collection<Integer> held) {
+    public Map<Integer, Integer> planDrain(
+            Collection<Integer> held, Map<Integer, Integer> planned, BiPredicate<Integer, Integer> hasFailed) {
         List<Integer> others = otherAcceptingParents();
         int share = roster.satellites().size() / Math.max(1, others.size());
-        Map<Integer, Integer> planned = new HashMap<>();
         Map<Integer, Integer> plan = new LinkedHashMap<>();
-        List<Integer> undirected = new ArrayList<>();
-        for (int id : held) {
-            List<Integer> candidates = candidates(id, others);
-            Integer next = candidates.stream()
-                    .filter(parent -> reach(parent, id) == Reach.CONFIRMED && load(parent, planned) < share)
-                    .min(Comparator.comparingInt(parent -> load(parent, planned)))
-                    .orElse(null);
-            if (next != null) {
-                planned.merge(next, 1, Integer::sum);
-                plan.put(id, next);
-            } else if (!candidates.isEmpty() || others.isEmpty()) {
-                undirected.add(id);
+        // The satellites that need a new connection anyway come last, and even out the load.
+        for (boolean mustBeConfirmed : new boolean[] {true, false}) {
+            for (int id : held) {
+                if (plan.containsKey(id)) {
+                    continue;
+                }
+                List<Integer> untried = others.stream()
+                        .filter(parent -> !hasFailed.test(id, parent))
+                        .toList();
+                candidates(id, untried).stream()
+                        .filter(parent -> !mustBeConfirmed
+                                || (reach(parent, id) == Reach.CONFIRMED && load(parent, planned) < share))
+                        .min(Comparator.comparingInt(parent -> load(parent, planned)))
+                        .ifPresent(next -> {
+                            planned.merge(next, 1, Integer::sum);
+                            plan.put(id, next);
+                        });
             }
         }
-        undirected.forEach(id -> plan.put(id, 0));
         return plan;
     }
 

@@ -27,6 +27,18 @@ public sealed interface Notice {
     /** Asks the parents of these satellites to hand them to the sender, which has standby connections to them. */
     record Take(List<Integer> satellites) implements Notice {}
 
+    /** Asks the target to connect to these satellites of the sender, which are to move there by command. */
+    record Prepare(int target, List<Integer> satellites) implements Notice {}
+
+    /** Responds to {@link Prepare}: the sender has working standby connections to these satellites. */
+    record Prepared(List<Integer> satellites) implements Notice {}
+
+    /** Responds to {@link Prepare}: the sender cannot connect to this satellite. */
+    record Unprepared(int satellite, String reason) implements Notice {}
+
+    /** Reports that a move or a drain has left these satellites with the sender. */
+    record Stayed(List<Integer> satellites, String reason) implements Notice {}
+
     /** Removes the pin of a satellite. */
     record Unpin(int satellite) implements Notice {}
 

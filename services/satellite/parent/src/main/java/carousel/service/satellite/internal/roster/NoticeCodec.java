@@ -31,6 +31,10 @@ public final class NoticeCodec {
     private static final int UNPIN = 2;
     private static final int OUTCOMES = 3;
     private static final int REACHES = 4;
+    private static final int PREPARE = 8;
+    private static final int PREPARED = 9;
+    private static final int UNPREPARED = 10;
+    private static final int STAYED = 11;
 
     /** A state is encoded as its index in this list. */
     private static final List<State> STATES = List.of(State.CONNECTED, State.UNREACHABLE, State.AUTHENTICATION_FAILED);
@@ -68,6 +72,21 @@ public final class NoticeCodec {
         } else if (notice instanceof Notice.Take take) {
             out.putByte(TAKE);
             writeIds(out, take.satellites());
+        } else if (notice instanceof Notice.Prepare prepare) {
+            out.putByte(PREPARE);
+            out.putInt(prepare.target());
+            writeIds(out, prepare.satellites());
+        } else if (notice instanceof Notice.Prepared prepared) {
+            out.putByte(PREPARED);
+            writeIds(out, prepared.satellites());
+        } else if (notice instanceof Notice.Unprepared unprepared) {
+            out.putByte(UNPREPARED);
+            out.putInt(unprepared.satellite());
+            out.putUtf(unprepared.reason());
+        } else if (notice instanceof Notice.Stayed stayed) {
+            out.putByte(STAYED);
+            writeIds(out, stayed.satellites());
+            out.putUtf(stayed.reason());
         } else if (notice instanceof Notice.Unpin unpin) {
             out.putByte(UNPIN);
             out.putInt(unpin.satellite());
@@ -110,6 +129,10 @@ public final class NoticeCodec {
             return switch (in.getUnsignedByte()) {
                 case REPORT -> readReport(in);
                 case TAKE -> new Notice.Take(readIds(in));
+                case PREPARE -> new Notice.Prepare(in.getInt(), readIds(in));
+                case PREPARED -> new Notice.Prepared(readIds(in));
+                case UNPREPARED -> new Notice.Unprepared(in.getInt(), PeerText.printable(in.getUtf()));
+                case STAYED -> new Notice.Stayed(readIds(in), PeerText.printable(in.getUtf()));
                 case UNPIN -> new Notice.Unpin(in.getInt());
                 case OUTCOMES -> readOutcomes(in);
                 case REACHES -> readReaches(in);

@@ -1,0 +1,111 @@
+package carousel.service.satellite.internal;
+
+import static carousel.service.satellite.internal.ParentCluster.FIRST;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.common.log.Futures;
+import carousel.service.satellite.internal.ParentCluster.Fault;
+import carousel.service.satellite.internal.roster.RosterMessage.Kind;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Moves and drains with faults that no spare connection has shown yet. Node 1 starts with all satellites. */
+class PlannedMoveTest {
+    private static final int COUNT = 60;
+
+    private final ParentCluster cluster = new ParentCluster(3, COUNT);
+
+    @BeforeEach
+    void start() {
+        cluster.set("satellites.rebalance", "no");
+        cluster.start(1);
+        cluster.runSeconds(5);
+        cluster.start(2, 3);
+        cluster.runSeconds(10);
+    }
+
+    /** Returns the error message, or "" for success. */
+    private String outcome(CompletableFuture<Void> request) {
+        for (int second = 0; second < 25 && !request.isDone(); second++) {
+            cluster.runSeconds(1);
+        }
+        assertEquals(COUNT, load(1) + load(2) + load(3));
+        return request.handle((nothing, failure) ->
+                        failure == null ? "" : String.valueOf(Futures.cause(failure).getMessage()))
+                .getNow("still waiting");
+    }
+
+    private int load(int parent) {
+        return cluster.parent(parent).admitted.size();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, DROPPED", "false, DROPPED", "true, REFUSED", "true, WRONG_SECRET", "false, WRONG_CERTIFICATE"})
+    void failedMoveKeepsTheConnectionAndLeavesNoPin(boolean hasSpare, Fault fault) {
+        int id = hasSpare && fault == Fault.DROPPED
+                ? FIRST
+                : cluster.parent(2).offer().missingParts().iterator().next();
+        cluster.respondsToProbes = hasSpare;
+        cluster.faults = (parent, satellite) -> parent == 2 && satellite == id ? fault : Fault.NONE;
+        String message = outcome(cluster.parent(3).follow(Kind.MOVE, 2, id));
+        assertTrue(message.startsWith("1 satellite could not move:\n  " + id + " (s-"), message);
+        assertTrue(message.contains("cannot connect to it: "), message);
+        assertEquals(0, cluster.disconnects);
+        cluster.runSeconds(2);
+        assertTrue(cluster.parent(1).connections().overview().satellites().stream()
+                .allMatch(satellite -> satellite.pinnedParentId() == 0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void completesWhenTheSatellitesHaveTheirNewParents(boolean respondsToProbes) {
+        cluster.respondsToProbes = respondsToProbes;
+        assertEquals("", outcome(cluster.parent(3).follow(Kind.MOVE, 2, FIRST)));
+        assertEquals(2, cluster.parentOf(FIRST));
+        assertEquals("", outcome(cluster.parent(3).follow(Kind.DRAIN, 1)));
+        assertEquals(0, load(1));
+        assertEquals(COUNT, cluster.disconnects);
+    }
+
+    @Test
+    void drainTriesEachParentAndNamesTheSatelliteThatStays() {
+        cluster.faults = (parent, satellite) ->
+                parent == 2 || (parent == 3 && satellite == FIRST) ? Fault.DROPPED : Fault.NONE;
+        String message = outcome(cluster.parent(2).follow(Kind.DRAIN, 1));
+        assertTrue(message.startsWith("1 satellite could not move:\n  1001 (s-1): "), message);
+        assertEquals(COUNT - 1, load(3));
+        assertEquals(COUNT - 1, cluster.disconnects);
+        assertFalse(cluster.mayStop(1));
+
+        cluster.faults = (parent, satellite) -> Fault.NONE;
+        cluster.runSeconds(15);
+        assertEquals(0, load(1));
+    }
+
+    @Test
+    void drainOfTheLastParentDisconnectsNothing() {
+        assertEquals("", outcome(cluster.parent(1).follow(Kind.DRAIN, 2)));
+        assertEquals("", outcome(cluster.parent(1).follow(Kind.DRAIN, 3)));
+        String message = outcome(cluster.parent(1).follow(Kind.DRAIN, 1));
+        assertTrue(message.contains("1001 (s-1): no other parent accepts satellites"), message);
+        assertTrue(message.contains("and 40 more"), message);
+        assertEquals(0, cluster.disconnects);
+    }
+
+    @Test
+    void resumeEndsADrain() {
+        cluster.respondsToProbes = false;
+        CompletableFuture<Void> drain = cluster.parent(1).follow(Kind.DRAIN, 1);
+        cluster.runSeconds(1);
+        cluster.parent(1).submit(Kind.RESUME, 1);
+        assertTrue(outcome(drain).contains("its parent was resumed"));
+        cluster.runSeconds(10);
+        assertEquals(0, cluster.disconnects);
+    }
+}
