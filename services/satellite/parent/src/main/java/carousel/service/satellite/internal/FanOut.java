@@ -7,6 +7,7 @@ import carousel.satellite.link.ChangeList;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.FrameCodec;
 import carousel.satellite.link.LinkChannel;
+import carousel.service.satellite.internal.send.SendBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;

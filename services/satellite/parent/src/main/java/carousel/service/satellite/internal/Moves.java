@@ -7,6 +7,7 @@ import carousel.service.satellite.internal.reach.Successors;
 import carousel.service.satellite.internal.roster.Notice;
 import carousel.service.satellite.internal.roster.Roster;
 import carousel.service.satellite.internal.roster.RosterMessage;
+import carousel.service.satellite.internal.send.Pacer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -11,6 +11,7 @@ import carousel.satellite.link.LinkCredentials;
 import carousel.satellite.link.LinkFailure;
 import carousel.satellite.link.LinkSecurity;
 import carousel.satellite.link.LinkSockets;
+import carousel.service.satellite.internal.send.Outbox;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

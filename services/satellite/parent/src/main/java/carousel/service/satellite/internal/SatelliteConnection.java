@@ -12,6 +12,8 @@ import carousel.satellite.link.PeerText;
 import carousel.satellite.link.Result;
 import carousel.satellite.link.Switchover;
 import carousel.service.satellite.internal.config.Satellite;
+import carousel.service.satellite.internal.send.Outbox;
+import carousel.service.satellite.internal.send.SendBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;

@@ -4,6 +4,7 @@ import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.Icmap;
 import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.SatelliteStatus;
+import carousel.service.satellite.internal.send.Pacer;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;

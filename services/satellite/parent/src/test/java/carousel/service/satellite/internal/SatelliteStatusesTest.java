@@ -16,6 +16,7 @@ import carousel.itest.doubles.ManualLoop;
 import carousel.service.satellite.internal.roster.Notice;
 import carousel.service.satellite.internal.roster.Roster;
 import carousel.service.satellite.internal.roster.TestRosters;
+import carousel.service.satellite.internal.send.Pacer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

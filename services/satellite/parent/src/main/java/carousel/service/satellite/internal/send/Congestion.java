@@ -1,4 +1,4 @@
-package carousel.service.satellite.internal;
+package carousel.service.satellite.internal.send;
 
 import carousel.api.cpg.GroupRelay;
 
@@ -6,11 +6,11 @@ import carousel.api.cpg.GroupRelay;
  * Pauses this node's senders while the parent forwards messages more slowly than they send. Otherwise the backlog would
  * disconnect satellites that are not at fault. Use it on the event loop only.
  */
-final class Congestion {
+public final class Congestion {
     private final GroupRelay relay;
     private int laggingConnections;
 
-    Congestion(GroupRelay relay) {
+    public Congestion(GroupRelay relay) {
         this.relay = relay;
     }
 

@@ -1,4 +1,4 @@
-package carousel.service.satellite.internal;
+package carousel.service.satellite.internal.send;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -13,7 +13,7 @@ import java.util.Set;
  * wait for it. Beyond the limit, the satellites with the largest backlogs are disconnected, so that neither the ring nor
  * another satellite ever waits for them. Use it on the event loop only.
  */
-final class SendBudget {
+public final class SendBudget {
     /** The heap for a buffer's object and the header of its array. */
     static final int BUFFER_BYTES = 96;
 
@@ -24,12 +24,12 @@ final class SendBudget {
     private final Set<Outbox> outboxes = new LinkedHashSet<>();
     private long usedBytes;
 
-    SendBudget(long maxBytes) {
+    public SendBudget(long maxBytes) {
         this.maxBytes = maxBytes;
     }
 
     /** Returns a budget of three tenths of the heap, which holds a burst of 64 MiB with the default heap. */
-    static SendBudget ofHeap() {
+    public static SendBudget ofHeap() {
         return new SendBudget(Runtime.getRuntime().maxMemory() / 10 * 3);
     }
 
@@ -37,7 +37,7 @@ final class SendBudget {
      * Copies frames into a buffer that counts until its last reference is released. The caller must release it. A pooled
      * buffer is unsuitable, because a short one would keep its pool's whole chunk in memory.
      */
-    ByteBuf copy(ByteBuf frames) {
+    public ByteBuf copy(ByteBuf frames) {
         int length = frames.readableBytes();
         usedBytes += length + BUFFER_BYTES;
         ByteBuf counted = new UnpooledHeapByteBuf(UnpooledByteBufAllocator.DEFAULT, length, length) {
@@ -63,11 +63,11 @@ final class SendBudget {
         usedBytes += (long) difference * REFERENCE_BYTES;
     }
 
-    long usedBytes() {
+    public long usedBytes() {
         return usedBytes;
     }
 
-    long maxBytes() {
+    public long maxBytes() {
         return maxBytes;
     }
 

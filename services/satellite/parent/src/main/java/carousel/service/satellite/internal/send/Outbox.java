@@ -1,4 +1,4 @@
-package carousel.service.satellite.internal;
+package carousel.service.satellite.internal.send;
 
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.FrameCodec;
@@ -9,15 +9,15 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Writes to one satellite and closes its socket, in the turns of the {@link Pacer}. Use it on the event loop only. */
-final class Outbox implements Pacer.Task {
+public final class Outbox implements Pacer.Task {
     /** A connection lags while more than this waits for the parent rather than for the satellite. */
-    static final int LAG_BYTES = 2 << 20;
+    public static final int LAG_BYTES = 2 << 20;
 
     /** A connection also lags with this many buffers, because short messages to many satellites fill the budget. */
     static final int LAG_BUFFERS = 1000;
 
     /** What all connections of a parent share. */
-    record Shared(Pacer pacer, Congestion congestion, SendBudget budget) {}
+    public record Shared(Pacer pacer, Congestion congestion, SendBudget budget) {}
 
     private final LinkChannel channel;
     private final Pacer pacer;
@@ -31,7 +31,7 @@ final class Outbox implements Pacer.Task {
     private boolean isScheduled;
     private boolean isLagging;
 
-    Outbox(LinkChannel channel, Shared shared) {
+    public Outbox(LinkChannel channel, Shared shared) {
         this.channel = channel;
         pacer = shared.pacer();
         congestion = shared.congestion();
@@ -40,7 +40,7 @@ final class Outbox implements Pacer.Task {
     }
 
     /** Queues encoded frames from {@link SendBudget#copy}, and retains their buffer. */
-    void write(ByteBuf frames) {
+    public void write(ByteBuf frames) {
         if (closing == null && channel.isOpen()) {
             channel.write(frames);
             update();
@@ -49,14 +49,14 @@ final class Outbox implements Pacer.Task {
     }
 
     /** Queues a copy of encoded frames that no other satellite receives. */
-    void writeCopy(ByteBuf frames) {
+    public void writeCopy(ByteBuf frames) {
         ByteBuf counted = budget.copy(frames);
         write(counted);
         counted.release();
     }
 
     /** Sends a datagram immediately. Drops it rather than adding to a backlog that could cost a connection. */
-    void sendDatagram(ByteBuffer datagram) {
+    public void sendDatagram(ByteBuffer datagram) {
         if (closing == null && channel.hasCapacityForDatagrams() && (channel.isDrained() || !budget.isHalfUsed())) {
             ByteBuf frame = FrameCodec.encode(ByteBufAllocator.DEFAULT, new Frame.Datagram(datagram));
             writeCopy(frame);
@@ -93,7 +93,7 @@ final class Outbox implements Pacer.Task {
     }
 
     /** Sends the satellite a reason and closes the socket, in a later turn. */
-    void reject(String message) {
+    public void reject(String message) {
         if (closing == null) {
             closing = () -> channel.reject(message);
             update();
@@ -101,13 +101,13 @@ final class Outbox implements Pacer.Task {
     }
 
     /** Leaves the budget, after the channel has closed. */
-    void closed() {
+    public void closed() {
         budget.remove(this);
         update();
     }
 
     /** Schedules the remaining work. Call it when the channel has drained. */
-    void update() {
+    public void update() {
         budget.referencesChanged(channel.queuedBuffers() - countedReferences);
         countedReferences = channel.queuedBuffers();
         boolean canFlush = closing == null && channel.canFlush();

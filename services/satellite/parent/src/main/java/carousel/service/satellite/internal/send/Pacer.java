@@ -1,4 +1,4 @@
-package carousel.service.satellite.internal;
+package carousel.service.satellite.internal.send;
 
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
@@ -9,9 +9,9 @@ import java.util.Queue;
  * Divides a parent's work for its satellites into turns of a limited size. The event loop reads its sockets between two
  * turns, so the token never waits for work on all connections. Use it on the event loop only.
  */
-final class Pacer {
+public final class Pacer {
     /** A step of limited cost, usually the system calls for one connection. */
-    interface Task {
+    public interface Task {
         /** Runs the step, which may write at most this many TLS records. */
         void run(int maxRecords);
     }
@@ -19,7 +19,7 @@ final class Pacer {
     static final int MAX_TASKS_PER_TURN = 48;
 
     /** The tasks of a turn share this number of TLS records, which hold 4 MiB. */
-    static final int MAX_RECORDS_PER_TURN = 256;
+    public static final int MAX_RECORDS_PER_TURN = 256;
 
     /**
      * A turn delays the next one by this time for each task except the first. Without the delay, sending a trickle of
@@ -35,13 +35,13 @@ final class Pacer {
 
     private boolean isTurnScheduled;
 
-    Pacer(EventLoop loop) {
+    public Pacer(EventLoop loop) {
         this.loop = loop;
         delay = loop.newTimer(this::turn);
     }
 
     /** Runs a task after all earlier ones, at the earliest when the current work of the event loop is done. */
-    void add(Task task) {
+    public void add(Task task) {
         tasks.add(task);
         if (!isTurnScheduled && !delay.isRunning()) {
             isTurnScheduled = true;
@@ -50,7 +50,7 @@ final class Pacer {
     }
 
     /** Runs all remaining tasks now, because the bundle is stopping and cannot load classes afterwards. */
-    void finish() {
+    public void finish() {
         while (!tasks.isEmpty()) {
             tasks.remove().run(1);
         }
