@@ -306,7 +306,7 @@ class SatelliteIT {
         }
     }
 
-    /** It takes 20 MB in the meantime to fill all that may wait for it, which the ring does not wait for. */
+    /** The ring delivers 20 MB meanwhile, without waiting for the satellite. */
     @Test
     @Order(6)
     void stalledSatelliteIsDisconnectedAndReconnects() throws Exception {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a bundle with locks and maps on two parents, which vote, and on a satellite. The ring also has a daemon. */
 class SatelliteLocksIT {
-    /** The entries have 100 kB each, so the state exceeds the 8 MiB that a parent queues for a satellite. */
+    /** The entries have 100 kB each, so the state exceeds what the sockets of a satellite can hold. */
     private static final int ENTRIES = 100;
 
     private static final int WRITES = 50;

@@ -219,7 +219,8 @@ class SatelliteTrustIT {
         pair.assertNeverDisconnected();
 
         make("mkdir next\ncd next\n" + commands + "\ncat ca.pem ../ca.pem > ../both.pem");
-        UnaryOperator<String> finished = holder -> certificates("next/" + holder).replace("/ca.pem", "/next/ca.pem");
+        UnaryOperator<String> finished =
+                holder -> certificates("next/" + holder).replace("/ca.pem", "/next/ca.pem");
         pair.rotate(
                 holder -> certificates(holder).replace("/ca.pem", "/both.pem"),
                 holder -> certificates("next/" + holder).replace("/ca.pem", "/both.pem"),

@@ -77,10 +77,13 @@ public final class SatellitesCommand {
         return switch (line.subcommand()) {
             case "spares", "standby" -> spares(line.isJson());
             case "config" -> sharedFile();
-            case "move" -> 
-                    awaitMoves(service.moveAndWait(id(line, "SATELLITE", 0), id(line, "PARENT", 1)), "the satellite has moved");
+            case "move" ->
+                awaitMoves(
+                        service.moveAndWait(id(line, "SATELLITE", 0), id(line, "PARENT", 1)),
+                        "the satellite has moved");
             case "unpin" -> request(service.unpin(id(line, "SATELLITE", 0)));
-            case "drain" -> awaitMoves(service.drainAndWait(id(line, "PARENT", 0)), "the parent has no satellites left");
+            case "drain" ->
+                awaitMoves(service.drainAndWait(id(line, "PARENT", 0)), "the parent has no satellites left");
             case "resume" -> request(service.resume(id(line, "PARENT", 0)));
             case "spread" -> request(service.spread());
             default -> overview(line);

@@ -36,8 +36,9 @@ class PlannedMoveTest {
             cluster.runSeconds(1);
         }
         assertEquals(COUNT, load(1) + load(2) + load(3));
-        return request.handle((nothing, failure) ->
-                        failure == null ? "" : String.valueOf(Futures.cause(failure).getMessage()))
+        return request.handle((nothing, failure) -> failure == null
+                        ? ""
+                        : String.valueOf(Futures.cause(failure).getMessage()))
                 .getNow("still waiting");
     }
 
@@ -75,8 +76,8 @@ class PlannedMoveTest {
 
     @Test
     void drainTriesEachParentAndNamesTheSatelliteThatStays() {
-        cluster.faults = (parent, satellite) ->
-                parent == 2 || (parent == 3 && satellite == FIRST) ? Fault.DROPPED : Fault.NONE;
+        cluster.faults =
+                (parent, satellite) -> parent == 2 || (parent == 3 && satellite == FIRST) ? Fault.DROPPED : Fault.NONE;
         String message = outcome(cluster.parent(2).follow(Kind.DRAIN, 1));
         assertTrue(message.startsWith("1 satellite could not move:\n  1001 (s-1): "), message);
         assertEquals(COUNT - 1, load(3));

@@ -61,7 +61,8 @@ class SatellitesValidatorTest {
         Map<String, String> keys = new TreeMap<>(rack(1, "1").keys());
         keys.put("satellites.secretfile", own.toString());
         keys.put("satellites.extra_secretfile", extra.toString());
-        return KeyOnlyConfiguration.of(Path.of("corosync.conf"), keys);
+        return KeyOnlyConfiguration.of(
+                Path.of("corosync.conf"), keys, rack(1, "1").nodes());
     }
 
     @Test

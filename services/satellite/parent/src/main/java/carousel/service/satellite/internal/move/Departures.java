@@ -87,7 +87,9 @@ public final class Departures {
         Map<Integer, Integer> planned = new HashMap<>();
         pending.values().forEach(move -> planned.merge(move.target(), 1, Integer::sum));
         Map<Integer, Integer> plan = successors.planDrain(
-                unplanned, planned, (id, parent) -> failures.getOrDefault(id, Map.of()).containsKey(parent));
+                unplanned,
+                planned,
+                (id, parent) -> failures.getOrDefault(id, Map.of()).containsKey(parent));
         Map<String, List<Integer>> stayed = new TreeMap<>();
         for (int id : unplanned) {
             if (!plan.containsKey(id)) {

@@ -90,7 +90,8 @@ final class MoveOutcome {
         if (isDelivered && waiting.isEmpty()) {
             finish();
         } else if (idleSeconds >= TIMEOUT_SECONDS && !isDelivered) {
-            abort("The parents did not receive the request within " + TIMEOUT_SECONDS + " s. It may still take effect.");
+            abort("The parents did not receive the request within " + TIMEOUT_SECONDS
+                    + " s. It may still take effect.");
         } else if (idleSeconds >= TIMEOUT_SECONDS) {
             waiting.forEach(id -> failed.put(
                     id,
@@ -126,7 +127,8 @@ final class MoveOutcome {
 
     private String describe(Map.Entry<Integer, String> failure) {
         int id = failure.getKey();
-        return "\n  " + Objects.toString(roster.satellite(id), Integer.toUnsignedString(id)) + ": " + failure.getValue();
+        return "\n  " + Objects.toString(roster.satellite(id), Integer.toUnsignedString(id)) + ": "
+                + failure.getValue();
     }
 
     void abort(String message) {

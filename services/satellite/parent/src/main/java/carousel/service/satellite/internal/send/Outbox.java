@@ -75,8 +75,9 @@ public final class Outbox implements Pacer.Task {
     /** Frees the backlog now, and closes the socket in a later turn. */
     void overflow() {
         if (closing == null) {
-            String backlog = "; " + (channel.queuedBytes() >> 10) + " KiB were queued for it when the parent reached its"
-                    + " limit of " + (budget.maxBytes() >> 10) + " KiB for all satellites, which grows with -Xmx";
+            String backlog = "; " + (channel.queuedBytes() >> 10)
+                    + " KiB were queued for it when the parent reached its" + " limit of " + (budget.maxBytes() >> 10)
+                    + " KiB for all satellites, which grows with -Xmx";
             closing = () -> channel.close(cause() + backlog);
         }
         channel.discardQueued();
