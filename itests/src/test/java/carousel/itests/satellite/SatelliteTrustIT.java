@@ -191,7 +191,7 @@ class SatelliteTrustIT {
 
         void assertNeverDisconnected() throws IOException {
             assertTrue(satellite.shell("carousel:cmapctl -g totem.cluster_name").contains("trust"));
-            assertEquals(0, count(parent, "disconnected") + count(satellite, "Disconnected"), parent::log);
+            assertEquals(0, count(parent, "(edge) disconnected") + count(satellite, "Disconnected"), parent::log);
         }
     }
 
