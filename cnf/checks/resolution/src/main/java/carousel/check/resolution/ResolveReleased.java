@@ -1,3 +1,5 @@
+package carousel.check.resolution;
+
 import aQute.bnd.classfile.AnnotationInfo;
 import aQute.bnd.classfile.ClassFile;
 import aQute.bnd.classfile.RuntimeInvisibleAnnotationsAttribute;
@@ -38,11 +40,11 @@ import org.osgi.resource.Requirement;
 /**
  * Checks in Felix that bundles of every release resolve against the given jars, and that those export the version in
  * each package-info.java. For each released jar, bnd computes the imports of a bundle that implements all exported
- * interfaces. The script check-api runs this file with bndlib and Felix on the class path.
+ * interfaces. The script check-api runs it.
  *
  * <p>Arguments: a directory for the framework, the directory with the released artifacts, and the jars to check.
  */
-final class ResolveReleased {
+public final class ResolveReleased {
     private static final String VERSION_ANNOTATION = "Lorg/osgi/annotation/versioning/Version;";
 
     private final BundleContext context;
