@@ -296,6 +296,24 @@ class TransportTrialTest {
     }
 
     @Test
+    void doesNotRepeatALongBatchWhileThePathIsSilent() {
+        network.interfaceMtuBytes = 65_535;
+        start();
+        network.delayNanos = 200_000_000;
+        network.isRecording = true;
+        deploy(new Variant());
+        clock.runMillis(190);
+        assertEquals(
+                1,
+                network.sent.stream()
+                        .filter(sent -> sent.from().equals(TestNode.address(1, 0)) && sent.to().equals(TestNode.address(2, 0)))
+                        .map(sent -> ByteBuffer.wrap(sent.bytes()))
+                        .filter(packet -> packet.limit() > 60_000 && MtuProbe.statesLength(packet, 0, packet.limit()))
+                        .count());
+        assertEquals(Optional.empty(), failureWithin(1000));
+    }
+
+    @Test
     void oneRespondingPeerIsEnough() {
         start();
         network.disconnected.add(TestNode.address(2, 0).getAddress());

@@ -145,10 +145,11 @@ final class TransportTrial {
             }
             link.heartbeat.pingSent(roundNanos);
             control.ping(link, true);
+            boolean hasPong = link.heartbeat.hasPongAfter(previousNanos);
             if (!isProven
                     && !link.batches.hasPassed()
-                    && link.batches.sendIfDue(link, control, crypto.overhead())
-                    && link.heartbeat.hasPongAfter(previousNanos)) {
+                    && link.batches.sendIfDue(link, hasPong, control, crypto.overhead())
+                    && hasPong) {
                 progress.batchesWithPong++;
             }
         });

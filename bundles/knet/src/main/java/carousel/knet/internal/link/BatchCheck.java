@@ -42,10 +42,14 @@ public final class BatchCheck {
         roundsToSkip = 0;
     }
 
-    /** Sends the batch unless this round is skipped, and returns whether it did. */
-    public boolean sendIfDue(Link link, ControlSender control, CryptoOverhead overhead) {
+    /**
+     * Sends the batch unless this round is skipped, and returns whether it did.
+     *
+     * @param hasPong whether a pong has arrived in the last round. Without one, a long batch may still be queued
+     */
+    public boolean sendIfDue(Link link, boolean hasPong, ControlSender control, CryptoOverhead overhead) {
         if (roundsToSkip > 0) {
-            roundsToSkip--;
+            roundsToSkip -= hasPong ? 1 : 0;
             return false;
         }
         int dataBytes = Math.max(overhead.dataMtu(onWireBytes - link.headersBytes()), overhead.safeMinimumDataMtu());
