@@ -306,7 +306,8 @@ class TransportTrialTest {
         assertEquals(
                 1,
                 network.sent.stream()
-                        .filter(sent -> sent.from().equals(TestNode.address(1, 0)) && sent.to().equals(TestNode.address(2, 0)))
+                        .filter(sent -> sent.from().equals(TestNode.address(1, 0))
+                                && sent.to().equals(TestNode.address(2, 0)))
                         .map(sent -> ByteBuffer.wrap(sent.bytes()))
                         .filter(packet -> packet.limit() > 60_000 && MtuProbe.statesLength(packet, 0, packet.limit()))
                         .count());
