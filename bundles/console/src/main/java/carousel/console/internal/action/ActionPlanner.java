@@ -1,6 +1,5 @@
 package carousel.console.internal.action;
 
-import carousel.replacement.BundleReplacer;
 import carousel.api.cfg.Cfg;
 import carousel.api.cfg.ReloadResult;
 import carousel.api.cfg.ShutdownMode;
@@ -28,6 +27,7 @@ import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.NodeServices;
 import carousel.console.internal.view.InstalledBundle;
 import carousel.console.internal.view.QuorumStatus;
+import carousel.replacement.BundleReplacer;
 import carousel.replacement.prediction.StopImpact;
 import java.util.ArrayList;
 import java.util.HashMap;
