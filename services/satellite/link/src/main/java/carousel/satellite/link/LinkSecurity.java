@@ -4,7 +4,6 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.tls.ClusterTls;
 import carousel.tls.KeyFiles;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
@@ -25,8 +24,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
@@ -64,13 +68,14 @@ public final class LinkSecurity {
     private static final String OWN = CredentialKeys.CERTFILE.name();
     private static final String KEY = CredentialKeys.KEYFILE.name();
     private static final String AUTHORITY = CredentialKeys.CAFILE.name();
+    private static final String VERSION = "TLSv1.3";
     private static final long HANDSHAKE_SECONDS = 5;
 
     /**
      * A session timeout that disables TLS session resumption, because the JDK issues no session tickets for a timeout
      * above seven days. Resumption would skip the check of the peer's certificate.
      */
-    private static final long NO_RESUMPTION_TIMEOUT_SECONDS = TimeUnit.DAYS.toSeconds(8);
+    private static final int NO_RESUMPTION_TIMEOUT_SECONDS = 8 * 24 * 60 * 60;
 
     private final Role role;
     private final Map<TrustAnchor, X509TrustManager> anchors = new LinkedHashMap<>();
@@ -79,7 +84,7 @@ public final class LinkSecurity {
     /** The fingerprint of the credentials that this end presents. */
     private final String identity;
 
-    private final SslContext context;
+    private final Function<InetSocketAddress, SSLEngine> engines;
 
     /**
      * Derives the credentials from the cluster key. It generates a key pair, so it must not be called on the event
@@ -90,11 +95,7 @@ public final class LinkSecurity {
     public LinkSecurity(byte[] clusterKey, Role role) throws GeneralSecurityException {
         this.role = role;
         identity = fingerprint(clusterKey);
-        try {
-            context = build(presenting(trust(TrustAnchor.Kind.CLUSTER_KEY, clusterKey)));
-        } catch (SSLException e) {
-            throw new GeneralSecurityException(e.getMessage(), e);
-        }
+        engines = presenting(trust(TrustAnchor.Kind.CLUSTER_KEY, clusterKey));
     }
 
     /** Reads the files that the keys name. {@code clusterKey} is called only if they name no other credentials. */
@@ -107,21 +108,25 @@ public final class LinkSecurity {
             throw new IOException(JOIN_SECRET + " and certificates are both configured. Remove one of them, or name the"
                     + " secret as " + EXTRA_SECRET + " during a rotation.");
         }
-        SslContextBuilder builder;
+        String extraFile = keys.get(EXTRA_SECRET);
         try {
             if (keys.containsKey(AUTHORITY) || hasCertificate) {
                 trustAuthorities(keys);
             }
-            if (secretFile != null || anchors.isEmpty()) {
+            boolean presentsSecret = secretFile != null || anchors.isEmpty();
+            if (extraFile != null) {
+                trust(TrustAnchor.Kind.JOIN_SECRET, KeyFiles.read(Path.of(extraFile)));
+            }
+            if (presentsSecret) {
                 byte[] secret = secretFile == null ? clusterKey.bytes() : KeyFiles.read(Path.of(secretFile));
                 identity = fingerprint(secret);
-                builder = presenting(trust(
+                engines = presenting(trust(
                         secretFile == null ? TrustAnchor.Kind.CLUSTER_KEY : TrustAnchor.Kind.JOIN_SECRET, secret));
             } else {
                 byte[] own = Certificates.read(keys, OWN);
                 byte[] key = Certificates.read(keys, KEY);
                 identity = fingerprint(own, key);
-                builder = presenting(new ByteArrayInputStream(own), new ByteArrayInputStream(key));
+                engines = presenting(new ByteArrayInputStream(own), new ByteArrayInputStream(key));
                 expiries.addAll(0, expiriesOf(Certificates.parse(own), keys.get(OWN)));
             }
         } catch (IllegalArgumentException | CertificateException e) {
@@ -132,11 +137,6 @@ public final class LinkSecurity {
             throw new IOException(
                     "Expected certificates in " + expected + " in PEM format (ASCII): " + e.getMessage(), e);
         }
-        String extraFile = keys.get(EXTRA_SECRET);
-        if (extraFile != null) {
-            trust(TrustAnchor.Kind.JOIN_SECRET, KeyFiles.read(Path.of(extraFile)));
-        }
-        context = build(builder);
     }
 
     /**
@@ -179,28 +179,23 @@ public final class LinkSecurity {
         return tls.keyManager();
     }
 
-    private SslContextBuilder presenting(KeyManager own) {
-        return role == Role.PARENT ? SslContextBuilder.forClient().keyManager(own) : SslContextBuilder.forServer(own);
+    /** Uses the JDK directly, because Netty's context costs a small satellite several megabytes. */
+    private Function<InetSocketAddress, SSLEngine> presenting(KeyManager own) throws GeneralSecurityException {
+        SSLContext context = SSLContext.getInstance(VERSION);
+        context.init(new KeyManager[] {own}, new TrustManager[] {new TrustedPeers(anchors, identity)}, null);
+        context.getServerSessionContext().setSessionTimeout(NO_RESUMPTION_TIMEOUT_SECONDS);
+        return satellite -> context.createSSLEngine(satellite.getHostString(), satellite.getPort());
     }
 
-    private SslContextBuilder presenting(InputStream certificate, InputStream key) {
-        return role == Role.PARENT
+    private Function<InetSocketAddress, SSLEngine> presenting(InputStream certificate, InputStream key)
+            throws SSLException {
+        SslContextBuilder builder = role == Role.PARENT
                 ? SslContextBuilder.forClient().keyManager(certificate, key)
-                : SslContextBuilder.forServer(certificate, key);
-    }
-
-    private SslContext build(SslContextBuilder builder) throws SSLException {
-        if (role == Role.PARENT) {
-            // A certificate must name the satellite's address, so that one satellite cannot impersonate another.
-            builder.endpointIdentificationAlgorithm("HTTPS");
-        } else {
-            builder.clientAuth(ClientAuth.REQUIRE).sessionTimeout(NO_RESUMPTION_TIMEOUT_SECONDS);
-        }
-        return builder.trustManager(new TrustedPeers(anchors, identity))
+                : SslContextBuilder.forServer(certificate, key).sessionTimeout(NO_RESUMPTION_TIMEOUT_SECONDS);
+        SslContext context = builder.trustManager(new TrustedPeers(anchors, identity))
                 .sslProvider(SslProvider.JDK)
-                .protocols("TLSv1.3")
-                .ciphers(List.of("TLS_AES_256_GCM_SHA384", "TLS_AES_128_GCM_SHA256"))
                 .build();
+        return satellite -> context.newEngine(ByteBufAllocator.DEFAULT, satellite.getHostString(), satellite.getPort());
     }
 
     private static String fingerprint(byte[]... contents) throws GeneralSecurityException {
@@ -242,8 +237,18 @@ public final class LinkSecurity {
 
     /** Creates the TLS handler for one connection to or from the satellite that listens on this address. */
     public SslHandler newHandler(InetSocketAddress satellite) {
-        SslHandler handler = context.newHandler(
-                ByteBufAllocator.DEFAULT, satellite.getHostString(), satellite.getPort(), Handshakes.executor());
+        SSLEngine engine = engines.apply(satellite);
+        engine.setUseClientMode(role == Role.PARENT);
+        SSLParameters parameters = engine.getSSLParameters();
+        parameters.setProtocols(new String[] {VERSION});
+        if (role == Role.PARENT) {
+            // A certificate must name the satellite's address, so that one satellite cannot impersonate another.
+            parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        } else {
+            parameters.setNeedClientAuth(true);
+        }
+        engine.setSSLParameters(parameters);
+        SslHandler handler = new SslHandler(engine, false, Handshakes.executor());
         handler.setHandshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);
         handler.setCumulator(HeapCumulator.INSTANCE);
         return handler;

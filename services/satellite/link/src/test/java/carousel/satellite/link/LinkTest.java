@@ -306,6 +306,18 @@ class LinkTest {
     }
 
     @Test
+    void nodeWithASecretChecksTheAddressInACertificate(@TempDir Path directory) throws Exception {
+        Authority ours = new Authority(directory, "ours");
+        Path secret = Files.write(directory.resolve("secret"), key(1));
+        Map<String, String> parent = with(with(Map.of(), "secretfile", secret), "cafile", directory.resolve("ours.pem"));
+        Map<String, String> edge = with(ours.issue("edge", "serverAuth", "127.0.0.1"), "extra_secretfile", secret);
+        assertEquals(List.of("proved", "proved"), meet(parent, edge));
+        assertRejected(
+                "127.0.0.1",
+                meet(parent, ours.issue("other", "serverAuth", "127.0.0.2")).get(0));
+    }
+
+    @Test
     void extraSecretIsAcceptedUntilItIsRemoved(@TempDir Path directory) throws Exception {
         Path first = Files.write(directory.resolve("first"), key(1));
         Path second = Files.write(directory.resolve("second"), key(2));
