@@ -44,7 +44,7 @@ class SatelliteBurstIT {
                 ring.cluster().inside(SATELLITE_SLOT),
                 "-c",
                 "/etc/corosync/corosync.conf");
-        Await.until("the satellite has a parent", () -> satellite.log().contains("Connected to the parent"));
+        Await.until("the satellite has a parent", () -> parentLogs().contains("(edge) is here"));
         Path program = CorosyncCluster.buildPeer(directory);
         sender = new CpgPeer(ring.cluster(), 1, program, "g", directory.resolve("ring.log"));
         receiver = new CpgPeer(ring.cluster(), SATELLITE_SLOT, program, "g", directory.resolve("outside.log"));
@@ -65,18 +65,20 @@ class SatelliteBurstIT {
         }
     }
 
+    private static String parentLogs() throws IOException {
+        return ring.logFile(2) + ring.logFile(3);
+    }
+
     @Test
     void burstArrivesUnlessItExceedsTheParentsBudget() throws Exception {
         ring.cluster().run("rate", "0", "40000", "" + SATELLITE_SLOT);
         sender.send(320, 1, MESSAGE_BYTES);
         receiver.awaitCount(320);
-        assertFalse(satellite.log().contains("Disconnected"), satellite::log);
+        assertFalse(parentLogs().contains("(edge) disconnected"), parentLogs());
 
         ring.cluster().run("rate", "0", "2000", "" + SATELLITE_SLOT);
         sender.send(1000, 2, MESSAGE_BYTES);
         sender.awaitCount(1320);
-        Await.until(
-                "the parent blames the link",
-                () -> (ring.logFile(2) + ring.logFile(3)).contains("disconnected: its link is too slow"));
+        Await.until("the parent blames the link", () -> parentLogs().contains("disconnected: its link is too slow"));
     }
 }

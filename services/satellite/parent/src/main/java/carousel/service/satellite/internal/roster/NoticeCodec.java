@@ -31,10 +31,10 @@ public final class NoticeCodec {
     private static final int UNPIN = 2;
     private static final int OUTCOMES = 3;
     private static final int REACHES = 4;
-    private static final int PREPARE = 8;
-    private static final int PREPARED = 9;
-    private static final int UNPREPARED = 10;
-    private static final int STAYED = 11;
+    private static final int PREPARE = 5;
+    private static final int PREPARED = 6;
+    private static final int UNPREPARED = 7;
+    private static final int STAYED = 8;
 
     /** A state is encoded as its index in this list. */
     private static final List<State> STATES = List.of(State.CONNECTED, State.UNREACHABLE, State.AUTHENTICATION_FAILED);

@@ -19,6 +19,10 @@ class NoticeCodecTest {
             new Notice.Report(true, false, Map.of(2, 1, -3, 4), Set.of(1001, 1002)),
             new Notice.Take(List.of(1003, 1001)),
             new Notice.Unpin(1001),
+            new Notice.Prepare(2, List.of(1003, 1001)),
+            new Notice.Prepared(List.of(1001)),
+            new Notice.Unprepared(1003, "Connection refused"),
+            new Notice.Stayed(List.of(1003), "no other parent accepts satellites"),
             new Notice.Reaches(
                     true,
                     Map.of(
