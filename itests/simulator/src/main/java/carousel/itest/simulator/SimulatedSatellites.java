@@ -72,6 +72,7 @@ public final class SimulatedSatellites {
         this.time = time;
         this.count = count;
         this.random = random;
+        configuration.put("nodelist.node.0.nodeid", "1"); // otherwise it would be the shared file of satellites
         configuration.put("satellites.s.nodeid", Integer.toString(FIRST_ID));
         configuration.put("satellites.s.address", "10.1.0.1");
         configuration.put("satellites.s.count", Integer.toString(count));
