@@ -99,7 +99,7 @@ final class Moves implements Rebalancer.Owner, Departures.Owner {
             roster.spread()
                     .forEach((id, next) -> inTurn(id, () -> {
                         if (successors.allowsMove(id, next)) {
-                            release(id, next);
+                            handOver(id, next);
                         }
                     }));
         }
@@ -124,8 +124,14 @@ final class Moves implements Rebalancer.Owner, Departures.Owner {
         return nextParents.remove(satellite);
     }
 
+    /** Leaves a satellite to a command that is moving it, because only that tests the next parent's connection. */
     @Override
     public boolean release(int satellite, int next) {
+        return !isDraining && !departures.isMoving(satellite) && handOver(satellite, next);
+    }
+
+    @Override
+    public boolean handOver(int satellite, int next) {
         SatelliteConnection connection = connections.get(satellite);
         if (connection != null && connection.isMember() && next != nodeId) {
             nextParents.put(satellite, next);

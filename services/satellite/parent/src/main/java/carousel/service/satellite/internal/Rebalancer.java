@@ -37,7 +37,7 @@ final class Rebalancer {
 
         NodeNames names();
 
-        /** Hands a satellite to another parent. Returns false if it is not connected to this one. */
+        /** Hands a satellite to another parent. Returns false if it is not connected to this one, or must stay. */
         boolean release(int satellite, int next);
     }
 

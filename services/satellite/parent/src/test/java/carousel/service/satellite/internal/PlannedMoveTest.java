@@ -90,6 +90,20 @@ class PlannedMoveTest {
     }
 
     @Test
+    void rebalancingTakesNoSatelliteOfADrainedParentOverADeadSpareConnection() {
+        cluster.set("satellites.rebalance", "yes");
+        cluster.set("satellites.rebalance_delay", "1");
+        cluster.reload();
+        cluster.runSeconds(40);
+        int before = cluster.disconnects;
+        cluster.faults = (parent, satellite) ->
+                parent != 1 && cluster.parentOf(satellite) == 1 ? Fault.DROPPED : Fault.NONE;
+        cluster.parent(1).submit(Kind.DRAIN, 1);
+        cluster.runSeconds(20);
+        assertEquals(before, cluster.disconnects);
+    }
+
+    @Test
     void drainOfTheLastParentDisconnectsNothing() {
         assertEquals("", outcome(cluster.parent(1).follow(Kind.DRAIN, 2)));
         assertEquals("", outcome(cluster.parent(1).follow(Kind.DRAIN, 3)));

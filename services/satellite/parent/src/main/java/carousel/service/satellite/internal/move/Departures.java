@@ -27,7 +27,7 @@ public final class Departures {
         void inTurn(int satellite, Runnable release);
 
         /** Hands a satellite to another parent. Returns false if it is not connected to this one. */
-        boolean release(int satellite, int next);
+        boolean handOver(int satellite, int next);
     }
 
     /** A parent that has responded about none of its satellites for this long is given up. */
@@ -129,6 +129,10 @@ public final class Departures {
         }
     }
 
+    public boolean isMoving(int satellite) {
+        return pending.containsKey(satellite);
+    }
+
     private boolean isMoving(int satellite, int target) {
         Move move = pending.get(satellite);
         return move != null && move.target() == target;
@@ -137,7 +141,7 @@ public final class Departures {
     private void releaseInTurn(int satellite, int target) {
         owner.inTurn(satellite, () -> {
             if (isMoving(satellite, target) && successors.accepts(target)) {
-                owner.release(satellite, target);
+                owner.handOver(satellite, target);
             }
         });
     }
