@@ -208,6 +208,10 @@ public final class BundleReplacer {
                 }
             }
             if (call.hasTimedOut()) {
+                // A failed component keeps its service, and each use or removal of that service activates it again.
+                // This call has no time left, so it interrupts such an attempt immediately.
+                Thread.interrupted();
+                bundle.stop(Bundle.STOP_TRANSIENT);
                 throw new BundleException("it did not start within " + TimedCall.START_SECONDS + " s");
             }
         }
