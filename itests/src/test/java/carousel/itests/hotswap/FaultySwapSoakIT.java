@@ -2,6 +2,7 @@ package carousel.itests.hotswap;
 
 import static carousel.itests.hotswap.AdministeredRing.assertFinds;
 import static carousel.itests.hotswap.AdministeredRing.awaitInUse;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -11,31 +12,36 @@ import carousel.itests.fixture.CorosyncCluster;
 import carousel.itests.fixture.Deployment;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
-import carousel.itests.fixture.ShellConnection;
 import carousel.itests.fixture.Soak;
 import carousel.itests.fixture.StatusJudge;
 import carousel.itests.fixture.traffic.CpgPeer;
 import carousel.itests.fixture.traffic.GroupPeer;
 import carousel.itests.fixture.traffic.Traffic;
+import carousel.itests.platform.EchoBundle;
+import carousel.itests.platform.ServiceFault;
+import carousel.itests.platform.Way;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Deploys faulty providers over the distribution's own in every way, while a C client on each node sends messages. Node
- * 1 is a Corosync daemon. Each combination occurs once in 63 swaps. The options are those of {@link SwapSoakIT}, and
- * {@code -Dcarousel.swap.detection=adaptive}.
+ * Deploys faulty providers over the distribution's own, and faulty services over working ones, in every way. A C client
+ * on each node sends messages meanwhile. Node 1 is a Corosync daemon. By default, each combination occurs once. The
+ * options are those of {@link SwapSoakIT}, and {@code -Dcarousel.swap.detection=adaptive}.
  */
 @Alone
 @Soak.Hotswap
@@ -43,19 +49,25 @@ class FaultySwapSoakIT {
     private static final long SEED = Long.getLong("carousel.swap.seed", 1);
     private static final long PACE_MILLIS = 50;
 
-    private enum Way {
-        FILE,
-        SHELL,
-        CLUSTER
-    }
+    private sealed interface Swap {}
 
-    private record Swap(SwapPart part, ProviderFault fault, Way way) {}
+    private record ProviderSwap(SwapPart part, ProviderFault fault, Way way) implements Swap {}
+
+    private record ServiceSwap(ServiceFault fault, Way way) implements Swap {}
+
+    /** One of the services that a node runs. Each way has its own. */
+    private record Service(int nodeId, Way way) {
+        EchoBundle echo() {
+            return new EchoBundle(way.name().toLowerCase(Locale.ROOT), 40 + way.ordinal(), false);
+        }
+    }
 
     @TempDir
     Path directory;
 
     private NamespaceRing ring;
     private final List<GroupPeer> clients = new ArrayList<>();
+    private final Map<Service, String> workingVersions = new HashMap<>();
     private final AtomicLong sent = new AtomicLong();
     private volatile boolean isSending = true;
 
@@ -86,7 +98,12 @@ class FaultySwapSoakIT {
             Swap swap = swaps.get(i % swaps.size());
             int id = 2 + random.nextInt(2);
             System.out.println("Swap " + i + " of seed " + SEED + " on node " + id + ": " + swap);
-            take(swap, ring.node(id), "99.0." + i);
+            if (swap instanceof ProviderSwap provider) {
+                take(provider, ring.node(id), "99.0." + i);
+            } else if (swap instanceof ServiceSwap service) {
+                take(service, id, "99.0." + i);
+            }
+            awaitServices();
             long before = sent.get();
             Await.until(
                     "messages flow", () -> traffic.isDone() || clients.get(0).count() > before);
@@ -104,7 +121,16 @@ class FaultySwapSoakIT {
         }
         System.out.println(count + " swaps, " + total + " messages, from " + firstRing + " to "
                 + ring.node(2).shell("ring | grep ^Ring"));
+        removeServiceFiles();
         statusFollowsAMissingTransport();
+    }
+
+    /** A rejected file is a problem until it is deleted. */
+    private void removeServiceFiles() throws IOException {
+        for (int id = 2; id <= 3; id++) {
+            Way.DIRECTORY.remove(
+                    ring.node(id).state(), new Service(id, Way.DIRECTORY).echo().symbolicName());
+        }
     }
 
     private void statusFollowsAMissingTransport() throws Exception {
@@ -125,6 +151,7 @@ class FaultySwapSoakIT {
         ring = AdministeredRing.start(directory, 1, System.getProperty("carousel.swap.detection", "corosync"));
         ring.awaitRing(1, 2, 3);
         AdministeredRing.awaitAdministration(ring, 2, 3);
+        deployServices();
         Path program = CorosyncCluster.buildPeer(directory);
         for (int id = 1; id <= 3; id++) {
             clients.add(new CpgPeer(ring.cluster(), id, program, "soak", directory.resolve("client" + id + ".log")));
@@ -149,15 +176,61 @@ class FaultySwapSoakIT {
         for (SwapPart part : List.of(SwapPart.CRYPTO, SwapPart.COMPRESSION, SwapPart.TRANSPORT)) {
             for (ProviderFault fault : EnumSet.complementOf(EnumSet.of(ProviderFault.BLOCKS_LATER))) {
                 for (Way way : Way.values()) {
-                    swaps.add(new Swap(part, fault, way));
+                    swaps.add(new ProviderSwap(part, fault, way));
                 }
+            }
+        }
+        // The stop of a version that hangs takes 25 s, and is no failure of its update.
+        for (ServiceFault fault : EnumSet.complementOf(EnumSet.of(ServiceFault.HANGS_IN_DEACTIVATE))) {
+            for (Way way : Way.values()) {
+                swaps.add(new ServiceSwap(fault, way));
             }
         }
         return swaps;
     }
 
+    private void deployServices() throws Exception {
+        for (int id = 2; id <= 3; id++) {
+            for (Way way : Way.values()) {
+                Service service = new Service(id, way);
+                if (way != Way.CLUSTER || id == 2) {
+                    Path jar = service.echo().write(ServiceFault.NONE, "1.0.0", directory);
+                    assertEquals(
+                            Optional.empty(),
+                            way.install(ring.node(id).state(), service.echo().symbolicName(), jar));
+                }
+                workingVersions.put(service, "1.0.0");
+            }
+        }
+        awaitServices();
+    }
+
+    /** Updates a service, and notes which version must work afterwards. */
+    private void take(ServiceSwap swap, int nodeId, String version) throws Exception {
+        EchoBundle echo = new Service(nodeId, swap.way).echo();
+        Path jar = echo.write(swap.fault, version, directory);
+        assertDecision(swap.fault.rejection, swap.way.update(ring.node(nodeId).state(), echo.symbolicName(), jar));
+        if (swap.fault.rejection.isEmpty()) {
+            for (int id : swap.way == Way.CLUSTER ? List.of(2, 3) : List.of(nodeId)) {
+                workingVersions.put(new Service(id, swap.way), version);
+            }
+        }
+    }
+
+    private void awaitServices() throws InterruptedException {
+        for (Map.Entry<Service, String> entry : workingVersions.entrySet()) {
+            Service service = entry.getKey();
+            service.echo().awaitWorking(ring.node(service.nodeId).state(), entry.getValue());
+        }
+    }
+
+    private static void assertDecision(String expectedRejection, Optional<String> rejection) {
+        assertEquals(expectedRejection.isEmpty(), rejection.isEmpty(), rejection::toString);
+        assertFinds(expectedRejection, rejection.orElse(""));
+    }
+
     /** Deploys a version, checks the node's reaction, and returns to the distribution's version. */
-    private void take(Swap swap, NodeProcess node, String version) throws Exception {
+    private void take(ProviderSwap swap, NodeProcess node, String version) throws Exception {
         String bundle = swap.part.bundle();
         Path jar = swap.fault.write(swap.part, bundle, version, directory);
         boolean isAccepted = swap.fault.rejection.isEmpty();
@@ -170,8 +243,8 @@ class FaultySwapSoakIT {
             node.awaitProblem(bundle + " " + version + " .*has failed.*no library");
             Files.delete(trigger);
         }
-        if (swap.way == Way.FILE) {
-            Files.delete(node.deploy().resolve(jar.getFileName()));
+        if (swap.way == Way.DIRECTORY) {
+            swap.way.remove(node.state(), bundle);
         } else if (isAccepted) {
             node.shell(swap.way == Way.CLUSTER ? "undeploy " + bundle : "bundle:update " + bundle);
         }
@@ -183,36 +256,13 @@ class FaultySwapSoakIT {
         awaitInUse(node, bundle, "");
     }
 
-    private static void deploy(Swap swap, NodeProcess node, Path jar) throws Exception {
-        String rejection = swap.fault.rejection;
-        if (swap.way == Way.FILE) {
-            Deployment.drop(node, jar);
-            if (rejection.isEmpty()) {
-                Await.until("the node has accepted the jar", () -> isKept(node, jar));
-            } else {
-                node.awaitProblem(
-                        swap.fault == ProviderFault.UNRESOLVED
-                                ? "com.example.absent"
-                                : "is not deployed.*(" + rejection + ")");
-            }
-            return;
-        }
-        try (ShellConnection shell = new ShellConnection(node.state())) {
-            ShellConnection.Result result = shell.execute(
-                    (swap.way == Way.CLUSTER ? "deploy" : "bundle:update " + swap.part.bundle()) + " " + jar);
-            assertEquals(rejection.isEmpty() ? 0 : 1, result.status(), result::toString);
-            assertFinds(rejection, result.errors());
-        }
-    }
-
-    private static boolean isKept(NodeProcess node, Path jar) throws IOException {
-        try (Stream<Path> copies = Files.list(node.state().resolve("deployed"))) {
-            for (Path copy : copies.toList()) {
-                if (Files.mismatch(copy, jar) == -1) {
-                    return true;
-                }
-            }
-            return false;
+    private static void deploy(ProviderSwap swap, NodeProcess node, Path jar) throws Exception {
+        if (swap.way == Way.DIRECTORY && swap.fault == ProviderFault.UNRESOLVED) {
+            // This is a new bundle next to the distribution's, so it waits for the bundle that it needs.
+            Deployment.drop(node, Files.move(jar, jar.resolveSibling(swap.part.bundle() + ".jar"), REPLACE_EXISTING));
+            node.awaitProblem("com.example.absent");
+        } else {
+            assertDecision(swap.fault.rejection, swap.way.update(node.state(), swap.part.bundle(), jar));
         }
     }
 }
