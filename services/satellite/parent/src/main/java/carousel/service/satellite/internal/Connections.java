@@ -15,7 +15,6 @@ import carousel.api.service.ServiceContext;
 import carousel.api.totem.RingId;
 import carousel.satellite.link.CertificateExpiry;
 import carousel.satellite.link.Frame;
-import carousel.satellite.link.LinkChannel;
 import carousel.service.satellite.internal.config.Satellite;
 import carousel.service.satellite.internal.config.SatelliteSettings;
 import carousel.service.satellite.internal.move.MoveRequests;
@@ -95,6 +94,8 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
     private final Moves moves;
     private final Arrivals arrivals;
     private final MoveRequests requests;
+    private final SecondConnections secondConnections;
+    private final Greetings greetings;
     private final SatelliteStatuses list;
     private final SatelliteKeys keys;
     private final ConnectLimit connectLimit = new ConnectLimit();
@@ -105,14 +106,10 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
     /** The satellites in {@link #connections} that have not been admitted yet. */
     private final Set<Integer> connecting = new HashSet<>();
 
-    private List<Integer> members = List.of();
-    private RingId ring = RingId.NONE;
-
     /** The cached result of {@link #overview}, or null after a change. */
     private @Nullable SatelliteOverview overview;
 
     private int recentJoins;
-    private long idleTimeoutMillis;
 
     private boolean areConnectsScheduled;
     private boolean closed;
@@ -148,7 +145,8 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
         requests = new MoveRequests(roster, successors, this::names);
         rebalancer = new Rebalancer(node.nodeId(), roster, standbys, settings.rebalance(), events, moves);
         relay.setListener(new FanOut(node.loop(), connections, sending.budget()));
-        updateIdleTimeout();
+        secondConnections = new SecondConnections(standbys, arrivals, renewals);
+        greetings = new Greetings(node, relay);
         poll = node.loop().newTimer(this::poll);
         poll.start(POLL_NANOS);
         parents = new ParentGroup(node.nodeId(), node.loop(), cpg, roster, this);
@@ -172,8 +170,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
     }
 
     void ringFormed(RingId newRing, List<Integer> newMembers) {
-        ring = newRing;
-        members = newMembers;
+        greetings.ringFormed(newRing, newMembers);
     }
 
     /** Applies the satellites of a reloaded configuration. */
@@ -307,7 +304,9 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
         connecting.stream().map(connections::get).filter(Objects::nonNull).toList().stream()
                 .filter(SatelliteConnection::isOverdue)
                 .forEach(connection -> connection.close(Reason.NODEDOWN, "the connection setup timed out"));
-        updateIdleTimeout();
+        if (greetings.updateIdleTimeout()) {
+            connections.values().forEach(SatelliteConnection::updateIdleTimeout);
+        }
         standbys.updateResults();
         renewals.poll();
         handovers.flush(parents);
@@ -340,24 +339,6 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
         list.flush(parents::send);
         reaches.flush(parents::send);
         keys.publish(services.icmap(), overview());
-    }
-
-    /**
-     * Follows the token timeout, which a reload or cmap can change. TCP doubles its delay for each retransmission, so an
-     * outage can silence a connection for twice its length.
-     */
-    private void updateIdleTimeout() {
-        long tokenMillis = node.control().configuration().totem().tokenMillis();
-        long millis = Math.max(LinkChannel.IDLE_TIMEOUT_MILLIS, 2 * tokenMillis);
-        if (millis != idleTimeoutMillis) {
-            idleTimeoutMillis = millis;
-            connections.values().forEach(SatelliteConnection::updateIdleTimeout);
-        }
-    }
-
-    @Override
-    public long idleTimeoutMillis() {
-        return idleTimeoutMillis;
     }
 
     private void send(Notice notice) {
@@ -415,27 +396,13 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
     // ---- called by Connection
 
     @Override
-    public void standingBy(SatelliteConnection connection) {
-        if (standbys.contains(connection)) {
-            standbys.ready(connection);
-            arrivals.standingBy(connection.satellite().nodeId());
-        }
-        renewals.standingBy(connection);
+    public SatelliteConnection.StandbyListener standbyListener() {
+        return secondConnections;
     }
 
     @Override
-    public void responded(SatelliteConnection connection) {
-        if (standbys.contains(connection)) {
-            arrivals.responded(connection.satellite().nodeId());
-        }
-        renewals.responded(connection);
-    }
-
-    @Override
-    public void renewalRequested(SatelliteConnection connection) {
-        if (connection.isMember()) {
-            renewals.add(connection);
-        }
+    public long idleTimeoutMillis() {
+        return greetings.idleTimeoutMillis();
     }
 
     @Override
@@ -446,14 +413,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
 
     @Override
     public Frame.ParentHello hello(int satelliteId) {
-        return new Frame.ParentHello(
-                relay.enableDatagrams() ? Frame.DATAGRAM_VERSION : Frame.VERSION,
-                node.control().configuration().clusterName(),
-                node.nodeId(),
-                satelliteId,
-                services.quorum().quorate(),
-                ring,
-                members);
+        return greetings.hello(satelliteId, services.quorum().quorate());
     }
 
     @Override
@@ -487,11 +447,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
     @Override
     public void lost(SatelliteConnection connection, boolean wasMember, String reason) {
         int id = connection.satellite().nodeId();
-        if (standbys.contains(connection)) {
-            standbys.lost(connection, reason);
-            arrivals.lost(id, reason);
-        }
-        renewals.lost(connection, reason);
+        secondConnections.lost(connection, reason);
         if (!wasMember && connection.hasAuthenticationFailed()) {
             log.authenticationFailed(connection.satellite(), reason); // logged even for a standby connection
         }

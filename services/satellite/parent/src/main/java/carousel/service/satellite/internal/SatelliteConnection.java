@@ -35,14 +35,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
             return LinkChannel.IDLE_TIMEOUT_MILLIS;
         }
 
-        /** Signals that a standby connection has completed its handshake. */
-        void standingBy(SatelliteConnection connection);
-
-        /** Signals that the satellite has responded on a standby connection. */
-        default void responded(SatelliteConnection connection) {}
-
-        /** Signals that the satellite has new credentials. */
-        default void renewalRequested(SatelliteConnection connection) {}
+        StandbyListener standbyListener();
 
         /** Signals that {@link #switchTo} has finished. */
         default void switched(SatelliteConnection connection) {}
@@ -58,6 +51,18 @@ final class SatelliteConnection implements LinkChannel.Listener {
          * @param wasMember whether the satellite had been admitted
          */
         void lost(SatelliteConnection connection, boolean wasMember, String reason);
+    }
+
+    /** Manages the connections that serve no satellite yet. */
+    interface StandbyListener {
+        /** Signals that a standby connection has completed its handshake. */
+        void standingBy(SatelliteConnection connection);
+
+        /** Signals that the satellite has responded on a standby connection. */
+        default void responded(SatelliteConnection connection) {}
+
+        /** Signals that the satellite has new credentials, and needs another connection. */
+        default void renewalRequested(SatelliteConnection connection) {}
     }
 
     /** The number of one-second polls after which an incomplete connection setup is abandoned. */
@@ -334,7 +339,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
             state = State.STANDING_BY;
             link.setStandingBy(true);
             link.send(new Frame.Standby());
-            owner.standingBy(this);
+            owner.standbyListener().standingBy(this);
         } else if (state == State.CONNECTING) {
             sendHello(link);
         }
@@ -377,9 +382,9 @@ final class SatelliteConnection implements LinkChannel.Listener {
                 owner.joined(this);
             } else if (frame instanceof Frame.Probe) {
                 hasReceivedKeepalive = true;
-                owner.responded(this);
+                owner.standbyListener().responded(this);
             } else if (frame instanceof Frame.RenewalRequest) {
-                owner.renewalRequested(this);
+                owner.standbyListener().renewalRequested(this);
             } else if (state == State.MEMBER) {
                 handleMemberFrame(from, frame);
             } else if (state != State.CLOSED) {

@@ -114,7 +114,9 @@ class SatelliteConnectionTest {
         }
 
         @Override
-        public void standingBy(SatelliteConnection standby) {}
+        public SatelliteConnection.StandbyListener standbyListener() {
+            return standby -> {};
+        }
 
         @Override
         public void joined(SatelliteConnection joined) {
