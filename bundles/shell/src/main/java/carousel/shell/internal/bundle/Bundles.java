@@ -1,5 +1,6 @@
 package carousel.shell.internal.bundle;
 
+import carousel.shell.internal.command.Services;
 import carousel.replacement.BundleParts;
 import carousel.replacement.BundleReplacer;
 import carousel.text.Json.JsonObject;
@@ -77,13 +78,20 @@ public record Bundles(BundleContext context) {
     }
 
     /** Returns the state of a bundle's components and services. After an interrupt, it omits the services. */
-    public BundleParts parts(Bundle bundle) {
+    BundleParts parts(Bundle bundle) {
         try {
             return replacer().parts(bundle);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return replacer().components(bundle);
         }
+    }
+
+    /** Returns what a bundle lacks to resolve, or what its components and services wait for. Empty if nothing. */
+    public String needs(Bundle bundle) {
+        return bundle.getState() == Bundle.INSTALLED
+                ? String.join(" ", new BundleDiagnosis(this, Services.of(context)).missingRequirements(bundle))
+                : Printable.of(parts(bundle).needs());
     }
 
     FrameworkWiring wiring() {

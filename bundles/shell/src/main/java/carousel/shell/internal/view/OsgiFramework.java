@@ -173,7 +173,7 @@ public final class OsgiFramework {
                         state(bundle.getState()),
                         bundle.getLocation(),
                         Instant.ofEpochMilli(bundle.getLastModified()),
-                        Printable.of(new Bundles(context).parts(bundle).needs())))
+                        new Bundles(context).needs(bundle)))
                 .toList();
     }
 
