@@ -60,7 +60,8 @@ class DeploymentStatesIT {
         NodeProcess node = start();
         try {
             node.shell("keygen -k " + directory.resolve("key"));
-            Files.writeString(node.home().resolve("etc/carousel.administration.cfg"), "key=" + directory.resolve("key"));
+            Files.writeString(
+                    node.home().resolve("etc/carousel.administration.cfg"), "key=" + directory.resolve("key"));
             Await.untilAsserted("the node takes part", () -> node.shell("on one ring"));
 
             String waiting = "waiting: its component orders waits for the configuration orders";

@@ -1,8 +1,8 @@
 package carousel.shell.internal.bundle;
 
-import carousel.shell.internal.command.Services;
 import carousel.replacement.BundleParts;
 import carousel.replacement.BundleReplacer;
+import carousel.shell.internal.command.Services;
 import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
 import carousel.text.command.CommandFailure;

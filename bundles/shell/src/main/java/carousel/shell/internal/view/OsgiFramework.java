@@ -8,7 +8,6 @@ import carousel.api.service.ClusterService;
 import carousel.api.transport.TransportProvider;
 import carousel.shell.internal.bundle.Bundles;
 import carousel.shell.internal.view.Provider.Kind;
-import carousel.text.Printable;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
