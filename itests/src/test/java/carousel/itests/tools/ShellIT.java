@@ -238,7 +238,7 @@ class ShellIT {
                     <implementation class="java.lang.Object"/>
                   </scr:component>
                 </all>""");
-        output("install --start parts.jar");
+        fails("install --start parts.jar", "its component failing failed");
         prints(
                 "diag parts",
                 "lonely waits for the service carousel.api.cpg.Cpg (colour=red) from carousel.service.cpg");

@@ -64,7 +64,10 @@ final class BundleHealth {
         for (ServiceComponentRuntime runtime : services(ServiceComponentRuntime.class)) {
             parts.addAll(new Components(context, runtime).of(bundle));
         }
-        return new BundleParts(parts, bundle.getHeaders().get(Constants.BUNDLE_ACTIVATOR) != null);
+        return new BundleParts(
+                parts,
+                bundle.getHeaders().get(Constants.BUNDLE_ACTIVATOR) != null,
+                bundle.getHeaders().get(Constants.EXPORT_PACKAGE) != null);
     }
 
     /** Returns the state of a bundle's components and of its cluster services, for which it queries the event loop. */
@@ -73,7 +76,7 @@ final class BundleHealth {
         attachments(bundle).forEach(service -> parts.add(part(service)));
         BundleParts components = components(bundle);
         parts.addAll(components.parts());
-        return new BundleParts(parts, components.hasActivator());
+        return new BundleParts(parts, components.hasActivator(), components.isLibrary());
     }
 
     private static BundlePart part(Attachment service) {

@@ -11,10 +11,11 @@ import java.util.stream.Stream;
  * The components and cluster services of a bundle at one moment. All strings are clauses about the bundle.
  *
  * @param hasActivator whether the bundle has started through a {@code Bundle-Activator}
+ * @param isLibrary whether it exports packages, and so can be useful without running any code
  */
-public record BundleParts(List<BundlePart> parts, boolean hasActivator) {
+public record BundleParts(List<BundlePart> parts, boolean hasActivator, boolean isLibrary) {
     /** The state of a bundle that is not active. */
-    public static final BundleParts NONE = new BundleParts(List.of(), false);
+    public static final BundleParts NONE = new BundleParts(List.of(), false, false);
 
     private Stream<BundlePart> of(Kind kind, State state) {
         return parts.stream().filter(part -> part.kind() == kind && part.state() == state);
@@ -81,11 +82,16 @@ public record BundleParts(List<BundlePart> parts, boolean hasActivator) {
                     .collect(Collectors.joining(", "));
             return Optional.of(withNeeds("it has no attached service in place of " + names));
         }
-        boolean hasWorked = earlier.hasWorking(Kind.COMPONENT) || (earlier.hasActivator && isWaiting());
-        // An activator may have taken the place of the components.
-        boolean works = hasWorking(Kind.COMPONENT)
-                || (hasActivator && (needs().isEmpty() || !earlier.hasWorking(Kind.COMPONENT)));
-        return hasWorked && !works ? Optional.of(withNeeds("it has no working component")) : Optional.empty();
+        if (hasWorking(Kind.COMPONENT)) {
+            return Optional.empty();
+        }
+        if (earlier.hasWorking(Kind.COMPONENT)) {
+            boolean hasActivatorInstead = hasActivator && !earlier.hasActivator && needs().isEmpty();
+            return hasActivatorInstead ? Optional.empty() : Optional.of(withNeeds("it has no working component"));
+        }
+        return earlier.hasActivator && !hasActivator && (isWaiting() || !isLibrary)
+                ? Optional.of(withNeeds("it has neither an activator nor a working component"))
+                : Optional.empty();
     }
 
     private String withNeeds(String loss) {

@@ -13,7 +13,9 @@ import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
+import org.osgi.framework.ServiceReference;
 import org.osgi.framework.wiring.BundleRevision;
+import org.osgi.service.component.ComponentConstants;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
@@ -33,7 +35,7 @@ record Components(BundleContext context, ServiceComponentRuntime runtime) {
             if (!runtime.isComponentEnabled(component)) {
                 parts.add(new BundlePart(Kind.COMPONENT, component.name, State.DISABLED, "", Set.of()));
             } else if (instances.isEmpty()) {
-                parts.add(requiresConfiguration(component) ? unconfigured(component) : activating(component));
+                parts.add(withoutInstance(bundle, component));
             } else {
                 instances.forEach(instance -> parts.add(part(bundle, component, instance)));
             }
@@ -62,6 +64,30 @@ record Components(BundleContext context, ServiceComponentRuntime runtime) {
         return List.of(failed(String.join(" or ", files), "the descriptor is not valid; the log has the error"));
     }
 
+    /** The runtime lists no instance of a factory until a user creates one, but a satisfied factory has a service. */
+    private BundlePart withoutInstance(Bundle bundle, ComponentDescriptionDTO component) {
+        if (component.factory != null && hasFactoryService(bundle, component)) {
+            return working(component);
+        }
+        if (requiresConfiguration(component)) {
+            return unconfigured(component);
+        }
+        if (component.factory == null) {
+            return activating(component);
+        }
+        Set<String> requirements = working(component).requirements();
+        String need = requirements.isEmpty() ? "a service" : "one of the services " + String.join(", ", requirements);
+        return new BundlePart(Kind.COMPONENT, component.name, State.NEEDS_BUNDLE, need, requirements);
+    }
+
+    private static boolean hasFactoryService(Bundle bundle, ComponentDescriptionDTO component) {
+        ServiceReference<?>[] services = bundle.getRegisteredServices();
+        return services != null
+                && Stream.of(services)
+                        .anyMatch(service ->
+                                component.name.equals(service.getProperty(ComponentConstants.COMPONENT_NAME)));
+    }
+
     private BundlePart part(Bundle bundle, ComponentDescriptionDTO component, ComponentConfigurationDTO instance) {
         if (instance.state == ComponentConfigurationDTO.UNSATISFIED_CONFIGURATION) {
             return unconfigured(component);
@@ -83,6 +109,10 @@ record Components(BundleContext context, ServiceComponentRuntime runtime) {
                 return activating(component);
             }
         }
+        return working(component);
+    }
+
+    private static BundlePart working(ComponentDescriptionDTO component) {
         Set<String> requirements = new TreeSet<>();
         if (requiresConfiguration(component)) {
             requirements.add(configuration(component));

@@ -17,7 +17,7 @@ class BundlePartsTest {
     }
 
     private static BundleParts parts(BundlePart... parts) {
-        return new BundleParts(List.of(parts), false);
+        return new BundleParts(List.of(parts), false, false);
     }
 
     @Test

@@ -152,6 +152,35 @@ class BundleUpdateTest {
     }
 
     @Test
+    void activatorThatWasAlwaysThereDoesNotReplaceTheComponents() throws Exception {
+        Bundle bundle = run(jar("a", 1));
+
+        assertRejected("it has no working component" + RESTORED, () -> update(bundle, jar("a", 2, Trait.NO_COMPONENT)));
+    }
+
+    @Test
+    void onlyALibraryMayLoseItsActivator() throws Exception {
+        Bundle bundle = run(jar("a", 1, Trait.NO_COMPONENT));
+
+        assertRejected(
+                "it has neither an activator nor a working component" + RESTORED,
+                () -> update(bundle, jar("a", 2, Trait.NO_COMPONENT, Trait.NO_ACTIVATOR)));
+        update(bundle, framework.jar("a", 3, EXPORTS_P, Trait.NO_COMPONENT, Trait.NO_ACTIVATOR));
+
+        assertBundles("a3");
+    }
+
+    @Test
+    void factoryWorksWithoutAnInstanceUnlessItLacksAService() throws Exception {
+        Bundle bundle = run(jar("a", 1));
+
+        update(bundle, jar("a", 2, Trait.FACTORY));
+        assertRejected(RESTORED, () -> update(bundle, jar("a", 3, Trait.FACTORY, Trait.NEEDS_SERVICE)));
+
+        assertBundles("a2");
+    }
+
+    @Test
     void oneOfSeveralComponentsMayBeRemovedButMustNotBreak() throws Exception {
         Bundle bundle = run(jar("a", 1, Trait.NO_ACTIVATOR, Trait.SECOND_COMPONENT));
 

@@ -28,6 +28,8 @@ public final class TestBundle implements BundleActivator {
         /** The component has a mandatory reference that nothing satisfies. */
         NEEDS_SERVICE,
         NEEDS_CONFIGURATION,
+        /** The component is a factory, of which no user has created an instance. */
+        FACTORY,
         /** The manifest names the component's descriptor, but the jar lacks it. */
         LACKS_DESCRIPTOR,
         /** The manifest names no component. */

@@ -127,12 +127,13 @@ final class TestFramework {
 
     private static String descriptor(String name, Class<?> implementation, List<Trait> traits) {
         return """
-                <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.3.0" name="%s" immediate="true"
+                <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.3.0" name="%s" %s
                     configuration-policy="%s">
                   <implementation class="%s"/>%s
                 </scr:component>
                 """.formatted(
                 name,
+                traits.contains(Trait.FACTORY) ? "factory='parts'" : "immediate='true'",
                 traits.contains(Trait.NEEDS_CONFIGURATION) ? "require" : "optional",
                 implementation.getName(),
                 traits.contains(Trait.NEEDS_SERVICE) ? "<reference name='db' interface='javax.sql.DataSource'/>" : "");
