@@ -16,13 +16,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Sends requests from any thread to the parent, and completes their futures outside the event loop. */
-record ParentRequests(EventLoop loop, ParentLink parent) {
+record ParentRequests(EventLoop loop, ParentLink parent, Function<Call, CompletableFuture<Result>> sender) {
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
     /**
      * The timeout of a request. It is needed because a parent whose ring is blocked stops reading requests but keeps
      * the connection alive.
      */
     static final long TIMEOUT_SECONDS = 5;
+
+    ParentRequests(EventLoop loop, ParentLink parent) {
+        this(loop, parent, parent::request);
+    }
 
     /**
      * Sends a request. The future fails with the error of the parent's service, or with TRY_AGAIN if there is no parent
@@ -33,31 +37,29 @@ record ParentRequests(EventLoop loop, ParentLink parent) {
     <R extends Result, T> CompletableFuture<T> query(Call call, Class<R> kind, Function<R, T> value) {
         CompletableFuture<Result> pending = new CompletableFuture<>();
         try {
-            loop.execute(() -> {
-                Futures.whenDone(withTimeout(parent.request(call)), LOG, "Completing a request", (result, failure) -> {
-                    if (failure == null) {
-                        pending.complete(result);
-                    } else {
-                        pending.completeExceptionally(failure);
-                    }
-                });
-            });
+            loop.execute(() -> forward(withTimeout(sender.apply(call)), pending));
         } catch (RejectedExecutionException e) {
             pending.completeExceptionally(new CorosyncException(CorosyncStatus.LIBRARY, "The node is not running."));
         }
         return pending.thenApplyAsync(
                 result -> {
-                    if (result instanceof Result.Failed failed) {
-                        throw new CorosyncException(failed.status(), failed.reason());
-                    }
                     if (!kind.isInstance(result)) {
-                        throw new CorosyncException(
-                                CorosyncStatus.MESSAGE_ERROR,
-                                "The parent sent an unexpected response: " + result + ".");
+                        throw ParentKeys.errorOf(result);
                     }
                     return value.apply(kind.cast(result));
                 },
                 ThreadPools.shared());
+    }
+
+    /** Completes one future with the outcome of another. */
+    static void forward(CompletableFuture<Result> from, CompletableFuture<Result> to) {
+        Futures.whenDone(from, LOG, "Completing a request", (result, failure) -> {
+            if (failure == null) {
+                to.complete(result);
+            } else {
+                to.completeExceptionally(failure);
+            }
+        });
     }
 
     /** Sends a request that has no return value. */

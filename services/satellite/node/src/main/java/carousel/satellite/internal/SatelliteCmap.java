@@ -12,19 +12,15 @@ import carousel.api.cmap.CmapValue;
 import carousel.api.loop.EventLoop;
 import carousel.api.process.ThreadPools;
 import carousel.common.listeners.OrderedListeners;
-import carousel.common.log.Futures;
 import carousel.satellite.link.Call;
-import carousel.satellite.link.Frame;
 import carousel.satellite.link.ReadablePrefixes;
 import carousel.satellite.link.Result;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -47,32 +43,34 @@ public final class SatelliteCmap implements Cmap, ParentLink.Listener {
 
     private static final CmapValue VOTEQUORUM = CmapValue.of("corosync_votequorum");
 
-    private record Tracked(Call.Track call, OrderedListeners<CmapListener> listeners) {}
-
+    private final EventLoop loop;
     private final SatelliteRingFactory satellite;
     private final ParentLink parent;
+    private final CmapLink link;
     private final ParentRequests requests;
     private final AtomicInteger lastTrack = new AtomicInteger();
 
-    private final Map<Integer, Tracked> tracks = new ConcurrentSkipListMap<>();
+    /** The numbers of the open trackers. */
+    private final Set<Integer> tracks = ConcurrentHashMap.newKeySet();
 
     /** The key prefixes that the parent lets this satellite read; pending while unknown. Set on the event loop. */
     private volatile CompletableFuture<ReadablePrefixes> readable = new CompletableFuture<>();
 
-    /** The parent id that was last reported to cmap listeners. Event loop only. */
-    private int announcedParentId;
-
     @Activate
     public SatelliteCmap(@Reference EventLoop loop, @Reference SatelliteRingFactory satellite) {
+        this.loop = loop;
         this.satellite = satellite;
         parent = satellite.parent();
-        requests = new ParentRequests(loop, parent);
+        link = new CmapLink(loop, parent);
+        requests = new ParentRequests(loop, parent, link::request);
         parent.addListener(this);
+        parent.addListener(link);
     }
 
     @Deactivate
     void deactivate() {
         parent.removeListener(this);
+        parent.removeListener(link);
     }
 
     private @Nullable ReadablePrefixes readable() {
@@ -180,83 +178,50 @@ public final class SatelliteCmap implements Cmap, ParentLink.Listener {
                     "This satellite may not read \"" + key + "\": add a prefix to cmap_read in the satellite's section"
                             + " of the parent's corosync.conf.");
         }
-        int number = unusedTrackNumber();
+        if (map == CmapMap.STATS && isPrefix && !kinds.containsAll(Set.of(CmapEvent.Kind.ADD, CmapEvent.Kind.DELETE))) {
+            throw new CorosyncException(
+                    CorosyncStatus.NOT_SUPPORTED,
+                    "Tracking statistics by prefix requires both the ADD and the DELETE event.");
+        }
+        int number = reserveTrackNumber();
         int bits = kinds.stream().mapToInt(CmapEvent.Kind::number).sum();
         OrderedListeners<CmapListener> listeners = new OrderedListeners<>(ThreadPools.shared(), LOG);
         listeners.add(listener, first -> {});
-        Tracked tracked = new Tracked(new Call.Track(number, map, key, isPrefix, bits), listeners);
-        tracks.put(number, tracked);
-        register(tracked);
+        loop.tryExecute(() -> link.track(
+                new Call.Track(number, map, key, isPrefix, bits),
+                event -> listeners.notifyEach(each -> each.changed(event))));
         return () -> {
-            if (tracks.remove(number) == null) {
+            if (!tracks.remove(number)) {
                 throw new CorosyncException(CorosyncStatus.BAD_HANDLE, "The tracker is already closed.");
             }
             listeners.remove(listener);
-            Futures.logFailureAtDebug(
-                    requests.request(new Call.Untrack(number)), LOG, "Closing a tracker on the parent");
+            loop.tryExecute(() -> link.untrack(number));
         };
     }
 
     /** After the numbers have wrapped around, a tracker from the start of the node may still have one. */
-    private int unusedTrackNumber() {
-        return IntStream.generate(lastTrack::incrementAndGet)
-                .filter(number -> !tracks.containsKey(number))
-                .findFirst()
-                .orElseThrow();
+    private int reserveTrackNumber() {
+        int number;
+        do {
+            number = lastTrack.incrementAndGet();
+        } while (!tracks.add(number));
+        return number;
     }
 
-    private void register(Tracked tracked) {
-        Futures.whenDone(requests.request(tracked.call()), LOG, "Registering a tracker", (done, failure) -> {
-            if (failure != null && parent.parentId() != 0) {
-                LOG.warn(
-                        "Cannot track \"{}\" on the parent, so a client may miss changes: {}",
-                        tracked.call().key(),
-                        Futures.cause(failure).getMessage());
-            }
-        });
-    }
-
-    /** Registers the trackers again, because a new parent does not know them. */
     @Override
     public void parentConnected(int parentId) {
-        readable = requests.query(
+        readable = new ParentRequests(loop, parent)
+                .query(
                         new Call.Get(CmapMap.ICMAP, ReadablePrefixes.KEY),
                         Result.Value.class,
                         response -> response.value() instanceof CmapValue.StringValue text
                                 ? ReadablePrefixes.parse(text.text())
                                 : ReadablePrefixes.ALL)
                 .exceptionally(failure -> ReadablePrefixes.ALL);
-        tracks.values().forEach(this::register);
-        announceParent(parentId);
     }
 
     @Override
     public void parentDisconnected() {
         readable = new CompletableFuture<>();
-        announceParent(0);
-    }
-
-    private void announceParent(int parentId) {
-        CmapEvent event = new CmapEvent(
-                CmapEvent.Kind.MODIFY, OwnKeys.PARENT, OwnKeys.id(parentId), OwnKeys.id(announcedParentId));
-        announcedParentId = parentId;
-        for (Tracked tracked : tracks.values()) {
-            Call.Track call = tracked.call();
-            if (call.map() == CmapMap.ICMAP
-                    && (call.kinds() & event.kind().number()) != 0
-                    && (call.isPrefix() ? OwnKeys.PARENT.startsWith(call.key()) : OwnKeys.PARENT.equals(call.key()))) {
-                tracked.listeners().notifyEach(listener -> listener.changed(event));
-            }
-        }
-    }
-
-    @Override
-    public void frameReceived(Frame frame) {
-        if (frame instanceof Frame.MapChange change) {
-            Tracked tracked = tracks.get(change.track());
-            if (tracked != null) {
-                tracked.listeners().notifyEach(listener -> listener.changed(change.event()));
-            }
-        }
     }
 }
