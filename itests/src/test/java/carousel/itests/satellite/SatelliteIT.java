@@ -204,6 +204,26 @@ class SatelliteIT {
         outside.awaitMembers(2);
     }
 
+    @Test
+    @Order(3)
+    void ownKeyFollowsTheSatelliteAndLeavesNoCopy() throws Exception {
+        String key = "satellite." + ID + ".state";
+        for (String state : List.of("busy", "idle")) {
+            int previous = parent();
+            tool(SATELLITE_SLOT, "corosync-cmapctl", "-s", key, "str", state);
+
+            ring.node(previous).shell("carousel:satellites move " + ID + " " + (5 - previous));
+            awaitParent("" + (5 - previous));
+
+            assertEquals(key + " (str) = " + state + "\n", tool(SATELLITE_SLOT, "corosync-cmapctl", "-g", key));
+            Await.until(
+                    "the previous parent has deleted the key",
+                    () -> !tool(previous, "corosync-cmapctl").contains(key));
+        }
+        inRing.awaitMembers(2);
+        outside.awaitMembers(2);
+    }
+
     /** All its connections were made by somebody else: they end at the port where it listens. */
     @Test
     @Order(4)

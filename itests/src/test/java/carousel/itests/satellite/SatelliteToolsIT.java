@@ -178,6 +178,29 @@ class SatelliteToolsIT {
         });
     }
 
+    /** Returns the output of a command on the satellite, whatever its exit status. */
+    private static String output(String line) {
+        try {
+            return satellite.shell(line);
+        } catch (IOException exitStatus) {
+            return exitStatus.toString();
+        }
+    }
+
+    private static void awaitOutput(String line, String text) throws InterruptedException {
+        Await.untilAsserted(line + " prints " + text, () -> {
+            String output = output(line);
+            assertTrue(output.contains(text), output);
+        });
+    }
+
+    private static void assertExplains(String reason) throws InterruptedException {
+        awaitOutput("ring", "none: " + reason);
+        awaitOutput("doctor", "The satellite has no parent: " + reason);
+        awaitOutput("cluster status --check", "CAROUSEL CRITICAL - The satellite has no parent: " + reason);
+        assertFalse(output("doctor").contains("missing nodes"));
+    }
+
     private static void assertToolsWorkWithoutAParent() throws Exception {
         await("quorumtool -s", NOT_QUORATE, "Node ID: 1001", "Quorate: No", "Activity blocked");
         assertPrints(SATELLITE, "quorumtool -l", 0, "Membership information");
@@ -192,6 +215,7 @@ class SatelliteToolsIT {
     @Order(1)
     void toolsAnswerBeforeTheFirstParent() throws Exception {
         assertToolsWorkWithoutAParent();
+        assertExplains("it listens on port 5405 of 10.77.0.2, but no parent has connected");
         monitor = new ProcessBuilder(command(SATELLITE, "stdbuf -oL corosync-quorumtool -m"))
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("monitor").toFile())
@@ -249,9 +273,17 @@ class SatelliteToolsIT {
         awaitParent(0);
         awaitLog(parent, "Cannot connect to satellite 1001 (edge): it failed to authenticate with this cluster's key");
         awaitLog(satellite, "Rejected a connection from 10.77.0.1: it rejected this node's key");
+        assertExplains("the last connection, from 10.77.0.1, failed (it rejected this node's key");
         writeSecret(SATELLITE, "b");
         assertPrints(SATELLITE, "cfgtool -R", 0);
         awaitParent(1);
+        awaitOutput("ring", "node 1 at 10.77.0.1");
+        awaitOutput("ring --json", "\"parent\": 1,");
+        awaitOutput("doctor", "Parent    node 1 at 10.77.0.1");
+        awaitOutput("cluster status --check", " - The parent is node 1 at 10.77.0.1.");
+        Await.until(
+                "the parent lists the release",
+                () -> parent.shell("satellites --json").matches("(?s).*\"release\": \"\\d+\\.\\d+\\.\\d+\".*"));
     }
 
     /** Both then use the cluster key, which is given as {@code totem.key}. */
@@ -271,8 +303,10 @@ class SatelliteToolsIT {
     @Order(7)
     void toolsAnswerAfterTheParentDied() throws Exception {
         awaitMonitor("Yes");
+        assertPrints(SATELLITE, "cmapctl -s satellite.1001.state str idle", 0);
         parent.kill();
         assertToolsWorkWithoutAParent();
+        assertExplains("its connection to node 1 ended (");
         awaitMonitor("No");
     }
 
@@ -282,11 +316,44 @@ class SatelliteToolsIT {
         configureParent("", "", "");
         parent.restart();
         await("quorumtool -l", 0, "1 hub");
+        assertPrints(SATELLITE, "cmapctl -g satellite.1001.state", 0, "= idle");
         // Without a provider, the tool of Corosync 3.1.7 fails on any node.
         ProgramRun onParent = run(PARENT, "quorumtool -s");
         ProgramRun onSatellite = run(SATELLITE, "quorumtool -s");
         assertEquals(onParent.status(), onSatellite.status(), onSatellite::toString);
         assertEquals(onParent.errors(), onSatellite.errors());
         assertPrints(SATELLITE, "cfgtool -s", 0, "nodeid: 1: connected");
+    }
+
+    @Test
+    @Order(9)
+    void namedSatelliteListensDespiteDebiansHostsLineAndOnANewAddress() throws Exception {
+        satellite.close();
+        Path file = directory.resolve(SATELLITE + ".conf");
+        Files.writeString(file, Files.readString(file).replace("10.77.0.2", "edge.example"));
+        Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.1.1 edge.example edge\n");
+        List<String> prefix = new ArrayList<>(network.inside(SATELLITE));
+        prefix.addAll(
+                List.of("unshare", "-m", "sh", "-ec", "mount --bind $0 /etc/hosts; exec \"$@\"", hosts.toString()));
+        satellite = new NodeProcess(
+                Path.of(System.getProperty("satellite.dir")),
+                directory.resolve("named"),
+                prefix,
+                "-c",
+                file.toString(),
+                "--node",
+                "edge");
+        awaitParent(1);
+
+        assertEquals(
+                0,
+                ProgramRun.of(directory, command(SATELLITE, "ip address add 10.77.0.22/32 dev lo"))
+                        .status());
+        Path parentFile = directory.resolve(PARENT + ".conf");
+        Files.writeString(parentFile, Files.readString(parentFile).replace("10.77.0.2\n", "10.77.0.22\n"));
+        assertPrints(PARENT, "cfgtool -R", 0);
+        awaitLog(satellite, "its assignment or address changed");
+        awaitParent(1);
+        assertPrints(SATELLITE, "cfgtool -R", 0);
     }
 }

@@ -5,6 +5,7 @@ import static carousel.api.diagnosis.Problem.Severity.WARNING;
 
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.ProblemSource;
+import carousel.api.internal.ParentStatus;
 import carousel.api.internal.ServiceOffer;
 import carousel.api.internal.ServiceReport;
 import carousel.api.maglev.BalancerStatus;
@@ -141,7 +142,12 @@ final class LocalHealth {
         List<Call<VotequorumInfo>> voteCalls =
                 votes.areCounted() && !isSatellite ? counters.start(counter -> counter.info(0)) : List.of();
 
-        round.addQuorum(votes, voteCalls);
+        // Without a parent, a satellite knows nothing about quorum. It reports the missing parent instead.
+        if (services.first(ParentStatus.Source.class)
+                .filter(source -> source.parentStatus().parentId() == 0)
+                .isEmpty()) {
+            round.addQuorum(votes, voteCalls);
+        }
         RequiredBundles required = new RequiredBundles(services, keys);
         if (!isSatellite) {
             round.own.addAll(required.ofSections(servingBundles(reportCalls)));

@@ -3,6 +3,7 @@ package carousel.shell.internal.view;
 import carousel.api.diagnosis.ClusterHealth;
 import carousel.api.diagnosis.HealthReport;
 import carousel.api.diagnosis.Problem;
+import carousel.api.internal.ParentStatus;
 import carousel.api.node.Node;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.Votequorum;
@@ -39,6 +40,9 @@ public final class DoctorCommand {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Node node;
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+    volatile ParentStatus.@Nullable Source satellite;
+
     @Descriptor(Usage.DOCTOR)
     public void doctor(@Descriptor("options") String[] arguments) throws CommandFailure, InterruptedException {
         run(arguments, ToolOutput.ofCommand());
@@ -56,10 +60,12 @@ public final class DoctorCommand {
         FailoverView failover = new FailoverView(
                 report.diagnosis().failover(),
                 running == null ? null : Responses.await(running.configuration(), Responses.NO_RESPONSE));
+        ParentStatus parent = ParentView.of(satellite);
         output.line(
                 options.isJson()
-                        ? DoctorJson.of(report, votes, failover).text()
-                        : DoctorText.of(report, votes, failover));
+                        ? ParentView.addTo(DoctorJson.of(report, votes, failover), parent)
+                                .text()
+                        : DoctorText.of(report, votes, failover, parent));
         if (report.problems().stream().anyMatch(Problem::isFault)) {
             throw new CommandFailure(FAULTS_FOUND, "");
         }

@@ -2,6 +2,7 @@ package carousel.shell.internal.view;
 
 import carousel.api.diagnosis.Diagnosis;
 import carousel.api.diagnosis.HealthReport;
+import carousel.api.internal.ParentStatus;
 import carousel.api.knet.NodeReport;
 import carousel.api.knet.PathReport;
 import carousel.api.knet.PeerReport;
@@ -31,10 +32,14 @@ final class DoctorText {
 
     private DoctorText() {}
 
-    static String of(HealthReport health, @Nullable QuorumView quorum, FailoverView failover) {
+    static String of(
+            HealthReport health, @Nullable QuorumView quorum, FailoverView failover, @Nullable ParentStatus parent) {
         Diagnosis diagnosis = health.diagnosis();
         List<String> lines = new ArrayList<>();
         lines.add(line("Node", health.names().describe(diagnosis.localNodeId())));
+        if (parent != null) {
+            lines.add(line("Parent", parent.describe()));
+        }
         lines.add(line("Members", health.names().list(diagnosis.members())));
         if (quorum != null) {
             lines.add(line("Quorum", quorum.text()));

@@ -1,5 +1,6 @@
 package carousel.shell.internal.view;
 
+import carousel.api.internal.ParentStatus;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
 import carousel.shell.internal.command.Responses;
@@ -23,6 +24,9 @@ public final class RingCommand {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Node node;
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+    volatile ParentStatus.@Nullable Source satellite;
+
     @Descriptor(Usage.RING)
     public String ring(@Descriptor("options") String[] arguments) throws CommandFailure, InterruptedException {
         CommandLine options = CommandLine.parse(Usage.RING, arguments);
@@ -30,6 +34,9 @@ public final class RingCommand {
             return Usage.RING;
         }
         NodeStatus status = Responses.status(node);
-        return options.isJson() ? RingText.json(status).text() : RingText.of(status);
+        ParentStatus parent = ParentView.of(satellite);
+        return options.isJson()
+                ? ParentView.addTo(RingText.json(status), parent).text()
+                : RingText.of(status, parent);
     }
 }

@@ -1,5 +1,6 @@
 package carousel.shell.internal.view;
 
+import carousel.api.internal.ParentStatus;
 import carousel.api.knet.DropReason;
 import carousel.api.node.NodeStatus;
 import carousel.api.totem.RingStatus;
@@ -7,16 +8,21 @@ import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Formats the ring's state and the node's connection problems as text or JSON. */
 final class RingText {
     private RingText() {}
 
-    static String of(NodeStatus status) {
+    /** @param parent null on a ring member */
+    static String of(NodeStatus status, @Nullable ParentStatus parent) {
         RingStatus ring = status.ring();
         StringBuilder text = new StringBuilder();
         line(text, "Cluster", status.clusterName().isEmpty() ? "(no name)" : status.clusterName());
         line(text, "Node", status.nodeId() + " " + status.nodeName());
+        if (parent != null) {
+            line(text, "Parent", parent.describe());
+        }
         line(text, "State", ring.state());
         line(text, "Ring", ring.ring());
         line(

@@ -163,7 +163,7 @@ public class StatusTextTest {
         DurationStatistics none = DurationStatistics.NONE;
         Map<DropReason, Long> dropped = Map.of(DropReason.NOT_AUTHENTIC, 40L, DropReason.DUPLICATE, 500L);
         KnetStatistics counters = new KnetStatistics(0, 0, 0, 0, none, 0, 0, 0, none, 0, 0, none, 0, none, dropped);
-        String text = RingText.of(status("none", "none", counters));
+        String text = RingText.of(status("none", "none", counters), null);
         assertTrue(text.contains("Datagrams dropped   46\nNot authenticated   40 (wrong key"), text);
     }
 
@@ -220,7 +220,7 @@ public class StatusTextTest {
                 status.dataMtuBytes(),
                 status.compressionModel(),
                 status.cryptoModel());
-        assertEquals(RingText.of(status) + "\n10.77.1.3:5406: Address already in use", RingText.of(cutOff));
+        assertEquals(RingText.of(status, null) + "\n10.77.1.3:5406: Address already in use", RingText.of(cutOff, null));
     }
 
     private static Provider provider(Kind kind, String name, boolean registered) {

@@ -111,7 +111,7 @@ public final class RosterTarget {
                 new Notice.Unpin(1003),
                 new Notice.Reaches(true, Map.of(1002, Reach.UNREACHABLE)),
                 new Notice.Outcomes(
-                        Map.of(1001, new Notice.Outcome(SatelliteStatus.State.UNREACHABLE, "refused", null))));
+                        Map.of(1001, new Notice.Outcome(SatelliteStatus.State.UNREACHABLE, "refused", null, "0.8.0"))));
         return Stream.concat(
                         Stream.of(Kind.values())
                                 .map(kind -> RosterMessage.of(kind, 1, List.of(1001, 1003))

@@ -61,8 +61,20 @@ public sealed interface Frame {
     /** Marks a standby connection, which another ring node keeps open in case the satellite's parent fails. */
     record Standby() implements Frame {}
 
-    /** The satellite's response to {@link ParentHello}. */
-    record SatelliteHello(int version, String cluster, int nodeId, String name) implements Frame {}
+    /**
+     * The satellite's response to {@link ParentHello}.
+     *
+     * @param release empty if it is unknown. Release 0.7.0 neither sends nor reads it
+     */
+    record SatelliteHello(int version, String cluster, int nodeId, String name, String release) implements Frame {
+        /** Stands for the release of a satellite that sends none. */
+        public static final String EARLIER_RELEASE = "0.7.0 or older";
+
+        /** Creates a greeting with an unknown release. */
+        public SatelliteHello(int version, String cluster, int nodeId, String name) {
+            this(version, cluster, nodeId, name, "");
+        }
+    }
 
     /** Rejects the connection with an error message. The sender then closes it. */
     record Rejection(String reason) implements Frame {}

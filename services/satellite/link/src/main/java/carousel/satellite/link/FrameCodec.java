@@ -97,6 +97,7 @@ public final class FrameCodec {
             FrameFields.putText(out, hello.cluster());
             out.writeInt(hello.nodeId());
             FrameFields.putText(out, hello.name());
+            FrameFields.putText(out, hello.release());
         } else if (frame instanceof Frame.Rejection rejection) {
             FrameFields.putText(out.writeByte(REJECTION), rejection.reason());
         } else if (frame instanceof Frame.Ring ring) {
@@ -177,7 +178,12 @@ public final class FrameCodec {
                         FrameFields.ring(in),
                         FrameFields.numbers(in));
             case SATELLITE_HELLO ->
-                new Frame.SatelliteHello(in.readInt(), FrameFields.text(in), in.readInt(), FrameFields.text(in));
+                new Frame.SatelliteHello(
+                        in.readInt(),
+                        FrameFields.text(in),
+                        in.readInt(),
+                        FrameFields.text(in),
+                        in.isReadable() ? FrameFields.text(in) : Frame.SatelliteHello.EARLIER_RELEASE);
             case REJECTION -> new Frame.Rejection(FrameFields.text(in));
             case STANDBY -> new Frame.Standby();
             case REPLACEMENT -> new Frame.Replacement(in.readInt(), in.readInt());

@@ -14,6 +14,7 @@ import carousel.api.quorum.QuorumState;
 import carousel.api.quorum.VotequorumInfo;
 import carousel.api.totem.RingId;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -130,5 +131,20 @@ class FrameCodecTest {
         ByteBuf bytes = UnpooledByteBufAllocator.DEFAULT.buffer().writeByte(99);
         assertThrows(IllegalArgumentException.class, () -> FrameCodec.decode(bytes));
         bytes.release();
+    }
+
+    @Test
+    void greetingCarriesTheReleaseAfterTheFieldsOfRelease070() {
+        Frame.SatelliteHello hello = new Frame.SatelliteHello(3, "c", 1001, "edge", "0.8.0");
+        ByteBuf bytes = Unpooled.buffer();
+        FrameCodec.append(bytes, hello);
+        bytes.skipBytes(FrameCodec.LENGTH_BYTES);
+        ByteBuf release = Unpooled.buffer();
+        FrameFields.putText(release, "0.8.0");
+
+        assertEquals(hello, FrameCodec.decode(bytes.slice()));
+        assertEquals(
+                new Frame.SatelliteHello(3, "c", 1001, "edge", "0.7.0 or older"),
+                FrameCodec.decode(bytes.readSlice(bytes.readableBytes() - release.readableBytes())));
     }
 }

@@ -1,5 +1,6 @@
 package carousel.satellite.internal;
 
+import carousel.api.config.AddressText;
 import carousel.api.loop.EventLoop;
 import carousel.common.log.Futures;
 import carousel.loop.NettyEventLoop;
@@ -14,6 +15,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -59,7 +61,12 @@ final class ParentAcceptor implements LinkChannel.Listener {
     private static final long BIND_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The identity that the satellite presents to parents. */
-    record Identity(String cluster, int nodeId, String name) {}
+    record Identity(String cluster, int nodeId, String name, String release) {
+        /** Creates the identity of a satellite that runs without OSGi, and so does not know its release. */
+        Identity(String cluster, int nodeId, String name) {
+            this(cluster, nodeId, name, "");
+        }
+    }
 
     private final EventLoop loop;
     private final ParentLink parent;
@@ -121,8 +128,11 @@ final class ParentAcceptor implements LinkChannel.Listener {
                 .addListener(bound -> {
                     if (bound.isSuccess()) {
                         LOG.info("Listening for parents on {}", address);
+                        parent.explainAbsence("it listens on " + describe(address) + ", but no parent has connected");
                         return;
                     }
+                    parent.explainAbsence("it cannot listen on " + describe(address) + " ("
+                            + bound.cause().getMessage() + ")");
                     if (isFirst) {
                         LOG.error(
                                 "Cannot listen for parents on {}: {}. Retrying every second.",
@@ -170,6 +180,17 @@ final class ParentAcceptor implements LinkChannel.Listener {
         reviewParent(); // the credentials may have changed again
     }
 
+    private static String describe(InetSocketAddress address) {
+        return "port " + address.getPort() + " of "
+                + (address.getAddress().isAnyLocalAddress() ? "any address" : AddressText.of(address.getAddress()));
+    }
+
+    private void rejected(@Nullable InetAddress host, String reason) {
+        rejectionLog.rejected(host, reason);
+        parent.explainAbsence("the last connection" + (host == null ? "" : ", from " + AddressText.of(host) + ",")
+                + " failed (" + reason + ")");
+    }
+
     /** Stops accepting connections. The current parent stays connected. */
     void close() {
         closed = true;
@@ -196,7 +217,7 @@ final class ParentAcceptor implements LinkChannel.Listener {
         if (pendingFromHost < MAX_PENDING_HANDSHAKES_PER_HOST && pending.size() < MAX_PENDING_HANDSHAKES) {
             pending.add(LinkChannel.of(incoming, handlers.get(), BACKLOG_BYTES, this));
         } else {
-            rejectionLog.rejected(
+            rejected(
                     address.getAddress(),
                     "too many handshakes are pending; the limits are " + MAX_PENDING_HANDSHAKES_PER_HOST
                             + " for one host and " + MAX_PENDING_HANDSHAKES + " in total");
@@ -231,12 +252,16 @@ final class ParentAcceptor implements LinkChannel.Listener {
             if (rejection == null) {
                 pending.remove(channel);
                 channel.send(new Frame.SatelliteHello(
-                        Frame.SWITCH_VERSION, identity.cluster(), identity.nodeId(), identity.name()));
+                        Frame.SWITCH_VERSION,
+                        identity.cluster(),
+                        identity.nodeId(),
+                        identity.name(),
+                        identity.release()));
                 active = channel;
                 parent.replaceWith(channel, hello);
             } else {
                 if (mismatch != null) {
-                    rejectionLog.rejected(channel.host(), mismatch);
+                    rejected(channel.host(), mismatch);
                 }
                 channel.reject(rejection);
             }
@@ -328,7 +353,7 @@ final class ParentAcceptor implements LinkChannel.Listener {
         pending.remove(channel);
         standbys.remove(channel);
         if (channel.hasAuthenticationFailed()) {
-            rejectionLog.rejected(channel.host(), reason);
+            rejected(channel.host(), reason);
         } else {
             // This is routine: ring nodes abandon connections, for example while they decide which of them becomes the
             // parent.

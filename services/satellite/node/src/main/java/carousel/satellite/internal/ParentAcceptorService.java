@@ -13,6 +13,7 @@ import carousel.satellite.link.CertificateExpiry;
 import carousel.satellite.link.LinkCredentials;
 import carousel.satellite.link.LinkSecurity;
 import carousel.satellite.link.LinkSockets;
+import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.Comparator;
@@ -23,6 +24,7 @@ import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -45,14 +47,17 @@ public final class ParentAcceptorService extends AbstractClusterService
 
     private final NettyEventLoop loop;
     private final ParentLink parent;
+    private final String release;
 
     private @Nullable LinkCredentials credentials;
     private @Nullable ParentAcceptor acceptor;
     private volatile Map<String, Instant> expiries = Map.of();
 
     @Activate
-    public ParentAcceptorService(@Reference NettyEventLoop loop, @Reference SatelliteRingFactory satellite) {
+    public ParentAcceptorService(
+            BundleContext context, @Reference NettyEventLoop loop, @Reference SatelliteRingFactory satellite) {
         super(SERVICE_ID, "satellite", "carousel satellite listener");
+        release = context.getBundle().getVersion().toString();
         this.loop = loop;
         this.parent = satellite.parent();
     }
@@ -101,11 +106,31 @@ public final class ParentAcceptorService extends AbstractClusterService
         }
         int link = configuration.local().addresses().firstKey();
         InterfaceConfiguration settings = configuration.interfaces().get(link);
-        InetSocketAddress address = new InetSocketAddress(
-                configuration.local().addresses().get(link), settings == null ? LinkSockets.PORT : settings.port());
+        int port = settings == null ? LinkSockets.PORT : settings.port();
+        InetSocketAddress address = isNamed(configuration, link)
+                ? new InetSocketAddress(port)
+                : new InetSocketAddress(configuration.local().addresses().get(link), port);
         NodeConfiguration local = configuration.local();
         acceptor = new ParentAcceptor(
-                loop, parent, new ParentAcceptor.Identity(configuration.clusterName(), local.nodeId(), local.name()));
+                loop,
+                parent,
+                new ParentAcceptor.Identity(configuration.clusterName(), local.nodeId(), local.name(), release));
         acceptor.open(loop, address, security);
+    }
+
+    /**
+     * Returns whether a link's address is a host name. The satellite then listens on all addresses, because the name can
+     * get another address, and Debian maps a machine's own name to 127.0.1.1.
+     */
+    private static boolean isNamed(ClusterConfiguration configuration, int link) {
+        String host = configuration
+                .keys()
+                .getOrDefault(
+                        "nodelist.node." + configuration.localPosition() + ".ring" + link + "_addr",
+                        configuration.local().hostNames().get(link));
+        return host != null
+                && !host.equalsIgnoreCase("localhost")
+                && !NetUtil.isValidIpV4Address(host)
+                && !NetUtil.isValidIpV6Address(host);
     }
 }

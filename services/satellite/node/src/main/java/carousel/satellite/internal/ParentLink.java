@@ -3,6 +3,7 @@ package carousel.satellite.internal;
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.config.AddressText;
+import carousel.api.internal.ParentStatus;
 import carousel.common.log.Futures;
 import carousel.satellite.link.Call;
 import carousel.satellite.link.ChangeList;
@@ -64,6 +65,22 @@ final class ParentLink {
 
     /** The parent's address and the members of its ring. Set on the event loop, read by any thread. */
     private volatile Route route = Route.NONE;
+
+    /** Set on the event loop, read by any thread. */
+    private volatile ParentStatus status = new ParentStatus(
+            0, "", "it has not loaded a usable key, join secret or certificate; \"carousel check\" names the mistake");
+
+    /** Returns the parent, or the latest reason for having none. Thread-safe. */
+    ParentStatus status() {
+        return status;
+    }
+
+    /** Notes why the satellite has no parent. Does nothing while it has one. */
+    void explainAbsence(String reason) {
+        if (channel == null) {
+            status = new ParentStatus(0, "", reason);
+        }
+    }
 
     /** Thread-safe. */
     void addListener(Listener listener) {
@@ -167,6 +184,7 @@ final class ParentLink {
         supportsDatagrams = hello.version() >= Frame.DATAGRAM_VERSION;
         InetAddress host = accepted.host();
         route = new Route(host == null ? "" : AddressText.of(host), hello.members());
+        status = new ParentStatus(newParentId, route.parentAddress(), "");
         LOG.info("Connected to the parent, node {} at {}", Integer.toUnsignedString(newParentId), accepted.address());
         if (ring != null) {
             ring.parentConnected();
@@ -211,6 +229,8 @@ final class ParentLink {
     void end(String reason) {
         LOG.warn("Disconnected from the parent, node {}: {}", Integer.toUnsignedString(parentId), reason);
         channel = null;
+        explainAbsence("its connection to node " + Integer.toUnsignedString(parentId) + " ended (" + reason
+                + "), and no parent has connected since");
         parentId = 0;
         route = Route.NONE;
         quorate = false;

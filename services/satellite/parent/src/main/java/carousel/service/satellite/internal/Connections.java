@@ -233,6 +233,9 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
         SatelliteConnection connection = connections.get(id);
         Satellite configured = roster.satellite(id);
         boolean isAssigned = roster.isAssigned(id, node.nodeId());
+        if (configured == null || (roster.holder(id) != 0 && roster.holder(id) != node.nodeId())) {
+            keys.discardOwnKeys(id);
+        }
         if (connection != null) {
             int holder = roster.holder(id);
             if (holder != 0 && holder != node.nodeId()) {
@@ -281,9 +284,24 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
             if (id == null) {
                 return;
             }
-            if (!takeOver(id)) {
-                connect(id);
+            if (takeOver(id)) {
+                continue;
             }
+            // A name server can take many seconds, so a lookup must not occupy the place of a connection attempt.
+            if (dialler.isResolved(Objects.requireNonNull(roster.satellite(id)), () -> resolved(id))) {
+                connect(id);
+            } else {
+                scheduleConnects();
+            }
+        }
+    }
+
+    private void resolved(int id) {
+        if (isActive()) {
+            reconcile(id);
+            scheduleConnects();
+        } else {
+            queue.backOff(id);
         }
     }
 
@@ -350,6 +368,15 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
     @Override
     public void parentsChanged(Collection<Integer> left) {
         overview = null;
+        // Across a partition, this node has not seen which parents a satellite has had.
+        for (int id : keys.writers()) {
+            pacer.add(unused -> {
+                SatelliteConnection connection = connections.get(id);
+                if (connection == null || !connection.isMember()) {
+                    keys.discardOwnKeys(id);
+                }
+            });
+        }
         reaches.parentsChanged(left);
         rebalancer.parentsChanged(left);
     }
@@ -435,13 +462,14 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
 
     private void reportConnected(SatelliteConnection connection) {
         CertificateExpiry expiry = connection.expiry();
-        list.connected(connection.satellite().nodeId(), expiry == null ? null : expiry.notAfter());
+        list.connected(
+                connection.satellite().nodeId(), expiry == null ? null : expiry.notAfter(), connection.release());
     }
 
     @Override
     public SatelliteRequestHandler requestHandler(SatelliteConnection connection) {
         SatelliteRights rights = new SatelliteRights(connection.satellite(), connection.hasClusterKey());
-        return new SatelliteRequestHandler(node.loop(), services, rights, connection::send);
+        return new SatelliteRequestHandler(node.loop(), services, rights, connection::send, keys::ownKeyWritten);
     }
 
     @Override

@@ -5,13 +5,24 @@ import carousel.api.loop.EventLoop;
 import carousel.satellite.link.CertificateExpiry;
 import carousel.satellite.link.LinkCredentials;
 import carousel.satellite.link.LinkSecurity;
+import carousel.service.satellite.internal.config.Satellite;
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Connects to satellites. Event loop only. The default methods are for a dialler that needs no credentials. */
 interface Dialler {
     /** Starts to connect, and reports the outcome to the connection. Requires {@link #isReady}. */
     void connect(SatelliteConnection connection);
+
+    /**
+     * Returns whether {@link #connect} would not have to wait for a name server. Otherwise starts the lookup.
+     *
+     * @param then runs when the lookup has ended, unless a later call replaces it
+     */
+    default boolean isResolved(Satellite satellite, @Nullable Runnable then) {
+        return true;
+    }
 
     /** Starts to load the key, join secret or certificates that the configuration names. */
     default void loadCredentials(ClusterConfiguration configuration) {}

@@ -11,6 +11,7 @@ import carousel.satellite.link.LinkCredentials;
 import carousel.satellite.link.LinkFailure;
 import carousel.satellite.link.LinkSecurity;
 import carousel.satellite.link.LinkSockets;
+import carousel.service.satellite.internal.config.Satellite;
 import carousel.service.satellite.internal.send.Outbox;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
@@ -29,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Connects to satellites over TCP, on the node's event loop. */
-record NettyDialler(NettyEventLoop loop, LinkCredentials credentials) implements Dialler {
+record NettyDialler(NettyEventLoop loop, LinkCredentials credentials, NameLookups names) implements Dialler {
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
     private static final int CONNECT_TIMEOUT_MILLIS = 2000;
 
@@ -40,7 +41,8 @@ record NettyDialler(NettyEventLoop loop, LinkCredentials credentials) implements
         if (!(loop instanceof NettyEventLoop netty)) {
             throw new IOException("Satellite connections require the Netty event loop.");
         }
-        return new NettyDialler(netty, new LinkCredentials(loop, LinkSecurity.Role.PARENT, listener));
+        return new NettyDialler(
+                netty, new LinkCredentials(loop, LinkSecurity.Role.PARENT, listener), new NameLookups(loop));
     }
 
     @Override
@@ -69,17 +71,23 @@ record NettyDialler(NettyEventLoop loop, LinkCredentials credentials) implements
     @Override
     public void close() {
         credentials.close();
+        names.close();
+    }
+
+    @Override
+    public boolean isResolved(Satellite satellite, @Nullable Runnable then) {
+        return names.isResolved(satellite, then);
     }
 
     @Override
     public void connect(SatelliteConnection connection) {
-        InetSocketAddress named = connection.satellite().address();
-        if (!named.isUnresolved()) {
+        InetSocketAddress named = names.take(connection.satellite());
+        if (named != null) {
             connect(connection, named);
             return;
         }
         Futures.logFailure(
-                NameLookups.resolve(named, connection::isWanted)
+                NameLookups.resolve(connection.satellite().address(), connection::isWanted)
                         .thenApply(found -> loop.tryExecute(() -> connect(connection, found))),
                 LOG,
                 "Resolving the address of a satellite");

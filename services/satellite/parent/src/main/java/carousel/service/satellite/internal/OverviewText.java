@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Formats the output of {@link SatellitesCommand}. */
@@ -14,7 +15,8 @@ record OverviewText(SatelliteOverview overview, Instant now) {
     /** Certificates that were issued together expire together, and thousands of warnings would bury the status. */
     private static final int MAX_WARNINGS = 10;
 
-    String list() {
+    /** Lists the satellites. A line names the release only if it differs from that of this parent. */
+    String list(String ownRelease) {
         StringJoiner lines = new StringJoiner("\n").setEmptyValue("there are no satellites");
         for (SatelliteStatus satellite : overview.satellites()) {
             String parent = satellite.parentId() == 0
@@ -22,7 +24,9 @@ record OverviewText(SatelliteOverview overview, Instant now) {
                     : " parent " + Integer.toUnsignedString(satellite.parentId());
             Instant expiry = satellite.certificateExpiry();
             String warning = expiry != null && isNear(expiry) ? "; its certificate " + describe(expiry) : "";
-            lines.add(name(satellite) + parent + warning);
+            boolean differs =
+                    !satellite.release().isEmpty() && !satellite.release().equals(ownRelease);
+            lines.add(name(satellite) + parent + (differs ? "; release " + satellite.release() : "") + warning);
         }
         return lines.toString();
     }
@@ -43,6 +47,11 @@ record OverviewText(SatelliteOverview overview, Instant now) {
                     + " connected" + (parent.draining() ? ", drained" : "")
                     + (pinned.isEmpty() ? "" : ", pinned: " + pinned));
         }
+        satellites.stream()
+                .filter(satellite -> !satellite.release().isEmpty())
+                .collect(Collectors.groupingBy(SatelliteStatus::release, TreeMap::new, Collectors.counting()))
+                .forEach((release, count) ->
+                        lines.add("Release " + release + ": " + count + " of " + satellites.size()));
         String reason = overview.rebalancing().reason();
         lines.add("Rebalancing: " + overview.rebalancing().state().label()
                 + (reason.isEmpty() ? "" : " (" + reason + ")"));
@@ -115,6 +124,9 @@ record OverviewText(SatelliteOverview overview, Instant now) {
         }
         if (satellite.pinnedParentId() != 0) {
             json.withNode("pinned_parent", satellite.pinnedParentId());
+        }
+        if (!satellite.release().isEmpty()) {
+            json.with("release", satellite.release());
         }
         Instant expiry = satellite.certificateExpiry();
         return expiry == null ? json : json.with("certificate_expiry", expiry.toString());

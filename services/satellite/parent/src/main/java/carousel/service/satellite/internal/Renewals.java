@@ -111,6 +111,7 @@ final class Renewals {
                 .map(Map.Entry::getKey)
                 .filter(member -> member.isMember()
                         && !attempts.containsKey(member.satellite().nodeId()))
+                .filter(member -> dialler.isResolved(member.satellite(), null))
                 .limit(MAX_STARTS_PER_POLL - connecting)
                 .toList()
                 .forEach(this::start);

@@ -116,6 +116,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
     private final Queue<ByteBuffer> sendQueue = new ArrayDeque<>();
 
     private long sendQueueBytes;
+    private String release = "";
     private boolean acceptsDatagrams;
     private boolean acceptsChangeLists;
     private boolean hasSentDatagram;
@@ -190,6 +191,11 @@ final class SatelliteConnection implements LinkChannel.Listener {
     /** Returns true until the connection is closed. Thread-safe. */
     boolean isWanted() {
         return state != State.CLOSED;
+    }
+
+    /** Returns the satellite's release, or an empty string if it is unknown. */
+    String release() {
+        return release;
     }
 
     boolean isMember() {
@@ -406,6 +412,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
             from.reject("it is satellite " + Integer.toUnsignedString(hello.nodeId()) + ", not " + satellite);
         } else {
             state = State.RECEIVING_JOINS;
+            release = PeerText.printable(hello.release());
             acceptsSwitch = hello.version() >= Frame.SWITCH_VERSION;
             acceptsDatagrams = hello.version() >= Frame.DATAGRAM_VERSION;
             acceptsChangeLists = hello.version() >= Frame.CHANGES_VERSION;

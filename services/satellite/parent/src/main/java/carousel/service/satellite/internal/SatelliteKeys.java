@@ -8,6 +8,7 @@ import carousel.service.satellite.internal.send.Pacer;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -17,13 +18,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes the satellite list in cmap. The keys are stored rather than computed on request, because {@code
+ * Maintains the satellites' keys in cmap. The satellite list is stored rather than computed on request, because {@code
  * corosync-cmapctl} reads each of thousands of keys separately. Use it on the event loop only.
  */
 final class SatelliteKeys {
     private static final String PREFIX = "runtime.satellites.";
 
-    /** Each satellite has up to seven keys, and each change of a key may notify trackers. */
+    /** Each satellite has up to eight keys, and each change of a key may notify trackers. */
     static final int MAX_SATELLITES_PER_TURN = 32;
 
     private final Pacer pacer;
@@ -31,6 +32,9 @@ final class SatelliteKeys {
 
     /** The satellites whose keys are out of date, with their new status, or with none if they were removed. */
     private final NavigableMap<Integer, Optional<SatelliteStatus>> unwritten = new TreeMap<>();
+
+    /** The keys below {@code satellite.NODEID.} that each satellite has written on this node. */
+    private final Map<Integer, Set<String>> ownKeys = new HashMap<>();
 
     private @Nullable Icmap map;
     private @Nullable SatelliteOverview published;
@@ -106,6 +110,9 @@ final class SatelliteKeys {
         if (satellite.pinnedParentId() != 0) {
             keys.put("pinned_parent", CmapValue.unsigned32(Integer.toUnsignedLong(satellite.pinnedParentId())));
         }
+        if (!satellite.release().isEmpty()) {
+            keys.put("release", CmapValue.of(satellite.release()));
+        }
         Instant expiry = satellite.certificateExpiry();
         if (expiry != null) {
             keys.put("certificate_expiry", CmapValue.unsigned64(expiry.getEpochSecond()));
@@ -123,7 +130,33 @@ final class SatelliteKeys {
                 .forEach(map::delete);
     }
 
-    /** Deletes all keys. */
+    /** Notes that a satellite has set or deleted one of its own keys. */
+    void ownKeyWritten(int satellite, String key) {
+        Set<String> names = ownKeys.computeIfAbsent(satellite, unused -> new HashSet<>());
+        if (map != null && map.get(key) == null) {
+            names.remove(key);
+        } else {
+            names.add(key);
+        }
+    }
+
+    /**
+     * Deletes the own keys of a satellite that may have written newer values on another parent. After a restart, the
+     * satellite could not tell that these are older.
+     */
+    void discardOwnKeys(int satellite) {
+        Set<String> names = ownKeys.remove(satellite);
+        if (names != null && map != null) {
+            names.forEach(map::delete);
+        }
+    }
+
+    /** Returns the satellites that have written own keys on this node. */
+    List<Integer> writers() {
+        return List.copyOf(ownKeys.keySet());
+    }
+
+    /** Deletes the satellite list. */
     void close() {
         unwritten.clear();
         if (map != null) {

@@ -57,17 +57,29 @@ final class SatelliteRequestHandler {
         }
     }
 
+    /** Receives each successful write below {@code satellite.NODEID.}, on the event loop. */
+    interface OwnKeyListener {
+        void written(int satelliteId, String key);
+    }
+
     private final EventLoop loop;
     private final Services services;
     private final SatelliteRights rights;
     private final Consumer<Frame> satellite;
+    private final OwnKeyListener ownKeys;
     private final Map<Integer, CmapTrack> tracks = new HashMap<>();
     private final LogLimiter deniedWrites = ConnectionLog.newLimiter();
     private CompletableFuture<Void> lastLimitedWrite = CompletableFuture.completedFuture(null);
     private int pendingRequests;
 
     /** @param satellite sends a frame to the satellite; called on the event loop */
-    SatelliteRequestHandler(EventLoop loop, Services services, SatelliteRights rights, Consumer<Frame> satellite) {
+    SatelliteRequestHandler(
+            EventLoop loop,
+            Services services,
+            SatelliteRights rights,
+            Consumer<Frame> satellite,
+            OwnKeyListener ownKeys) {
+        this.ownKeys = ownKeys;
         this.loop = loop;
         this.services = services;
         this.rights = rights;
@@ -193,7 +205,12 @@ final class SatelliteRequestHandler {
         } else {
             written = change.get();
         }
-        return written.thenApply(nothing -> new Result.Done());
+        return written.thenApply(nothing -> {
+            if (key.startsWith(rights.ownPrefix())) {
+                loop.tryExecute(() -> ownKeys.written(rights.satellite().nodeId(), key));
+            }
+            return new Result.Done();
+        });
     }
 
     private CompletableFuture<Void> put(Cmap cmap, Call.Put put) {

@@ -23,8 +23,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the satellites with their state. Only the parent that connects to a satellite learns why that fails and when
- * the certificate expires, so the parents exchange these outcomes. Use it on the event loop only.
+ * Lists the satellites with their state. Only the parent that connects to a satellite learns why that fails, its
+ * release and its certificate's expiry, so the parents exchange these outcomes. Use it on the event loop only.
  */
 final class SatelliteStatuses {
     /** Limits the size of the one notice per second, to about 20 KiB with typical reasons. */
@@ -44,11 +44,11 @@ final class SatelliteStatuses {
     }
 
     /** Records that a satellite is connected to this parent. */
-    void connected(int satellite, @Nullable Instant certificateExpiry) {
-        if (certificateExpiry == null) {
+    void connected(int satellite, @Nullable Instant certificateExpiry, String release) {
+        if (certificateExpiry == null && release.isEmpty()) {
             unsent.remove(satellite);
         } else {
-            unsent.put(satellite, new Outcome(State.CONNECTED, "", certificateExpiry));
+            unsent.put(satellite, new Outcome(State.CONNECTED, "", certificateExpiry, release));
         }
     }
 
@@ -58,7 +58,8 @@ final class SatelliteStatuses {
         Outcome outcome = new Outcome(
                 isAuthentication ? State.AUTHENTICATION_FAILED : State.UNREACHABLE,
                 PeerText.printable(reason),
-                before == null ? null : before.certificateExpiry());
+                before == null ? null : before.certificateExpiry(),
+                before == null ? "" : before.release());
         if (!shared.contains(satellite) || !outcome.equals(before)) {
             unsent.put(satellite, outcome);
         }
@@ -126,8 +127,9 @@ final class SatelliteStatuses {
             reason = "the parents are exchanging their state";
         }
         Instant expiry = outcome == null ? null : outcome.certificateExpiry();
+        String release = outcome == null ? "" : outcome.release();
         return new SatelliteStatus(
-                id, satellite.name(), satellite.hostAndPort(), roster.holder(id), state, reason, pin, expiry);
+                id, satellite.name(), satellite.hostAndPort(), roster.holder(id), state, reason, pin, expiry, release);
     }
 
     List<SatelliteOverview.Parent> parents() {

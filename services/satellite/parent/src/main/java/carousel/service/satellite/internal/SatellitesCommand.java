@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.felix.service.command.Descriptor;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -108,7 +110,7 @@ public final class SatellitesCommand {
         if (line.isJson()) {
             return text.json();
         }
-        return line.subcommand().equals("status") ? text.status() + renewal() : text.list();
+        return line.subcommand().equals("status") ? text.status() + renewal() : text.list(release());
     }
 
     private String renewal() throws CommandFailure, InterruptedException {
@@ -162,5 +164,10 @@ public final class SatellitesCommand {
                                 ? String.valueOf(cause.getMessage())
                                 : "The command failed: " + cause),
                 () -> new CommandFailure("The node did not respond within " + timeoutSeconds + " s."));
+    }
+
+    private static String release() {
+        Bundle bundle = FrameworkUtil.getBundle(SatellitesCommand.class);
+        return bundle == null ? "" : bundle.getVersion().toString();
     }
 }

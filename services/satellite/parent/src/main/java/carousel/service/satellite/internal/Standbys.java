@@ -134,10 +134,13 @@ final class Standbys {
     }
 
     private void connectMore() {
-        for (int free = MAX_CONCURRENT_CONNECTS - connecting.size(); free > 0 && !unopened.isEmpty(); free--) {
+        int free = MAX_CONCURRENT_CONNECTS - connecting.size();
+        while (free > 0 && !unopened.isEmpty()) {
             Satellite satellite = unopened.remove();
-            if (!connections.containsKey(satellite.nodeId())) {
+            // A later poll finds the result of a name's lookup.
+            if (!connections.containsKey(satellite.nodeId()) && dialler.isResolved(satellite, null)) {
                 open(satellite);
+                free--;
             }
         }
     }

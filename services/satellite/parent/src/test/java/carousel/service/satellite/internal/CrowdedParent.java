@@ -16,6 +16,7 @@ import carousel.satellite.link.Frame;
 import carousel.satellite.link.FrameCodec;
 import carousel.satellite.link.LinkChannel;
 import carousel.satellite.link.LinkSecurity.Standing;
+import carousel.service.satellite.internal.config.Satellite;
 import carousel.service.satellite.internal.config.SatelliteSettings;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -55,6 +56,11 @@ final class CrowdedParent implements Dialler, GroupRelay, Connections.OtherServi
     long writes;
     long closes;
 
+    /** The lookups that wait for a name server, by satellite. */
+    final Map<Integer, Runnable> lookups = new TreeMap<>();
+
+    IntPredicate awaitsName = satellite -> false;
+
     private final ClusterConfiguration configuration;
     private @Nullable RelayListener listener;
 
@@ -76,7 +82,19 @@ final class CrowdedParent implements Dialler, GroupRelay, Connections.OtherServi
     }
 
     @Override
+    public boolean isResolved(Satellite satellite, @Nullable Runnable then) {
+        boolean isWaiting = awaitsName.test(satellite.nodeId());
+        if (isWaiting && then != null) {
+            lookups.put(satellite.nodeId(), then);
+        }
+        return !isWaiting;
+    }
+
+    @Override
     public void connect(SatelliteConnection connection) {
+        if (awaitsName.test(connection.satellite().nodeId())) {
+            throw new AssertionError("a connection attempt waits for a name server");
+        }
         attempts++;
         if (isSilent.test(connection.satellite().nodeId())) {
             loop.newTimer(() -> connection.failed("connection timed out")).start(TimeUnit.SECONDS.toNanos(2));

@@ -28,7 +28,7 @@ class OverviewTextTest {
                 warnings.get(10));
         assertEquals(
                 5000,
-                text.list()
+                text.list("0.8.0")
                         .lines()
                         .filter(line -> line.contains("its certificate"))
                         .count());

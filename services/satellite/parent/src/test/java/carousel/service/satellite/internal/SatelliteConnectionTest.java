@@ -129,7 +129,8 @@ class SatelliteConnectionTest {
                     new ManualLoop(),
                     new SatelliteRequestHandler.Services() {},
                     new SatelliteRights(asking.satellite(), false),
-                    asking::send);
+                    asking::send,
+                    (id, key) -> {});
         }
 
         @Override

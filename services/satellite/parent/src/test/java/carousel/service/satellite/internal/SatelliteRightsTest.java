@@ -46,7 +46,8 @@ class SatelliteRightsTest {
                 return cmap;
             }
         };
-        return new SatelliteRequestHandler(loop, services, new SatelliteRights(satellite, hasClusterKey), sent::add);
+        return new SatelliteRequestHandler(
+                loop, services, new SatelliteRights(satellite, hasClusterKey), sent::add, (id, key) -> {});
     }
 
     private Result request(SatelliteRequestHandler answers, Call call) {

@@ -43,7 +43,7 @@ class SatelliteStatusesTest {
 
     private SatelliteOverview connect() {
         roster.held(1, FIRST);
-        list.connected(FIRST, EXPIRY);
+        list.connected(FIRST, EXPIRY, "0.8.0");
         return poll();
     }
 
@@ -71,7 +71,7 @@ class SatelliteStatusesTest {
         assertEquals(
                 "1001 (s1001) has no parent: not?valid; its certificate expired at 2031-03-01T09:00:00Z",
                 new OverviewText(poll(), EXPIRY.plusSeconds(1))
-                        .list()
+                        .list("0.8.0")
                         .lines()
                         .findFirst()
                         .orElseThrow());
@@ -80,8 +80,26 @@ class SatelliteStatusesTest {
     @Test
     void ignoresALateFailureOfAnotherParent() {
         connect();
-        list.received(2, new Notice.Outcomes(Map.of(FIRST, new Notice.Outcome(State.UNREACHABLE, "late", null))));
+        list.received(2, new Notice.Outcomes(Map.of(FIRST, new Notice.Outcome(State.UNREACHABLE, "late", null, ""))));
         assertEquals(EXPIRY, poll().satellites().get(0).certificateExpiry());
+    }
+
+    @Test
+    void listsTheReleaseAlsoAfterAFailure() {
+        connect();
+        roster.held(1, FIRST + 1);
+        list.connected(FIRST + 1, null, "0.7.0 or older");
+        poll();
+        roster.released(1, FIRST + 1, 0);
+        list.failed(FIRST + 1, false, "refused");
+
+        OverviewText text = new OverviewText(poll(), Instant.EPOCH);
+
+        assertEquals(
+                List.of("1001 (s1001) parent 1", "1002 (s1002) has no parent: refused; release 0.7.0 or older"),
+                text.list("0.8.0").lines().limit(2).toList());
+        assertTrue(text.status().contains("Release 0.7.0 or older: 1 of 1000\nRelease 0.8.0: 1 of 1000\n"));
+        assertTrue(text.json().contains("\"release\": \"0.8.0\""));
     }
 
     @Test
@@ -99,6 +117,7 @@ class SatelliteStatusesTest {
         loop.advanceMillis(1000);
         assertNull(map.get("runtime.satellites.1001.reason"));
         assertEquals(CmapValue.unsigned32(1), map.get("runtime.satellites.1001.parent"));
+        assertEquals(CmapValue.of("0.8.0"), map.get("runtime.satellites.1001.release"));
         assertEquals(Map.of(), map.entries("runtime.satellites.2000."));
 
         FakeIcmap replacement = new FakeIcmap();

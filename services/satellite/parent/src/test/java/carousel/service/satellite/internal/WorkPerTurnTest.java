@@ -124,6 +124,23 @@ class WorkPerTurnTest {
     }
 
     @Test
+    void silentNameServerDoesNotDelayOtherSatellites() {
+        int last = 1000 + SATELLITES;
+        running.forEach(parent -> parent.awaitsName = satellite -> satellite != last);
+        long startNanos = one.loop.nanoTime();
+
+        runUntil(() -> one.admitted.contains(last) || two.admitted.contains(last));
+        runUntil(() -> one.attempts + two.attempts == 2); // The second one is the spare connection.
+        assertTrue(one.loop.nanoTime() - startNanos < TimeUnit.SECONDS.toNanos(5));
+
+        for (CrowdedParent parent : running) {
+            parent.awaitsName = satellite -> false;
+            parent.inputs.addAll(parent.lookups.values());
+        }
+        runUntil(() -> one.admitted.size() + two.admitted.size() == SATELLITES);
+    }
+
+    @Test
     void halfLoseTheirParent() {
         connectAll();
         long attempts = one.attempts;

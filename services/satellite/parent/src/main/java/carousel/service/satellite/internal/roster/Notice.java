@@ -56,11 +56,13 @@ public sealed interface Notice {
      * The result of connecting to a satellite.
      *
      * @param state CONNECTED, UNREACHABLE or AUTHENTICATION_FAILED
+     * @param release the satellite's release when it was last connected, or an empty string
      */
     record Outcome(
             SatelliteStatus.State state,
             String reason,
-            @Nullable Instant certificateExpiry) {
+            @Nullable Instant certificateExpiry,
+            String release) {
         public boolean isConnected() {
             return state == SatelliteStatus.State.CONNECTED;
         }

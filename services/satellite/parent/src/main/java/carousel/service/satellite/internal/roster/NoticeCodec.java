@@ -99,6 +99,11 @@ public final class NoticeCodec {
                 out.putUtf(outcome.reason());
                 out.putLong(expiry == null ? 0 : expiry.toEpochMilli());
             }
+            if (outcomes.bySatellite().values().stream()
+                    .anyMatch(outcome -> !outcome.release().isEmpty())) {
+                // Release 0.7.0 ignores this list.
+                out.putList(outcomes.bySatellite().values(), (outcome, list) -> list.putUtf(outcome.release()));
+            }
         } else if (notice instanceof Notice.Reaches reaches) {
             out.putByte(REACHES);
             out.putBoolean(reaches.isComplete());
@@ -155,7 +160,8 @@ public final class NoticeCodec {
 
     private static Notice readOutcomes(Decoder in) {
         Map<Integer, Notice.Outcome> outcomes = new TreeMap<>();
-        for (int satellite : readIds(in)) {
+        List<Integer> satellites = readIds(in);
+        for (int satellite : satellites) {
             int state = in.getUnsignedByte();
             if (state >= STATES.size()) {
                 throw new IllegalArgumentException("unknown satellite state " + state);
@@ -163,7 +169,18 @@ public final class NoticeCodec {
             String reason = PeerText.printable(in.getUtf());
             long expiryMillis = in.getLong();
             Instant expiry = expiryMillis > 0 ? Instant.ofEpochMilli(expiryMillis) : null;
-            outcomes.put(satellite, new Notice.Outcome(STATES.get(state), reason, expiry));
+            outcomes.put(satellite, new Notice.Outcome(STATES.get(state), reason, expiry, ""));
+        }
+        // A notice of release 0.7.0 has only its padding here, which is shorter than a number.
+        ByteBuffer rest = in.rest();
+        Decoder releases = new Decoder(rest);
+        if (rest.remaining() >= Integer.BYTES && releases.getInt() == satellites.size()) {
+            for (int satellite : satellites) {
+                String release = PeerText.printable(releases.getUtf());
+                outcomes.computeIfPresent(
+                        satellite,
+                        (id, old) -> new Notice.Outcome(old.state(), old.reason(), old.certificateExpiry(), release));
+            }
         }
         return new Notice.Outcomes(outcomes);
     }

@@ -31,8 +31,8 @@ class NoticeCodecTest {
                             1003, Reach.UNREACHABLE,
                             1004, Reach.AUTHENTICATION_FAILED)),
             new Notice.Outcomes(Map.of(
-                    1001, new Notice.Outcome(State.CONNECTED, "", Instant.ofEpochSecond(2_000_000_000)),
-                    1002, new Notice.Outcome(State.UNREACHABLE, "Connexion refusée", null))));
+                    1001, new Notice.Outcome(State.CONNECTED, "", Instant.ofEpochSecond(2_000_000_000), ""),
+                    1002, new Notice.Outcome(State.UNREACHABLE, "Connexion refusée", null, ""))));
 
     @Test
     void decodesWhatItEncodes() {
@@ -52,7 +52,8 @@ class NoticeCodecTest {
         assertFormat(
                 "0600000000010300000001000003ea0100087265667573c3a965000001d1a94a2000000000",
                 new Notice.Outcomes(Map.of(
-                        1002, new Notice.Outcome(State.UNREACHABLE, "refusée", Instant.ofEpochSecond(2_000_000_000)))));
+                        1002,
+                        new Notice.Outcome(State.UNREACHABLE, "refusée", Instant.ofEpochSecond(2_000_000_000), ""))));
     }
 
     @Test
@@ -60,6 +61,9 @@ class NoticeCodecTest {
         assertFormat(
                 "060000000001040000000001000003e903",
                 new Notice.Reaches(false, Map.of(1001, Reach.AUTHENTICATION_FAILED)));
+        assertFormat(
+                "0600000000010300000001000003ea" + "0000000000000000000000" + "000000010005302e382e30",
+                new Notice.Outcomes(Map.of(1002, new Notice.Outcome(State.CONNECTED, "", null, "0.8.0"))));
     }
 
     private static void assertFormat(String hex, Notice notice) {
