@@ -7,6 +7,7 @@ import carousel.api.cpg.GroupName;
 import carousel.api.cpg.InternalGroup;
 import carousel.api.cpg.InternalGroupChange;
 import carousel.api.cpg.InternalGroupListener;
+import carousel.service.cpg.internal.members.Members;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -6,6 +6,7 @@ import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
 import carousel.api.service.ServiceContext;
 import carousel.api.totem.RingId;
+import carousel.service.cpg.internal.members.ListedMembers;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package carousel.service.cpg.internal;
+package carousel.service.cpg.internal.members;
 
 import carousel.api.cpg.GroupMember;
 

@@ -1,4 +1,4 @@
-package carousel.service.cpg.internal;
+package carousel.service.cpg.internal.members;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -1,4 +1,4 @@
-package carousel.service.cpg.internal;
+package carousel.service.cpg.internal.members;
 
 import carousel.api.cpg.GroupMember;
 import java.util.AbstractList;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The members of a group in ascending order. Listeners receive the full list with each change and may keep it. Members
  * are therefore stored in immutable pages that the lists share, and a join or leave copies only one page.
  */
-final class Members {
+public final class Members {
     private static final int MAX_PAGE_SIZE = 64;
     private static final long[][] NO_PAGES = {};
 
@@ -28,20 +28,20 @@ final class Members {
     private int presentNodeId;
 
     /** Returns a snapshot that does not reflect later changes. */
-    List<GroupMember> list() {
+    public List<GroupMember> list() {
         return new Snapshot(pages, size);
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return size == 0;
     }
 
-    boolean contains(GroupMember member) {
+    public boolean contains(GroupMember member) {
         long number = MemberNumbers.of(member);
         return !isEmpty() && Arrays.binarySearch(pages[pageOf(number)], number) >= 0;
     }
 
-    boolean hasMemberOn(int nodeId) {
+    public boolean hasMemberOn(int nodeId) {
         boolean isPresent = (nodeId != 0 && nodeId == presentNodeId) || searchNode(nodeId);
         presentNodeId = isPresent ? nodeId : 0;
         return isPresent;
@@ -59,7 +59,7 @@ final class Members {
     }
 
     /** Adds a member. Returns false if it is already present. */
-    boolean add(GroupMember member) {
+    public boolean add(GroupMember member) {
         long number = MemberNumbers.of(member);
         if (isEmpty()) {
             fill(new long[] {number});
@@ -79,7 +79,7 @@ final class Members {
     }
 
     /** Adds several members, rebuilding the pages only once. None of them may be present already. */
-    void addAll(List<GroupMember> added) {
+    public void addAll(List<GroupMember> added) {
         long[] all = new long[size + added.size()];
         int count = 0;
         for (long[] page : pages) {
@@ -94,7 +94,7 @@ final class Members {
     }
 
     /** Removes a member. Returns false if it is not present. */
-    boolean remove(GroupMember member) {
+    public boolean remove(GroupMember member) {
         if (isEmpty()) {
             return false;
         }
@@ -112,7 +112,7 @@ final class Members {
         return true;
     }
 
-    void clear() {
+    public void clear() {
         pages = NO_PAGES;
         size = 0;
         presentNodeId = 0;

@@ -1,4 +1,4 @@
-package carousel.service.cpg.internal;
+package carousel.service.cpg.internal.members;
 
 import carousel.api.cpg.GroupMember;
 import java.util.ArrayList;
@@ -9,12 +9,12 @@ import java.util.List;
  * The members of one group according to the join lists of a synchronisation. Each is stored as a {@code long} to save
  * memory, because every satellite holds the members of all other satellites during synchronisation.
  */
-final class ListedMembers {
+public final class ListedMembers {
     private long[] numbers = new long[4];
     private int count;
     private boolean isSorted = true;
 
-    void add(GroupMember member) {
+    public void add(GroupMember member) {
         if (count == numbers.length) {
             numbers = Arrays.copyOf(numbers, 2 * count);
         }
@@ -23,13 +23,13 @@ final class ListedMembers {
         numbers[count++] = number;
     }
 
-    boolean contains(GroupMember member) {
+    public boolean contains(GroupMember member) {
         sort();
         return Arrays.binarySearch(numbers, 0, count, MemberNumbers.of(member)) >= 0;
     }
 
     /** Returns the members in ascending order, without duplicates. */
-    List<GroupMember> list() {
+    public List<GroupMember> list() {
         sort();
         List<GroupMember> members = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
