@@ -84,7 +84,7 @@ public interface Cpg {
 
     /**
      * Returns a consistent snapshot of all groups, each with its members in ascending order. Fails with LIBRARY if the
-     * node is not running.
+     * node is not running. A satellite queries its parent, unless it has none.
      */
     CompletableFuture<SortedMap<GroupName, List<GroupMember>>> groups();
 

@@ -19,6 +19,12 @@ public final class CpgWireFormat {
     /** The message type that lists a node's group members. Nodes send it when they synchronise a new ring. */
     public static final int JOINLIST = 2;
 
+    /**
+     * The message type with which a satellite queries its parent for the members of groups. The parent responds without
+     * sending it to the ring, where the number belongs to an obsolete message.
+     */
+    public static final int MEMBERS_QUERY = 4;
+
     /** The message type that lists the nodes that left the ring. Nodes send it when they synchronise a new ring. */
     public static final int DOWNLIST = 5;
 

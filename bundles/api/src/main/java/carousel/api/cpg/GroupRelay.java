@@ -58,6 +58,16 @@ public interface GroupRelay {
      */
     void admit(int nodeId, List<ByteBuffer> joins);
 
+    /**
+     * Starts serving a satellite, like {@link #admit(int, List)}.
+     *
+     * @param subscribes whether the satellite needs only the members and changes of the groups that its processes join,
+     *     because it can send a {@link CpgWireFormat#MEMBERS_QUERY} for the others
+     */
+    default void admit(int nodeId, List<ByteBuffer> joins, boolean subscribes) {
+        admit(nodeId, joins);
+    }
+
     /** Sends the current ring and the members of all groups to a satellite again, as after {@link #admit}. */
     default void resendState(int nodeId) {
         tellAgain(nodeId);

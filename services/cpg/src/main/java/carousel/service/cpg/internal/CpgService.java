@@ -24,12 +24,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +50,8 @@ final class CpgService implements ClusterService {
     private final SessionDelivery delivery;
     private final SatelliteRelay relay = new SatelliteRelay(this, groups, sender);
     private final DatagramRouter datagrams = new DatagramRouter(groups, relay);
-    private final MembershipSync sync = new MembershipSync(this, groups, relay);
+    private final GroupQueries queries = new GroupQueries(groups);
+    private final MembershipSync sync = new MembershipSync(this, groups, relay, queries);
 
     /** The sessions that have not ended. Modified by any thread. */
     private final List<Session> sessions = new CopyOnWriteArrayList<>();
@@ -226,27 +226,23 @@ final class CpgService implements ClusterService {
     }
 
     CompletableFuture<SortedMap<GroupName, List<GroupMember>>> groups() {
-        return queryOnLoop(() -> {
-            SortedMap<GroupName, List<GroupMember>> snapshot = new TreeMap<>();
-            groups.forEach(group -> snapshot.put(group.name(), group.members().list()));
-            return snapshot;
-        });
+        return query(MemberLists.ALL_GROUPS, found -> found);
     }
 
     CompletableFuture<List<GroupMember>> members(GroupName name) {
-        return queryOnLoop(() -> {
-            Group group = groups.find(name);
-            return group == null ? List.of() : group.members().list();
-        });
+        return query(name, found -> found.getOrDefault(name, List.of()));
     }
 
-    private <T> CompletableFuture<T> queryOnLoop(Supplier<T> query) {
+    private <T> CompletableFuture<T> query(
+            GroupName name, Function<SortedMap<GroupName, List<GroupMember>>, T> select) {
         CompletableFuture<T> result = new CompletableFuture<>();
         ServiceContext attached = context;
         boolean isSubmitted = attached != null
                 && attached.loop().tryExecute(() -> {
-                    T value = query.get();
-                    results.execute(() -> result.complete(value));
+                    queries.lookUp(name, found -> complete(() -> result.complete(select.apply(found))));
+                    if (attached.isSynchronised()) {
+                        queries.send(attached);
+                    }
                 });
         if (!isSubmitted) {
             fail(result, new CorosyncException(CorosyncStatus.LIBRARY, "The node is not running."));
@@ -337,6 +333,7 @@ final class CpgService implements ClusterService {
             group.members().clear();
             group.announce(left, List.of());
         }
+        queries.setKnowsAllGroups(true);
         for (Session session : sessions) {
             if (session.isClosed()) {
                 finish(session);
@@ -379,6 +376,7 @@ final class CpgService implements ClusterService {
                 notifyIfUnblocked(session, ringHasCapacity);
             }
             relay.sendQueueAvailable();
+            queries.send(attached);
         }
     }
 

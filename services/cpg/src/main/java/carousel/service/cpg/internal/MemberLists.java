@@ -1,5 +1,6 @@
 package carousel.service.cpg.internal;
 
+import carousel.api.cpg.CpgWireFormat;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
 import java.nio.ByteBuffer;
@@ -13,12 +14,31 @@ import org.jspecify.annotations.Nullable;
  * The message has the type of a CPG join list and the nonexistent node 0 as its sender. It is never sent on the ring.
  *
  * <pre>
- * name @16, then entries of 8 from @152: u32 node @0, u32 pid @4
+ * name @16, u32 kind @20 (in the name's padding), then entries of 8 from @152: u32 node @0, u32 pid @4
  * </pre>
  */
 final class MemberLists {
+    /** The purpose of a list. Its number is the ordinal. A satellite of release 0.7.0 receives only the first kind. */
+    enum Kind {
+        /** The members of a group in the ring that is being reported. */
+        STATE,
+        /** Has no members. The ring that is being reported has only the groups to which the satellite has subscribed. */
+        SUBSCRIPTIONS_ONLY,
+        /** The members of a group to which the satellite has just subscribed. */
+        SUBSCRIBED,
+        /** The members of a group that the satellite has queried. */
+        RESPONSE,
+        /** Has no members, and the name from the query. */
+        END_OF_RESPONSE
+    }
+
     static final int SENDER = 0;
 
+    /** The name in a query for all groups. The response also has a group that really has this name. */
+    static final GroupName ALL_GROUPS = GroupName.of(new byte[0]);
+
+    private static final List<Kind> KINDS = List.of(Kind.values());
+    private static final int KIND = 20;
     private static final int ENTRIES = 152;
     private static final int ENTRY_BYTES = 8;
     private static final int MAX_ENTRIES = 8192;
@@ -30,11 +50,12 @@ final class MemberLists {
     }
 
     /** Splits the members into lists of limited length, which the satellite merges. */
-    static List<ByteBuffer> of(GroupName group, List<GroupMember> members) {
+    static List<ByteBuffer> of(Kind kind, GroupName group, List<GroupMember> members) {
         List<ByteBuffer> lists = new ArrayList<>();
         for (int from = 0; from < members.size(); from += MAX_ENTRIES) {
             int count = Math.min(MAX_ENTRIES, members.size() - from);
             ByteBuffer list = CpgMessages.named(CpgMessages.JOINLIST, group, ENTRIES + count * ENTRY_BYTES)
+                    .putInt(KIND, kind.ordinal())
                     .position(ENTRIES);
             for (int i = 0; i < count; i++) {
                 GroupMember member = members.get(from + i);
@@ -45,13 +66,29 @@ final class MemberLists {
         return lists;
     }
 
+    /** Returns a list without members. */
+    static ByteBuffer signal(Kind kind, GroupName group) {
+        return CpgMessages.named(CpgMessages.JOINLIST, group, ENTRIES).putInt(KIND, kind.ordinal());
+    }
+
+    /** Returns a satellite's query. It has the layout of a list without members. */
+    static ByteBuffer query(GroupName group) {
+        return CpgMessages.named(CpgWireFormat.MEMBERS_QUERY, group, ENTRIES);
+    }
+
+    static Kind kind(ByteBuffer list) {
+        return KINDS.get(list.getInt(list.position() + KIND));
+    }
+
     /** Returns why the list is invalid, or null if it is valid. */
     static @Nullable String validate(ByteBuffer list) {
         int entryBytes = list.remaining() - ENTRIES;
-        return entryBytes < 0 || entryBytes % ENTRY_BYTES != 0
-                ? "length " + list.remaining() + " is not a header of " + ENTRIES + " bytes plus a multiple of "
-                        + ENTRY_BYTES
-                : CpgMessages.nameError(list);
+        if (entryBytes < 0 || entryBytes % ENTRY_BYTES != 0) {
+            return "length " + list.remaining() + " is not a header of " + ENTRIES + " bytes plus a multiple of "
+                    + ENTRY_BYTES;
+        }
+        int kind = list.getInt(list.position() + KIND);
+        return kind < 0 || kind >= KINDS.size() ? "unknown kind " + kind : CpgMessages.nameError(list);
     }
 
     static void forEach(ByteBuffer list, Consumer<GroupMember> action) {

@@ -31,6 +31,7 @@ final class MembershipSync {
     private final CpgService service;
     private final GroupTable groups;
     private final SatelliteRelay relay;
+    private final GroupQueries queries;
 
     /** The members of the last ring whose synchronisation completed. */
     private List<Integer> activated = List.of();
@@ -49,6 +50,9 @@ final class MembershipSync {
     /** The nodes that declared in this synchronisation that they have no state of a supervisor. */
     private final Set<Integer> stateless = new TreeSet<>();
 
+    /** False if this is a satellite whose parent lists only some groups in this synchronisation. */
+    private boolean hasAllGroups = true;
+
     private boolean downListSent;
     /** The join lists of this node and its satellites that have not been sent yet. */
     private final Queue<JoinList> unsent = new ArrayDeque<>();
@@ -56,10 +60,11 @@ final class MembershipSync {
     /** A join list and the node on whose behalf it is sent. */
     private record JoinList(int nodeId, ByteBuffer message) {}
 
-    MembershipSync(CpgService service, GroupTable groups, SatelliteRelay relay) {
+    MembershipSync(CpgService service, GroupTable groups, SatelliteRelay relay, GroupQueries queries) {
         this.service = service;
         this.groups = groups;
         this.relay = relay;
+        this.queries = queries;
     }
 
     /** Returns the members of the last ring whose synchronisation completed. */
@@ -142,12 +147,27 @@ final class MembershipSync {
 
     void joinListReceived(int node, ByteBuffer message) {
         if (node == MemberLists.SENDER) {
-            MemberLists.forEach(message, listedIn(CpgMessages.group(message))::add);
+            parentListReceived(message);
             return;
         }
         for (int i = 0; i < CpgMessages.joinListEntries(message); i++) {
             CpgMessages.GroupProcess process = CpgMessages.joinListEntry(message, i);
             listedIn(process.group()).add(new GroupMember(node, process.processId()));
+        }
+    }
+
+    private void parentListReceived(ByteBuffer list) {
+        GroupName name = CpgMessages.group(list);
+        switch (MemberLists.kind(list)) {
+            case STATE -> MemberLists.forEach(list, listedIn(name)::add);
+            case SUBSCRIPTIONS_ONLY -> hasAllGroups = false;
+            case SUBSCRIBED -> {
+                ListedMembers listed = new ListedMembers();
+                MemberLists.forEach(list, listed::add);
+                addListedProcesses(name, listed);
+            }
+            case RESPONSE -> queries.listReceived(list);
+            case END_OF_RESPONSE -> queries.responseEnded(name);
         }
     }
 
@@ -164,6 +184,7 @@ final class MembershipSync {
         joinLists.clear();
         reserving.clear();
         stateless.clear();
+        hasAllGroups = true;
         downListSent = false;
     }
 
@@ -180,6 +201,7 @@ final class MembershipSync {
         joinLists.forEach(this::addListedProcesses);
         groups.forEach(Group::reclassifyParticipants);
         groups.forEach(groups::removeIfEmpty);
+        queries.setKnowsAllGroups(hasAllGroups);
         activated = members;
         activatedRing = ring;
         left.clear();

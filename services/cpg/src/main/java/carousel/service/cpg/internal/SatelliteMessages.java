@@ -2,10 +2,11 @@ package carousel.service.cpg.internal;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
+import carousel.api.cpg.CpgWireFormat;
 import carousel.api.service.RequestHeader;
 import java.nio.ByteBuffer;
 
-/** Validates the CPG messages that a satellite sends to the ring. Only joins, leaves and multicasts are allowed. */
+/** Validates the CPG messages that a satellite sends. Only joins, leaves, multicasts and queries are allowed. */
 final class SatelliteMessages {
     private SatelliteMessages() {}
 
@@ -20,16 +21,19 @@ final class SatelliteMessages {
         }
         int id = RequestHeader.id(message);
         int function = RequestHeader.function(id);
-        boolean isKnown = function == CpgMessages.PROCJOIN
+        boolean isQuery = function == CpgWireFormat.MEMBERS_QUERY;
+        boolean isKnown = isQuery
+                || function == CpgMessages.PROCJOIN
                 || function == CpgMessages.PROCLEAVE
                 || function == CpgMessages.MCAST
                 || function == CpgMessages.PARTIAL;
         if (RequestHeader.service(id) != CpgMessages.SERVICE_ID || !isKnown) {
             throw invalid("message id " + id + " is not allowed for satellites");
         }
-        String error = RequestHeader.size(message) == message.remaining()
-                ? CpgMessages.validate(function, message)
-                : "its length differs from the size in its header";
+        if (RequestHeader.size(message) != message.remaining()) {
+            throw invalid("its length differs from the size in its header");
+        }
+        String error = isQuery ? MemberLists.validate(message) : CpgMessages.validate(function, message);
         if (error != null) {
             throw invalid(error);
         }

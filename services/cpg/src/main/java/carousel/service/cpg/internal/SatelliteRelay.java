@@ -1,5 +1,6 @@
 package carousel.service.cpg.internal;
 
+import carousel.api.cpg.CpgWireFormat;
 import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Sends and receives group messages on behalf of this node's satellites. Use it on the event loop only. */
@@ -60,12 +62,14 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
 
         final SentMessages sent = new SentMessages();
 
+        boolean subscribes;
         boolean isAdmitted;
     }
 
     private final CpgService service;
     private final GroupTable groups;
     private final Sender sender;
+    private final MemberFeed feed;
     private final TreeMap<Integer, Satellite> satellites = new TreeMap<>();
     /** The satellite for which each undelivered marker message was sent. */
     private final Map<Long, Satellite> markers = new HashMap<>();
@@ -83,6 +87,7 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
         this.service = service;
         this.groups = groups;
         this.sender = sender;
+        feed = new MemberFeed(groups);
     }
 
     @Override
@@ -99,7 +104,13 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
 
     @Override
     public void admit(int nodeId, List<ByteBuffer> joins) {
+        admit(nodeId, joins, false);
+    }
+
+    @Override
+    public void admit(int nodeId, List<ByteBuffer> joins, boolean subscribes) {
         Satellite satellite = new Satellite();
+        satellite.subscribes = subscribes;
         for (ByteBuffer join : joins) {
             if (SatelliteMessages.function(join) != CpgMessages.PROCJOIN) {
                 throw SatelliteMessages.invalid("expected a request to join a process group");
@@ -107,6 +118,7 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
             satellite.processes.add(process(CpgMessages.PROCJOIN, join));
         }
         satellite.pendingJoins.addAll(satellite.processes);
+        feed.remove(nodeId);
         satellites.put(nodeId, satellite);
         // If the previous parent crashed while it was sending a fragmented message, the members drop the next frame
         // from this satellite. Send a no-op message first, so that no real message is lost.
@@ -123,6 +135,11 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
         ServiceContext ring = service.context();
         if (!satellite.isAdmitted && satellite.pendingJoins.isEmpty() && ring != null && ring.isSynchronised()) {
             satellite.isAdmitted = true;
+            if (satellite.subscribes) {
+                feed.add(nodeId, satellite.processes);
+            } else {
+                feed.addForAllGroups(nodeId);
+            }
             satellitesChanged();
             sendState(nodeId, List.of());
         }
@@ -136,7 +153,7 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
         }
     }
 
-    /** Returns the satellites that receive all changes. Listing them for each admission would take quadratic time. */
+    /** Returns the admitted satellites. Listing them for each admission would take quadratic time. */
     private List<Integer> admitted() {
         List<Integer> ids = admitted;
         if (ids == null) {
@@ -155,7 +172,7 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
     }
 
     /**
-     * Sends the ring and the members of all groups to a satellite.
+     * Sends the ring and the members of groups to a satellite.
      *
      * @param transitional the ring members that the satellite already knows
      */
@@ -168,14 +185,8 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
         }
         List<Integer> recipient = List.of(nodeId);
         current.ringChanging(recipient, transitional, service.ringMembers(), service.ring());
-        sendMembers(current, recipient);
-    }
-
-    /** Sends the member lists of all groups to the satellites, and then signals the end of the ring change. */
-    private void sendMembers(RelayListener current, List<Integer> recipients) {
-        groups.forEach(group -> MemberLists.of(group.name(), group.members().list())
-                .forEach(list -> current.delivered(recipients, MemberLists.SENDER, list)));
-        current.ringChanged(recipients);
+        feed.sendState(current, nodeId);
+        current.ringChanged(recipient);
     }
 
     /** Returns the group processes on the given nodes, by node id. */
@@ -206,20 +217,34 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
                     + " maximum of " + MAX_PROCESSES + " group memberships");
         }
         boolean mustWait = isCongested || satellite.rejoinMarker != 0 || sender.hasPriorityMessages();
-        if (mustWait || !ring.isSynchronised() || !ring.multicastAs(nodeId, message, EMPTY)) {
+        boolean isQuery = function == CpgWireFormat.MEMBERS_QUERY;
+        if (mustWait || !ring.isSynchronised() || !(isQuery || ring.multicastAs(nodeId, message, EMPTY))) {
             wasRejected = true;
             return false;
         }
-        if (function == CpgMessages.PROCJOIN) {
-            satellite.processes.add(process(function, message));
+        if (isQuery) {
+            withListener(current -> feed.respond(current, nodeId, CpgMessages.group(message)));
+        } else if (function == CpgMessages.PROCJOIN) {
+            CpgMessages.GroupProcess process = process(function, message);
+            if (satellite.processes.add(process)) {
+                feed.retain(nodeId, process.group());
+            }
         } else if (function == CpgMessages.PROCLEAVE) {
             CpgMessages.GroupProcess process = process(function, message);
-            satellite.processes.remove(process);
+            if (!satellite.processes.remove(process)) {
+                feed.retain(nodeId, process.group()); // The delivery of each requested leave releases the group.
+            }
             satellite.pendingLeaves.add(process);
         } else {
             satellite.sent.add(message);
         }
         return true;
+    }
+
+    private void withListener(Consumer<RelayListener> action) {
+        if (listener != null) {
+            action.accept(listener);
+        }
     }
 
     private static CpgMessages.GroupProcess process(int function, ByteBuffer message) {
@@ -271,6 +296,7 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
     public void dismiss(int nodeId, Reason reason) {
         Satellite satellite = satellites.remove(nodeId);
         if (satellite != null) {
+            feed.remove(nodeId);
             satellitesChanged();
             satellite.processes.forEach(process -> sender.sendFirst(
                     nodeId, CpgMessages.process(CpgMessages.PROCLEAVE, process.group(), process.processId(), reason)));
@@ -281,6 +307,7 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
     @Override
     public void handOver(int nodeId) {
         if (satellites.remove(nodeId) != null) {
+            feed.remove(nodeId);
             satellitesChanged();
         }
     }
@@ -306,14 +333,20 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
             return;
         }
         RelayListener current = listener;
-        List<Integer> recipients = recipients(function, senderNodeId, message);
-        if (current != null && !recipients.isEmpty()) {
-            current.delivered(recipients, senderNodeId, message);
+        if (current != null) {
+            forward(current, function, senderNodeId, message);
         }
         Satellite satellite = satellites.get(senderNodeId);
-        if (satellite == null) {
-            return;
+        if (satellite != null) {
+            returned(satellite, function, senderNodeId, message);
         }
+        if (function == CpgMessages.PROCLEAVE) {
+            feed.prune(CpgMessages.group(message));
+        }
+    }
+
+    /** Handles a delivered message whose sender is one of this node's satellites. */
+    private void returned(Satellite satellite, int function, int senderNodeId, ByteBuffer message) {
         switch (function) {
             case CpgMessages.PROCJOIN -> joined(senderNodeId, satellite, process(function, message));
             case CpgMessages.PROCLEAVE -> left(senderNodeId, satellite, process(function, message));
@@ -364,9 +397,9 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
      */
     private void left(int node, Satellite satellite, CpgMessages.GroupProcess process) {
         boolean isRequestedBySatellite = satellite.pendingLeaves.remove(process);
-        if (!isRequestedBySatellite
-                && satellite.processes.contains(process)
-                && !satellite.pendingJoins.contains(process)) {
+        if (isRequestedBySatellite) {
+            feed.release(node, process.group());
+        } else if (satellite.processes.contains(process) && !satellite.pendingJoins.contains(process)) {
             resend(node, CpgMessages.process(CpgMessages.PROCJOIN, process.group(), process.processId(), Reason.JOIN));
             satellite.rejoinMarker = sendMarker(satellite);
         }
@@ -394,21 +427,19 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
                         : group.members().contains(new GroupMember(node, CpgMessages.processId(function, message))));
     }
 
-    /**
-     * Returns the satellites to which a message is forwarded. Group joins and leaves go to all satellites; a multicast
-     * goes only to those that have a member in its group.
-     */
-    private List<Integer> recipients(int function, int senderNodeId, ByteBuffer message) {
-        return switch (function) {
-            case CpgMessages.MCAST, CpgMessages.PARTIAL -> {
-                Group group = groups.find(message);
-                yield (group == null || isForServicesOnly(group, function, senderNodeId, message))
-                        ? List.of()
-                        : group.nodesAmong(admitted(), changes);
+    /** Forwards a join or leave to the group's subscribers, and a multicast to the satellites that have a member. */
+    private void forward(RelayListener current, int function, int senderNodeId, ByteBuffer message) {
+        if (function == CpgMessages.PROCJOIN || function == CpgMessages.PROCLEAVE) {
+            feed.forward(current, senderNodeId, message);
+        } else if (function == CpgMessages.MCAST || function == CpgMessages.PARTIAL) {
+            Group group = groups.find(message);
+            List<Integer> recipients = (group == null || isForServicesOnly(group, function, senderNodeId, message))
+                    ? List.of()
+                    : group.nodesAmong(admitted(), changes);
+            if (!recipients.isEmpty()) {
+                current.delivered(recipients, senderNodeId, message);
             }
-            case CpgMessages.PROCJOIN, CpgMessages.PROCLEAVE -> admitted();
-            default -> List.of();
-        };
+        }
     }
 
     private static boolean isForServicesOnly(Group group, int function, int senderNodeId, ByteBuffer message) {
@@ -426,7 +457,8 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
     void ringChanged() {
         RelayListener current = listener;
         if (current != null && !admitted().isEmpty()) {
-            sendMembers(current, admitted());
+            feed.sendStates(current);
+            current.ringChanged(admitted());
         }
     }
 

@@ -72,6 +72,9 @@ final class FakeSatellite implements ServiceContext {
     private long ringsAlone;
     int received;
 
+    /** False for a satellite of release 0.7.0. */
+    boolean subscribes = true;
+
     @Nullable
     NodeControl control;
 
@@ -87,7 +90,7 @@ final class FakeSatellite implements ServiceContext {
         carrier.satellites.put(id, this);
         parent = newParent;
         synchronised = false;
-        newParent.service.relay().admit(id, List.copyOf(joins.values()));
+        newParent.service.relay().admit(id, List.copyOf(joins.values()), subscribes);
     }
 
     /** Its parent notices that it is gone. */

@@ -33,7 +33,7 @@ public sealed interface Frame {
     /** The version that adds {@link Datagram}. A parent announces it only if its ring's transport carries datagrams. */
     int DATAGRAM_VERSION = 3;
 
-    /** The version that adds {@link Changes}. */
+    /** The version that adds {@link Changes}, and in which a satellite receives only those of its own groups. */
     int CHANGES_VERSION = 4;
 
     /** The version of a satellite that adds {@link Replacement} and {@link Switch}. */

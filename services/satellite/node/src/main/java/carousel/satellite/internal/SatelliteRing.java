@@ -120,6 +120,10 @@ final class SatelliteRing implements Totem {
             wasRejected = true;
             return false;
         }
+        if (isForGroups && RequestHeader.function(RequestHeader.id(header)) == CpgWireFormat.MEMBERS_QUERY) {
+            parent.send(new Frame.Multicast(copy(header, payload))); // It is not for the ring, and does not return.
+            return true;
+        }
         sent++;
         ByteBuffer message = copy(header, payload);
         if (isForGroups) {

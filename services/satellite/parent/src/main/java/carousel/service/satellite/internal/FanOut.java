@@ -12,8 +12,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,15 +24,32 @@ import org.jspecify.annotations.Nullable;
  * one loop iteration are queued together. Use it on the event loop only.
  */
 final class FanOut implements RelayListener {
-    /**
-     * Consecutive frames that go to the same satellites. {@code receivers} are the connections of these satellites when
-     * the batch began. {@code changes} is null if one of them needs each join and leave in a frame of its own.
-     */
-    private record Batch(
-            List<Integer> satellites,
-            List<SatelliteConnection> receivers,
-            ByteBuf frames,
-            @Nullable ChangeList changes) {
+    /** Consecutive frames that go to the same satellites. */
+    private static final class Batch {
+        final List<Integer> satellites;
+        final ByteBuf frames;
+
+        /** The connections of the satellites when the batch began. */
+        final List<SatelliteConnection> receivers;
+
+        /** Null if a receiver needs each join and leave in a frame of its own. */
+        @Nullable
+        ChangeList changes;
+
+        boolean isOpen = true;
+
+        Batch(List<Integer> satellites, ByteBuf frames) {
+            this.satellites = satellites;
+            this.frames = frames;
+            receivers = new ArrayList<>(satellites.size());
+            changes = new ChangeList(frames);
+        }
+
+        void addReceiver(SatelliteConnection connection) {
+            receivers.add(connection);
+            changes = connection.acceptsChangeLists() ? changes : null;
+        }
+
         void add(Frame frame) {
             if (changes != null && frame instanceof Frame.Delivered change && ChangeList.canHold(change.message())) {
                 changes.add(change.senderNodeId(), change.message());
@@ -50,7 +70,13 @@ final class FanOut implements RelayListener {
     private final EventLoop loop;
     private final Map<Integer, SatelliteConnection> connections;
     private final SendBudget budget;
-    private @Nullable Batch batch;
+
+    /** The batches that have not been written. No satellite is in two of them, so their order does not matter. */
+    private final Set<Batch> open = new LinkedHashSet<>();
+
+    /** Each satellite's last batch in this iteration of the loop. */
+    private final Map<Integer, Batch> lastBatches = new HashMap<>();
+
     private boolean isWriteScheduled;
 
     /** @param connections a live view of the connections by satellite id */
@@ -62,7 +88,8 @@ final class FanOut implements RelayListener {
 
     @Override
     public void ringChanging(List<Integer> satellites, List<Integer> transitional, List<Integer> members, RingId ring) {
-        writeBatch(); // Start a new batch, because the current one would not reach satellites that have just connected.
+        // Start a new batch, because the current one would not reach satellites that have just connected.
+        satellites.forEach(satellite -> write(lastBatches.get(satellite)));
         enqueue(satellites, new Frame.Ring(transitional, members, ring));
     }
 
@@ -85,43 +112,45 @@ final class FanOut implements RelayListener {
     }
 
     private void enqueue(List<Integer> satellites, Frame frame) {
-        Batch open = batch;
-        if (open == null || open.isFull() || !open.isFor(satellites)) {
-            writeBatch();
-            open = newBatch(satellites, frame);
-            batch = open;
+        if (satellites.isEmpty()) {
+            return;
         }
-        open.add(frame);
+        Batch batch = lastBatches.get(satellites.get(0));
+        if (batch == null || !batch.isOpen || batch.isFull() || !batch.isFor(satellites)) {
+            batch = newBatch(satellites, frame);
+        }
+        batch.add(frame);
         if (!isWriteScheduled) {
             isWriteScheduled = true;
             loop.execute(() -> {
                 isWriteScheduled = false;
-                writeBatch();
+                List.copyOf(open).forEach(this::write);
+                lastBatches.clear();
             });
         }
     }
 
+    /** Opens a batch, and writes the earlier batches of its satellites. Those of other satellites stay open. */
     private Batch newBatch(List<Integer> satellites, Frame first) {
-        List<SatelliteConnection> receivers = new ArrayList<>(satellites.size());
-        boolean allAcceptChangeLists = true;
+        Batch batch = new Batch(satellites, FrameCodec.newBuffer(ByteBufAllocator.DEFAULT, first));
         for (Integer satellite : satellites) {
+            write(lastBatches.put(satellite, batch));
             SatelliteConnection connection = connections.get(satellite);
             if (connection != null) {
-                receivers.add(connection);
-                allAcceptChangeLists &= connection.acceptsChangeLists();
+                batch.addReceiver(connection);
             }
         }
-        ByteBuf frames = FrameCodec.newBuffer(ByteBufAllocator.DEFAULT, first);
-        return new Batch(satellites, receivers, frames, allAcceptChangeLists ? new ChangeList(frames) : null);
+        open.add(batch);
+        return batch;
     }
 
-    private void writeBatch() {
-        Batch full = batch;
-        if (full != null) {
-            batch = null;
-            ByteBuf shared = budget.copy(full.frames);
-            full.frames.release();
-            full.receivers.forEach(connection -> connection.write(shared));
+    private void write(@Nullable Batch batch) {
+        if (batch != null && batch.isOpen) {
+            batch.isOpen = false;
+            open.remove(batch);
+            ByteBuf shared = budget.copy(batch.frames);
+            batch.frames.release();
+            batch.receivers.forEach(connection -> connection.write(shared));
             shared.release();
         }
     }

@@ -381,7 +381,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
                     joins.add(copy(message.message()));
                 }
             } else if (frame instanceof Frame.Ready && state == State.RECEIVING_JOINS) {
-                relay.admit(satellite.nodeId(), joins);
+                relay.admit(satellite.nodeId(), joins, acceptsChangeLists);
                 joins.clear();
                 state = State.MEMBER;
                 requestHandler = owner.requestHandler(this);

@@ -36,6 +36,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -414,6 +415,21 @@ class SatelliteConnectionTest {
             loop.advanceMillis(30);
             all.forEach(id -> assertEquals(id == 7 ? "abcd" : "abd", letters(wires.get(id))));
             assertEquals(0, loop.runningTimers());
+        }
+
+        @Test
+        void keepsTheOrderOfEachSatelliteAmongOverlappingRecipients() {
+            Random random = new Random(1);
+            List<List<Integer>> groups = List.of(List.of(1, 2), List.of(3, 4), List.of(2, 3), List.of(1), List.of(5));
+            Map<Integer, String> expected = new HashMap<>();
+            for (int i = 0; i < 500; i++) {
+                List<Integer> satellites = groups.get(random.nextInt(groups.size()));
+                String letter = Character.toString('a' + i % 26);
+                deliver(satellites, letter);
+                satellites.forEach(id -> expected.merge(id, letter, String::concat));
+            }
+            loop.advanceMillis(30);
+            expected.forEach((id, text) -> assertEquals(text, letters(wires.get(id))));
         }
 
         private void greetWith(int id, int version) {
