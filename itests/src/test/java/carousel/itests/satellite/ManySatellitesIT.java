@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.Icmap;
 import carousel.api.cpg.Cpg;
+import carousel.api.cpg.CpgSession;
+import carousel.api.cpg.GroupChange.Changed;
+import carousel.api.cpg.GroupName;
 import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.Satellites;
 import carousel.api.totem.RingId;
@@ -15,9 +18,11 @@ import carousel.itest.support.TestNode;
 import carousel.itest.support.TestSatellite;
 import carousel.itests.fixture.Alone;
 import carousel.itests.fixture.Await;
+import carousel.itests.fixture.traffic.GroupEventLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -111,6 +116,36 @@ class ManySatellitesIT {
         assertTrue(crowd.eventLog(2).messages().contains("1005 from outside"));
     }
 
+    @Test
+    @Order(2)
+    void satelliteListsAGroupThatItHasNotJoined() throws Exception {
+        GroupEventLog events = new GroupEventLog();
+        try (CpgSession session = crowd.satellite(FIRST + 5).cpg().join("small", events)) {
+            Await.until("it has joined", SatelliteCrowd.TIMEOUT, () -> events.members() == 1);
+            Cpg other = crowd.satellite(FIRST + 6).cpg();
+            Await.untilAsserted("another satellite lists it", SatelliteCrowd.TIMEOUT, () -> {
+                assertEquals(List.of(session.self()), other.members("small").get(1, TimeUnit.MINUTES));
+                assertEquals(
+                        List.of(session.self()),
+                        other.groups().get(1, TimeUnit.MINUTES).get(GroupName.of("small")));
+            });
+        }
+    }
+
+    /** Waits until each satellite has received the same last joins and leaves as node 1, in the same order. */
+    private static void awaitSameChanges(List<TestSatellite> satellites, int count) throws InterruptedException {
+        Await.untilAsserted("all have the same changes", SatelliteCrowd.TIMEOUT, () -> {
+            for (TestSatellite satellite : satellites) {
+                assertEquals(lastChanges(1, count), lastChanges(satellite.id(), count));
+            }
+        });
+    }
+
+    private static List<Changed> lastChanges(int id, int count) {
+        List<Changed> changes = crowd.eventLog(id).changes();
+        return changes.subList(Math.max(0, changes.size() - count), changes.size());
+    }
+
     /** Who leaves in order, who is cut off, and who comes again: the others are told, the ring stays. */
     @Test
     @Order(3)
@@ -198,6 +233,9 @@ class ManySatellitesIT {
                 .filter(satellite -> satellite.parent() == 3)
                 .toList();
         RingId before = ring();
+        List<TestSatellite> others = crowd.cluster.satellites().stream()
+                .filter(satellite -> !orphans.contains(satellite))
+                .toList();
         int changes = crowd.eventLog(1).reasons(orphans.get(0).id()).size();
         crowd.cluster.kill(3);
         crowd.forget(3);
@@ -210,6 +248,7 @@ class ManySatellitesIT {
             assertEquals("JOIN", reasons.get(reasons.size() - 1));
         }
         assertEquals(changes + 2, crowd.eventLog(1).reasons(orphans.get(0).id()).size());
+        awaitSameChanges(others, 2 * orphans.size() + 1);
         crowd.send(orphans.get(0).id(), "still here");
         crowd.awaitLast(orphans.get(0).id() + " still here");
     }
