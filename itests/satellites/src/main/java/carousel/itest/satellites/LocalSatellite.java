@@ -7,6 +7,7 @@ import carousel.loop.NettyEventLoop;
 import carousel.satellite.internal.AssembledSatellite;
 import carousel.satellite.link.LinkSecurity;
 import carousel.service.cpg.internal.AssembledCpg;
+import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
 import org.jspecify.annotations.Nullable;
@@ -18,8 +19,8 @@ final class LocalSatellite implements TestSatellite {
 
     private final SatelliteHost.Place place;
     private final NettyEventLoop loop;
-    private final LinkSecurity security;
     private final SharedReads reads;
+    private volatile LinkSecurity security;
 
     /** Set on the loop, read by any thread. */
     private volatile @Nullable Instance instance;
@@ -29,6 +30,15 @@ final class LocalSatellite implements TestSatellite {
         this.loop = loop;
         this.security = security;
         this.reads = reads;
+    }
+
+    /** Replaces the credentials for the next start. */
+    void useCredentials(LinkSecurity credentials) {
+        security = credentials;
+    }
+
+    InetSocketAddress address() {
+        return place.address();
     }
 
     private void onLoop(Runnable task) {

@@ -1,10 +1,13 @@
 package carousel.itest.satellites;
 
+import carousel.api.config.ClusterConfiguration;
 import carousel.itest.support.SatelliteHost;
 import carousel.itest.support.TestSatellite;
 import carousel.loop.internal.NodeEventLoop;
 import carousel.satellite.link.LinkSecurity;
+import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Runs any number of satellites on one loop, with the product's classes but without OSGi. */
@@ -20,6 +23,18 @@ public final class LocalSatellites implements SatelliteHost {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("The satellites have no key: " + e.getMessage(), e);
         }
+    }
+
+    /** Gives stopped satellites the join secret or the certificates of a configuration, instead of the cluster key. */
+    public static void useCredentials(List<TestSatellite> satellites, ClusterConfiguration configuration)
+            throws IOException, GeneralSecurityException {
+        LinkSecurity credentials = LinkSecurity.of(configuration, LinkSecurity.Role.SATELLITE);
+        satellites.forEach(satellite -> ((LocalSatellite) satellite).useCredentials(credentials));
+    }
+
+    /** Returns the IP address of a satellite, which its certificate must name. */
+    public static String address(TestSatellite satellite) {
+        return ((LocalSatellite) satellite).address().getAddress().getHostAddress();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package carousel.satellite.internal;
 
+import carousel.api.knet.ChannelListener;
 import carousel.api.loop.EventLoop;
 import carousel.api.service.ClusterService;
 import carousel.api.service.NodeControl;
@@ -13,6 +14,7 @@ import carousel.satellite.link.LinkSecurity;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
+import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -142,8 +144,15 @@ public final class AssembledSatellite implements TotemListener, ServiceContext {
         return (synchronised || processing) && ring.multicast(MessageGroup.EXECUTIVE, header, payload);
     }
 
+    /** Returns a control that only opens the channel for the datagrams of process groups. */
     @Override
     public NodeControl control() {
-        throw new UnsupportedOperationException("There is no node.");
+        return (NodeControl) Proxy.newProxyInstance(
+                NodeControl.class.getClassLoader(), new Class<?>[] {NodeControl.class}, (self, method, arguments) -> {
+                    if (!method.getName().equals("openChannel")) {
+                        throw new UnsupportedOperationException("There is no node.");
+                    }
+                    return ParentChannel.open(parent, (ChannelListener) arguments[1]);
+                });
     }
 }
