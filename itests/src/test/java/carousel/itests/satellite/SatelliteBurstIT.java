@@ -35,8 +35,9 @@ class SatelliteBurstIT {
         Optional<String> missing = NamespaceRing.missing(1);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         Path full = Path.of(System.getProperty("full.dir"));
-        ring = NamespaceRing.started(
-                full, directory, 1, 2, SatelliteIT::prepare, "--slots", "2,3,4", "--crypto", "aes256/sha256");
+        // The long token keeps a busy machine from partitioning the ring, which would lose messages.
+        String[] options = {"--slots", "2,3,4", "--crypto", "aes256/sha256", "--token", "15000"};
+        ring = NamespaceRing.started(full, directory, 1, 2, SatelliteIT::prepare, options);
         ring.awaitRing(1, 2, 3);
         satellite = new NodeProcess(
                 Path.of(System.getProperty("satellite.dir")),
