@@ -309,7 +309,8 @@ class LinkTest {
     void nodeWithASecretChecksTheAddressInACertificate(@TempDir Path directory) throws Exception {
         Authority ours = new Authority(directory, "ours");
         Path secret = Files.write(directory.resolve("secret"), key(1));
-        Map<String, String> parent = with(with(Map.of(), "secretfile", secret), "cafile", directory.resolve("ours.pem"));
+        Map<String, String> parent =
+                with(with(Map.of(), "secretfile", secret), "cafile", directory.resolve("ours.pem"));
         Map<String, String> edge = with(ours.issue("edge", "serverAuth", "127.0.0.1"), "extra_secretfile", secret);
         assertEquals(List.of("proved", "proved"), meet(parent, edge));
         assertRejected(

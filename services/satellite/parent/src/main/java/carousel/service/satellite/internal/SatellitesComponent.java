@@ -89,8 +89,10 @@ public final class SatellitesComponent implements Satellites, ServiceReport.Sour
     }
 
     private CompletableFuture<Void> submitAndWait(RosterMessage request) {
-        return query(connections -> connections.submitAndFollow(request))
-                .thenCompose(outcome -> outcome.whenCompleteAsync((result, failure) -> {}, ThreadPools.shared()));
+        record Submitted(CompletableFuture<Void> outcome) {}
+        return query(connections -> new Submitted(connections.submitAndFollow(request)))
+                .thenCompose(Submitted::outcome)
+                .whenCompleteAsync((result, failure) -> {}, ThreadPools.shared());
     }
 
     private CompletableFuture<Void> run(Consumer<Connections> action) {

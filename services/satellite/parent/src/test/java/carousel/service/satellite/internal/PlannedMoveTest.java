@@ -96,8 +96,8 @@ class PlannedMoveTest {
         cluster.reload();
         cluster.runSeconds(40);
         int before = cluster.disconnects;
-        cluster.faults = (parent, satellite) ->
-                parent != 1 && cluster.parentOf(satellite) == 1 ? Fault.DROPPED : Fault.NONE;
+        cluster.faults =
+                (parent, satellite) -> parent != 1 && cluster.parentOf(satellite) == 1 ? Fault.DROPPED : Fault.NONE;
         cluster.parent(1).submit(Kind.DRAIN, 1);
         cluster.runSeconds(20);
         assertEquals(before, cluster.disconnects);
