@@ -25,12 +25,11 @@ import java.util.concurrent.atomic.LongAdder;
  * are consecutive, unless it was told in between that the sender had left its group.
  */
 final class NumberedTraffic implements AutoCloseable {
-    private static final long INTERVAL_MILLIS = 200;
-
     final LongAdder deliveries = new LongAdder();
     final LongAdder announcedGaps = new LongAdder();
     final Queue<String> silentGaps = new ConcurrentLinkedQueue<>();
 
+    private final long intervalMillis;
     private final Map<Integer, Member> members = new ConcurrentHashMap<>();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
@@ -86,13 +85,15 @@ final class NumberedTraffic implements AutoCloseable {
         }
     }
 
-    NumberedTraffic() {
+    /** @param intervalMillis the time between two messages of one sender */
+    NumberedTraffic(long intervalMillis) {
+        this.intervalMillis = intervalMillis;
         timer.execute(this::sendAndRepeat);
     }
 
     private void sendAndRepeat() {
         members.values().forEach(Member::send);
-        var unused = timer.schedule(this::sendAndRepeat, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        var unused = timer.schedule(this::sendAndRepeat, intervalMillis, TimeUnit.MILLISECONDS);
     }
 
     void join(int id, Cpg cpg, boolean isSender) {

@@ -51,7 +51,9 @@ class SatelliteMaintenanceIT {
     @TempDir
     Path directory;
 
-    private final NumberedTraffic traffic = new NumberedTraffic();
+    /** This JVM encrypts and decrypts every delivery, so their rate is limited to 2,500 per second. */
+    private final NumberedTraffic traffic = new NumberedTraffic(Math.max(200, 2L * COUNT));
+
     private final List<TestSatellite> satellites = new ArrayList<>();
     private final Map<Integer, Coordinator> coordinators = new TreeMap<>();
     private final Map<Integer, LockHandle> locks = new TreeMap<>();
