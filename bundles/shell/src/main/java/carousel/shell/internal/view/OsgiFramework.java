@@ -1,5 +1,6 @@
 package carousel.shell.internal.view;
 
+import carousel.common.lifecycle.TimedCall;
 import carousel.api.compression.CompressionProvider;
 import carousel.api.crypto.CryptoProvider;
 import carousel.api.providers.ProviderStatus;
@@ -104,7 +105,9 @@ public final class OsgiFramework {
 
     /** Visits every registered service of a type with its bundle, in registration order. */
     private <T> void each(Class<T> type, BiConsumer<T, Bundle> action) {
-        try {
+        // Getting a service activates its component if that is delayed or has failed.
+        TimedCall call = TimedCall.start(context, null);
+        try (call) {
             List<ServiceReference<T>> references = new ArrayList<>(context.getServiceReferences(type, null));
             references.sort(Comparator.comparing(reference -> (Long) reference.getProperty(Constants.SERVICE_ID)));
             for (ServiceReference<T> reference : references) {
