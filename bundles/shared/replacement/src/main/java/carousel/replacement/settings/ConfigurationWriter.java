@@ -1,5 +1,8 @@
 package carousel.replacement.settings;
 
+import carousel.common.log.Futures;
+import java.util.concurrent.CompletableFuture;
+import org.osgi.service.cm.ManagedService;
 import carousel.common.lifecycle.TimedCall;
 import java.io.IOException;
 import java.util.Dictionary;
@@ -74,15 +77,22 @@ public final class ConfigurationWriter {
     }
 
     private void timed(Supplier<TimedCall> timer, Change change) throws IOException {
-        AtomicReference<TimedCall> call = new AtomicReference<>();
+        AtomicReference<TimedCall> events = new AtomicReference<>();
+        AtomicReference<TimedCall> updates = new AtomicReference<>();
         // Both barriers exist before the first is passed, so that a full disk cannot leave the call open.
-        Configuration end = barrier(() -> Optional.ofNullable(call.get()).ifPresent(TimedCall::close));
+        Configuration end = barrier(() -> close(events));
         try {
-            barrier(() -> call.set(timer.get())).delete();
+            barrier(() -> events.set(timer.get())).delete();
+            afterEarlierUpdates(() -> updates.set(timer.get()));
             change.apply();
         } finally {
+            afterEarlierUpdates(() -> close(updates));
             end.delete();
         }
+    }
+
+    private static void close(AtomicReference<TimedCall> call) {
+        Optional.ofNullable(call.get()).ifPresent(TimedCall::close);
     }
 
     /** Blocks until the components have received all earlier changes, or logs that they have not. */
@@ -96,9 +106,24 @@ public final class ConfigurationWriter {
         }
     }
 
+    private static String nextPid() {
+        return BARRIER_PREFIX + BARRIERS.incrementAndGet() + "." + System.identityHashCode(BARRIERS);
+    }
+
+    /** Runs a task on the second thread of Config Admin, which calls each managed service once when it is registered. */
+    private void afterEarlierUpdates(Runnable task) {
+        CompletableFuture<ServiceRegistration<?>> registration = new CompletableFuture<>();
+        ManagedService service = properties -> {
+            task.run();
+            Futures.logFailure(registration.thenAccept(ServiceRegistration::unregister), LOG, "Removing a barrier");
+        };
+        registration.complete(context.registerService(
+                ManagedService.class, service, FrameworkUtil.asDictionary(Map.of(Constants.SERVICE_PID, nextPid()))));
+    }
+
     /** Returns a dummy configuration whose deletion runs a task. */
     private Configuration barrier(Runnable task) throws IOException {
-        String pid = BARRIER_PREFIX + BARRIERS.incrementAndGet() + "." + System.identityHashCode(BARRIERS);
+        String pid = nextPid();
         Configuration barrier = admin.getConfiguration(pid, "?");
         AtomicReference<ServiceRegistration<?>> registration = new AtomicReference<>();
         ConfigurationListener listener = event -> {
