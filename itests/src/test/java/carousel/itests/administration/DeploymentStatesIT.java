@@ -42,6 +42,13 @@ class DeploymentStatesIT {
         return node;
     }
 
+    private void enableAdministration(NodeProcess node) throws IOException, InterruptedException {
+            node.shell("keygen -k " + directory.resolve("key"));
+            Files.writeString(
+                    node.home().resolve("etc/carousel.administration.cfg"), "key=" + directory.resolve("key"));
+            Await.untilAsserted("the node takes part", () -> node.shell("on one ring"));
+    }
+
     private static String orders(NodeProcess node) throws IOException {
         Path file = node.state().resolve("orders");
         return Files.exists(file) ? Files.readString(file) : "";
@@ -59,10 +66,7 @@ class DeploymentStatesIT {
     void bundleWaitsForItsSettingsAndIsInterruptedIfTheyMakeItHang() throws Exception {
         NodeProcess node = start();
         try {
-            node.shell("keygen -k " + directory.resolve("key"));
-            Files.writeString(
-                    node.home().resolve("etc/carousel.administration.cfg"), "key=" + directory.resolve("key"));
-            Await.untilAsserted("the node takes part", () -> node.shell("on one ring"));
+            enableAdministration(node);
 
             String waiting = "waiting: its component orders waits for the configuration orders";
             assertContains(node.shell("deploy " + jar(1, Map.of("Requires", "yes"))), "one: " + waiting);
@@ -84,12 +88,41 @@ class DeploymentStatesIT {
     }
 
     @Test
+    void applicationThatBlocksInItsStartDoesNotKeepTheNodeDown() throws Exception {
+        NodeProcess node = start();
+        try {
+            enableAdministration(node);
+            node.shell("deploy " + jar(1, Map.of()));
+            // A stored provider makes the engine wait for the deployments.
+            try (Stream<Path> shipped = Files.list(Path.of(System.getProperty("full.dir"), "bundles"))) {
+                node.shell("deploy " + shipped(shipped, "carousel.compression.zlib"));
+            }
+            node.kill();
+            Files.delete(node.state().resolve("orders"));
+            Path blocked = Files.createFile(node.state().resolve("blocked"));
+
+            node.restart();
+            node.awaitMembers(1);
+            node.awaitProblem("bundle_stuck");
+
+            Files.delete(blocked);
+            Await.until("the start has returned", () -> !node.problems().contains("bundle_stuck"));
+        } finally {
+            node.close();
+        }
+    }
+
+    private static Path shipped(Stream<Path> jars, String name) {
+        return jars.filter(jar -> jar.getFileName().toString().startsWith(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
     void copyOfADistributionsJarRestartsNothing() throws Exception {
         NodeProcess node = start();
         try (Stream<Path> shipped = Files.list(Path.of(System.getProperty("full.dir"), "bundles"))) {
-            Path cpg = shipped.filter(jar -> jar.getFileName().toString().startsWith("carousel.service.cpg"))
-                    .findFirst()
-                    .orElseThrow();
+            Path cpg = shipped(shipped, "carousel.service.cpg");
             Path kept = node.state().resolve("deployed");
             Path copy = Files.copy(cpg, node.deploy().resolve("cpg.jar"));
             Await.until("the node has read the jar", () -> entries(kept) == 1);

@@ -1,5 +1,6 @@
 package carousel.administration.internal;
 
+import org.osgi.service.component.annotations.ReferencePolicy;
 import carousel.api.cpg.Cpg;
 import carousel.api.node.Node;
 import carousel.api.node.NodeNames;
@@ -48,9 +49,7 @@ public final class Administration implements ConfigurationListener {
     private volatile @Nullable CatalogueReplica participant;
     private volatile @Nullable Initiator initiator;
     private volatile String disabledReason = "";
-
-    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
-    volatile @Nullable Node node;
+    private volatile @Nullable Node node;
 
     @Activate
     public Administration(
@@ -98,6 +97,25 @@ public final class Administration implements ConfigurationListener {
             if (properties.containsKey(Constants.SERVICE_PID)) {
                 LOG.error("{}", disabledReason);
             }
+        }
+    }
+
+    /** Starts the deployed applications only now, so that one which blocks in its start cannot keep the node down. */
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    void bindNode(Node running) {
+        node = running;
+        CatalogueReplica current = participant;
+        if (current != null) {
+            current.startBundles();
+        }
+    }
+
+    void unbindNode(Node stopped) {
+        if (stopped.equals(node)) {
+            node = null;
         }
     }
 

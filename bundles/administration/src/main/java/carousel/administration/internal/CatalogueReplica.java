@@ -83,14 +83,19 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
         this.timer = timer;
     }
 
-    /** Restores the stored bundles and configurations without waiting for a ring, and joins the peers. */
+    /** Restores the stored configurations without waiting for a ring, and joins the peers. */
     void start() throws AdministrationException {
         catalogue.merge(store.open());
         submit(() -> {
             configure();
-            return runBundles();
+            return PeerReply.DONE;
         });
         peers.join(this);
+    }
+
+    /** Starts the stored bundles without waiting for a ring. */
+    void startBundles() {
+        submit(this::runBundles);
     }
 
     Catalogue catalogue() {
@@ -173,6 +178,7 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
         if (change.isRemoved()) {
             bundles.checkRemoval(change);
         }
+        runBundles(); // A bundle that has failed since the last change must not count against this one.
         save(); // reject the change now if the catalogue cannot be saved
         trial = new Trial(initiator, change, new ByteArrayOutputStream());
         LOG.info(

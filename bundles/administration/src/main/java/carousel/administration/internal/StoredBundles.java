@@ -1,5 +1,10 @@
 package carousel.administration.internal;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import carousel.administration.internal.CatalogueEntry.Deployed;
 import carousel.api.internal.StoredDeployments;
 import carousel.replacement.settings.ConfigurationWriter;
@@ -26,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Owns this node's copies of the deployed bundles, and lets the engine start them before it checks corosync.conf. {@link
- * Administration} needs the node's services, and starts the bundles in the background.
+ * Owns this node's copies of the deployed bundles, and lets the engine start the providers among them before it checks
+ * corosync.conf. {@link Administration} starts the other bundles in the background, once the node runs.
  */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
@@ -85,7 +90,16 @@ public final class StoredBundles implements StoredDeployments {
     }
 
     @Override
-    public void restore() throws InterruptedException {
+    public void startProviders() throws InterruptedException {
+        restore(this::providersWithLibraries);
+    }
+
+    @Override
+    public void startAll() throws InterruptedException {
+        restore(UnaryOperator.identity());
+    }
+
+    private void restore(UnaryOperator<List<Deployed>> selection) throws InterruptedException {
         ConfigurationWriter writer = new ConfigurationWriter(context, admin);
         try {
             Configuration[] own = admin.listConfigurations("(" + Constants.SERVICE_PID + "=" + Settings.PID + ")");
@@ -94,7 +108,7 @@ public final class StoredBundles implements StoredDeployments {
                 Catalogue catalogue = stored();
                 new SharedConfigurations(context, admin, settings.groups()).apply(catalogue);
                 // Administration does the same, and reports the problems of the settings and of the bundles.
-                bundles.run(catalogue.bundles());
+                bundles.run(selection.apply(catalogue.bundles()));
             }
             writer.awaitDelivery();
         } catch (AdministrationException e) {
@@ -108,6 +122,30 @@ public final class StoredBundles implements StoredDeployments {
         Catalogue catalogue = new Catalogue();
         catalogue.merge(store.open());
         return catalogue;
+    }
+
+    private List<Deployed> providersWithLibraries(List<Deployed> all) {
+        List<Deployed> selected = new ArrayList<>(all.stream().filter(this::mayProvide).toList());
+        for (int next = 0; next < selected.size(); next++) {
+            Set<String> imports = names(selected.get(next), Constants.IMPORT_PACKAGE);
+            Set<String> required = names(selected.get(next), Constants.REQUIRE_BUNDLE);
+            for (Deployed other : all) {
+                if (!selected.contains(other)
+                        && (required.contains(other.name())
+                                || !Collections.disjoint(imports, names(other, Constants.EXPORT_PACKAGE)))) {
+                    selected.add(other);
+                }
+            }
+        }
+        return selected;
+    }
+
+    /** Returns the packages or bundles that a header lists, without their attributes. */
+    private Set<String> names(Deployed bundle, String header) {
+        return Stream.of(header(bundle, header).replaceAll("\"[^\"]*\"", "").split("[,;]", -1))
+                .map(String::strip)
+                .filter(name -> !name.isEmpty() && !name.contains("="))
+                .collect(Collectors.toSet());
     }
 
     private boolean mayProvide(Deployed bundle) {

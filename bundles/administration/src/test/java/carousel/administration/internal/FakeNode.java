@@ -61,6 +61,7 @@ public final class FakeNode implements BundleRunner, Configurations {
                 peers, store, this, this, new RemoteCommands(shell, peers), (task, delayNanos) -> timeouts.add(task));
         initiator = initiator(Duration.ofSeconds(30));
         participant.start();
+        participant.startBundles();
     }
 
     Initiator initiator(Duration timeout) {

@@ -18,11 +18,18 @@ final class DeployedBundles {
     private static final String THREAD = "carousel-start";
     private static final long RETRY_MILLIS = 250;
 
+    /** The applications start before the node only if a provider is still missing after this time. */
+    private static final long START_ALL_AFTER_MILLIS = 12 * RETRY_MILLIS;
+
+    private interface Step {
+        void run() throws InterruptedException;
+    }
+
     private final BundleContext context;
     private volatile boolean hasWaited;
 
     /** A bundle may register its provider on a thread of its own, so it gets the time of a start for that. */
-    private volatile long remainingMillis = TimeUnit.SECONDS.toMillis(TimedCall.START_SECONDS);
+    private volatile long waitedMillis;
 
     DeployedBundles(BundleContext context) {
         this.context = context;
@@ -46,13 +53,15 @@ final class DeployedBundles {
         if (awaitBundles(attempt)) {
             return true;
         }
-        if (remainingMillis <= 0 || !exist(context)) {
+        if (waitedMillis >= TimeUnit.SECONDS.toMillis(TimedCall.START_SECONDS) || !exist(context)) {
             return false;
         }
-        remainingMillis = remainingMillis - RETRY_MILLIS;
+        long totalMillis = waitedMillis + RETRY_MILLIS;
+        waitedMillis = totalMillis;
+        StoredDeployments stored = totalMillis == START_ALL_AFTER_MILLIS ? stored() : null;
         CompletableFuture.delayedExecutor(
                         RETRY_MILLIS, TimeUnit.MILLISECONDS, task -> ThreadPools.startWhenPossible(THREAD, task))
-                .execute(attempt);
+                .execute(stored == null ? attempt : () -> runBefore(stored::startAll, attempt));
         return true;
     }
 
@@ -68,14 +77,14 @@ final class DeployedBundles {
                 attempt.run();
             } else {
                 // A deployment may wait for a refresh, whose end the framework announces on this thread.
-                ThreadPools.startWhenPossible(THREAD, () -> restore(stored, attempt));
+                ThreadPools.startWhenPossible(THREAD, () -> runBefore(stored::startProviders, attempt));
             }
         });
     }
 
-    private static void restore(StoredDeployments stored, Runnable attempt) {
+    private static void runBefore(Step step, Runnable attempt) {
         try {
-            stored.restore();
+            step.run();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

@@ -358,8 +358,13 @@ class NodeComponentTest {
             }
 
             @Override
-            public void restore() {
+            public void startProviders() {
                 steps.add("restore at level " + levels.reached);
+            }
+
+            @Override
+            public void startAll() {
+                steps.add("start the applications");
             }
         };
         CompletableFuture<Node> started = new CompletableFuture<>();
