@@ -197,6 +197,7 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
         applied = List.of(change);
         renewTrial();
         PeerReply others = runBundles();
+        renewTrial(); // The time that the old version took to stop does not count against the new one.
         if (bundleProblems.containsKey(change.name()) || !(change.isRemoved() || bundles.isRunning(change))) {
             throw new AdministrationException(bundleProblems.getOrDefault(change.name(), "it is stopped"));
         }
