@@ -1,5 +1,7 @@
 package carousel.itests.administration;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -87,13 +89,19 @@ class DeploymentStatesIT {
         }
     }
 
-    @Test
-    void applicationThatBlocksInItsStartDoesNotKeepTheNodeDown() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void applicationThatBlocksInItsStartDoesNotKeepTheNodeDown(boolean isLocal) throws Exception {
         NodeProcess node = start();
         try {
             enableAdministration(node);
-            node.shell("deploy " + jar(1, Map.of()));
-            // A stored provider makes the engine wait for the deployments.
+            if (isLocal) {
+                Files.move(jar(1, Map.of()), node.deploy().resolve("orders.jar"));
+            } else {
+                node.shell("deploy " + jar(1, Map.of()));
+            }
+            Await.untilAsserted("the bundle runs", () -> assertEquals("1 -", orders(node)));
+            // A stored provider starts before the engine, and must not take the application along.
             try (Stream<Path> shipped = Files.list(Path.of(System.getProperty("full.dir"), "bundles"))) {
                 node.shell("deploy " + shipped(shipped, "carousel.compression.zlib"));
             }

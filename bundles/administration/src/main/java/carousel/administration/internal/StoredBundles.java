@@ -1,5 +1,8 @@
 package carousel.administration.internal;
 
+import java.io.File;
+import carousel.replacement.settings.LocalSettings;
+import carousel.text.SettingsFile;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -41,6 +44,11 @@ import org.slf4j.LoggerFactory;
 public final class StoredBundles implements StoredDeployments {
     private static final Logger LOG = LoggerFactory.getLogger("ADMIN");
 
+    private interface Step {
+        void apply(Catalogue catalogue)
+                throws AdministrationException, IOException, InvalidSyntaxException, InterruptedException;
+    }
+
     private final BundleContext context;
     private final ConfigurationAdmin admin;
     private final CatalogueStore store;
@@ -77,45 +85,79 @@ public final class StoredBundles implements StoredDeployments {
     }
 
     @Override
-    public boolean hasProviders() {
-        // Config Admin gets the settings only when all bundles have started.
-        boolean isEnabled = Stream.of("carousel.etc", "carousel.deploy")
-                .map(context::getProperty)
-                .anyMatch(directory -> directory != null && Files.exists(Path.of(directory, Settings.PID + ".cfg")));
-        try {
-            return isEnabled && stored().bundles().stream().anyMatch(this::mayProvide);
-        } catch (AdministrationException e) {
-            return false; // Administration reports the damaged store.
+    public void startProviders() throws InterruptedException {
+        List<File> files = settingsFiles();
+        boolean isEnabled = files.stream().anyMatch(file -> file.getName().equals(Settings.PID + ".cfg"));
+        if (isEnabled && Stream.of(context.getBundles()).noneMatch(FrameworkBundles::isDeployed)) {
+            restore(catalogue -> {
+                List<Deployed> providers = providersWithLibraries(catalogue.bundles());
+                if (!providers.isEmpty()) {
+                    // The node would read these files only after the engine has started.
+                    files.forEach(this::applyLocal);
+                    if (applyShared(catalogue)) {
+                        bundles.run(providers);
+                    }
+                }
+            });
         }
     }
 
     @Override
-    public void startProviders() throws InterruptedException {
-        restore(this::providersWithLibraries);
+    public void applySettings() throws InterruptedException {
+        restore(catalogue -> {
+            applyShared(catalogue);
+            new ConfigurationWriter(context, admin).awaitDelivery();
+        });
     }
 
     @Override
     public void startAll() throws InterruptedException {
-        restore(UnaryOperator.identity());
+        restore(catalogue -> {
+            if (applyShared(catalogue)) {
+                bundles.run(catalogue.bundles());
+            }
+        });
     }
 
-    private void restore(UnaryOperator<List<Deployed>> selection) throws InterruptedException {
-        ConfigurationWriter writer = new ConfigurationWriter(context, admin);
+    /** Administration repeats each step later, and reports the problems of single settings and bundles. */
+    private void restore(Step step) throws InterruptedException {
         try {
-            Configuration[] own = admin.listConfigurations("(" + Constants.SERVICE_PID + "=" + Settings.PID + ")");
-            if (own != null) {
-                Settings settings = Settings.of(FrameworkUtil.asMap(own[0].getProperties()), etc(context));
-                Catalogue catalogue = stored();
-                new SharedConfigurations(context, admin, settings.groups()).apply(catalogue);
-                // Administration does the same, and reports the problems of the settings and of the bundles.
-                bundles.run(selection.apply(catalogue.bundles()));
-            }
-            writer.awaitDelivery();
+            step.apply(stored());
         } catch (AdministrationException e) {
             LOG.error("No deployed bundle is started before the engine: {}", e.reason());
         } catch (IOException | InvalidSyntaxException e) {
             LOG.error("No deployed bundle is started before the engine", e);
         }
+    }
+
+    private List<File> settingsFiles() {
+        return Stream.of("carousel.etc", "carousel.deploy")
+                .map(context::getProperty)
+                .filter(Objects::nonNull)
+                .map(directory -> new File(directory).listFiles(LocalSettings::isSettingsFile))
+                .filter(Objects::nonNull)
+                .flatMap(Stream::of)
+                .toList();
+    }
+
+    private void applyLocal(File file) {
+        try {
+            new LocalSettings(context, admin).apply(file, SettingsFile.read(file.toPath(), context::getProperty));
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.debug("{} is skipped. Its error is reported when all settings are read", file, e);
+        }
+    }
+
+    /** Returns false if administration is disabled on this node. */
+    private boolean applyShared(Catalogue catalogue)
+            throws AdministrationException, IOException, InvalidSyntaxException {
+        Configuration[] own = admin.listConfigurations("(" + Constants.SERVICE_PID + "=" + Settings.PID + ")");
+        if (own == null) {
+            return false;
+        }
+        Settings settings = Settings.of(FrameworkUtil.asMap(own[0].getProperties()), etc(context));
+        new SharedConfigurations(context, admin, settings.groups()).apply(catalogue);
+        return true;
     }
 
     private Catalogue stored() throws AdministrationException {

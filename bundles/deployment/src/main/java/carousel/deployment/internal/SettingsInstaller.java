@@ -1,7 +1,7 @@
 package carousel.deployment.internal;
 
 import carousel.api.os.FileErrors;
-import carousel.replacement.settings.ConfigurationWriter;
+import carousel.replacement.settings.LocalSettings;
 import carousel.text.SettingsFile;
 import java.io.File;
 import java.io.IOException;
@@ -33,32 +33,23 @@ import org.slf4j.LoggerFactory;
         immediate = true)
 public final class SettingsInstaller implements ArtifactInstaller {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
-    private static final String EXTENSION = ".cfg";
-
-    /** The property that records which file a configuration came from. FileInstall uses the same name. */
-    private static final String FILE_NAME = "felix.fileinstall.filename";
-
-    private static final String ANY_BUNDLE = "?";
-
     private static final Duration REWRITE_TIMEOUT = Duration.ofSeconds(5);
 
     private final BundleContext context;
-    private final ConfigurationAdmin admin;
-    private final ConfigurationWriter writer;
+    private final LocalSettings local;
     private final UnreadSettings unread;
 
     @Activate
     public SettingsInstaller(
             BundleContext context, @Reference ConfigurationAdmin admin, @Reference UnreadSettings unread) {
         this.context = context;
-        this.admin = admin;
-        this.writer = new ConfigurationWriter(context, admin);
+        this.local = new LocalSettings(context, admin);
         this.unread = unread;
     }
 
     @Override
     public boolean canHandle(File file) {
-        return file.getName().endsWith(EXTENSION) && !file.getName().equals(EXTENSION);
+        return LocalSettings.isSettingsFile(file);
     }
 
     @Override
@@ -67,12 +58,7 @@ public final class SettingsInstaller implements ArtifactInstaller {
             SettingsFile settings = SettingsFile.read(file.toPath(), context::getProperty);
             settings.errors().forEach(error -> LOGGER.error("{}", error));
             settings.warnings().forEach(warning -> LOGGER.warn("{}", warning));
-            Map<String, Object> properties = new HashMap<>(settings.values());
-            properties.put(FILE_NAME, location(file));
-            Configuration configuration = configuration(file);
-            writer.update(configuration, properties);
-            String factory = configuration.getFactoryPid();
-            unread.watch(file, factory == null ? configuration.getPid() : factory);
+            unread.watch(file, local.apply(file, settings));
         } catch (IOException | IllegalArgumentException e) {
             LOGGER.error("{} is ignored, and the previous settings remain in effect: {}", file, FileErrors.reason(e));
         }
@@ -88,23 +74,6 @@ public final class SettingsInstaller implements ArtifactInstaller {
 
     @Override
     public void uninstall(File file) throws IOException {
-        Configuration configuration = configuration(file);
-        Dictionary<String, Object> properties = configuration.getProperties();
-        // Keep the configuration if another file or the cluster-wide administration has overwritten it.
-        if (properties == null || location(file).equals(properties.get(FILE_NAME))) {
-            writer.delete(configuration);
-        }
-    }
-
-    private Configuration configuration(File file) throws IOException {
-        String name = file.getName().substring(0, file.getName().length() - EXTENSION.length());
-        int dash = name.indexOf('-');
-        return dash > 0
-                ? admin.getFactoryConfiguration(name.substring(0, dash), name.substring(dash + 1), ANY_BUNDLE)
-                : admin.getConfiguration(name, ANY_BUNDLE);
-    }
-
-    private static String location(File file) {
-        return file.getAbsoluteFile().toURI().toString();
+        local.remove(file);
     }
 }

@@ -42,10 +42,10 @@ final class DeployedBundles {
                 .anyMatch(location -> location.startsWith("file:") || location.startsWith("cluster:"));
     }
 
-    /** Returns true, and runs the attempt later, if a stored bundle may replace one of the distribution's providers. */
-    boolean defersFirstAttempt(Runnable attempt) {
+    /** Runs the first attempt after the stored providers have started, which may replace the distribution's. */
+    void afterStoredProviders(Runnable attempt) {
         StoredDeployments stored = stored();
-        return stored != null && stored.hasProviders() && awaitBundles(attempt);
+        runBefore(stored == null ? () -> {} : stored::startProviders, attempt);
     }
 
     /** Returns true, and runs the attempt later, if a missing provider can still arrive. */
@@ -77,7 +77,7 @@ final class DeployedBundles {
                 attempt.run();
             } else {
                 // A deployment may wait for a refresh, whose end the framework announces on this thread.
-                ThreadPools.startWhenPossible(THREAD, () -> runBefore(stored::startProviders, attempt));
+                ThreadPools.startWhenPossible(THREAD, () -> runBefore(stored::applySettings, attempt));
             }
         });
     }

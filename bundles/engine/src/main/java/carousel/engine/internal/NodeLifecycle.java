@@ -121,9 +121,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
 
     /** Starts the node, or exits the process if that fails. It may return first, to wait for deployed bundles. */
     void start(Path file) {
-        if (!deployed.defersFirstAttempt(() -> attemptStart(file))) {
-            attemptStart(file);
-        }
+        deployed.afterStoredProviders(() -> attemptStart(file));
     }
 
     private void attemptStart(Path file) {

@@ -353,13 +353,13 @@ class NodeComponentTest {
         List<String> steps = new CopyOnWriteArrayList<>();
         levels.stored = new StoredDeployments() {
             @Override
-            public boolean hasProviders() {
-                return true;
+            public void startProviders() {
+                steps.add("providers at level " + levels.reached);
             }
 
             @Override
-            public void startProviders() {
-                steps.add("restore at level " + levels.reached);
+            public void applySettings() {
+                steps.add("settings at level " + levels.reached);
             }
 
             @Override
@@ -371,12 +371,15 @@ class NodeComponentTest {
         whenRegistered = started::complete;
         startBefore(levels, (file, host) -> {
             steps.add("read");
+            if (levels.reached < 30) {
+                throw awaitingProvider();
+            }
             return Configurations.threeNodes(state);
         });
-        assertEquals(List.of(), steps);
+        assertEquals(List.of("providers at level 25", "read"), steps);
         levels.reach();
         started.get(1, TimeUnit.MINUTES);
-        assertEquals(List.of("restore at level 30", "read"), steps);
+        assertEquals(List.of("providers at level 25", "read", "settings at level 30", "read"), steps);
     }
 
     @Test
