@@ -18,18 +18,25 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class MemberLists {
-    /** The purpose of a list. Its number is the ordinal. A satellite of release 0.7.0 receives only the first kind. */
+    /** The purpose of a list. A satellite of release 0.7.0 receives only the first kind. */
     enum Kind {
         /** The members of a group in the ring that is being reported. */
-        STATE,
+        STATE(0),
         /** Has no members. The ring that is being reported has only the groups to which the satellite has subscribed. */
-        SUBSCRIPTIONS_ONLY,
+        SUBSCRIPTIONS_ONLY(1),
         /** The members of a group to which the satellite has just subscribed. */
-        SUBSCRIBED,
+        SUBSCRIBED(2),
         /** The members of a group that the satellite has queried. */
-        RESPONSE,
+        RESPONSE(3),
         /** Has no members, and the name from the query. */
-        END_OF_RESPONSE
+        END_OF_RESPONSE(4);
+
+        /** The number in the message, which is also the index in {@link #KINDS}. */
+        private final int number;
+
+        Kind(int number) {
+            this.number = number;
+        }
     }
 
     static final int SENDER = 0;
@@ -55,7 +62,7 @@ final class MemberLists {
         for (int from = 0; from < members.size(); from += MAX_ENTRIES) {
             int count = Math.min(MAX_ENTRIES, members.size() - from);
             ByteBuffer list = CpgMessages.named(CpgMessages.JOINLIST, group, ENTRIES + count * ENTRY_BYTES)
-                    .putInt(KIND, kind.ordinal())
+                    .putInt(KIND, kind.number)
                     .position(ENTRIES);
             for (int i = 0; i < count; i++) {
                 GroupMember member = members.get(from + i);
@@ -68,7 +75,7 @@ final class MemberLists {
 
     /** Returns a list without members. */
     static ByteBuffer signal(Kind kind, GroupName group) {
-        return CpgMessages.named(CpgMessages.JOINLIST, group, ENTRIES).putInt(KIND, kind.ordinal());
+        return CpgMessages.named(CpgMessages.JOINLIST, group, ENTRIES).putInt(KIND, kind.number);
     }
 
     /** Returns a satellite's query. It has the layout of a list without members. */
