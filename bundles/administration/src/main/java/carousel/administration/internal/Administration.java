@@ -1,6 +1,5 @@
 package carousel.administration.internal;
 
-import org.osgi.service.component.annotations.ReferencePolicy;
 import carousel.api.cpg.Cpg;
 import carousel.api.node.Node;
 import carousel.api.node.NodeNames;
@@ -25,6 +24,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

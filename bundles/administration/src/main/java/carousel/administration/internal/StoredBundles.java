@@ -1,21 +1,20 @@
 package carousel.administration.internal;
 
-import java.io.File;
-import carousel.replacement.settings.LocalSettings;
-import carousel.text.SettingsFile;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 import carousel.administration.internal.CatalogueEntry.Deployed;
 import carousel.api.internal.StoredDeployments;
 import carousel.replacement.settings.ConfigurationWriter;
+import carousel.replacement.settings.LocalSettings;
+import carousel.text.SettingsFile;
+import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -167,7 +166,8 @@ public final class StoredBundles implements StoredDeployments {
     }
 
     private List<Deployed> providersWithLibraries(List<Deployed> all) {
-        List<Deployed> selected = new ArrayList<>(all.stream().filter(this::mayProvide).toList());
+        List<Deployed> selected =
+                new ArrayList<>(all.stream().filter(this::mayProvide).toList());
         for (int next = 0; next < selected.size(); next++) {
             Set<String> imports = names(selected.get(next), Constants.IMPORT_PACKAGE);
             Set<String> required = names(selected.get(next), Constants.REQUIRE_BUNDLE);

@@ -1,13 +1,12 @@
 package carousel.replacement.settings;
 
-import carousel.common.log.Futures;
-import java.util.concurrent.CompletableFuture;
-import org.osgi.service.cm.ManagedService;
 import carousel.common.lifecycle.TimedCall;
+import carousel.common.log.Futures;
 import java.io.IOException;
 import java.util.Dictionary;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,6 +19,7 @@ import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.cm.ConfigurationListener;
+import org.osgi.service.cm.ManagedService;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,12 +1,12 @@
 package carousel.shell.internal.view;
 
-import carousel.common.lifecycle.TimedCall;
 import carousel.api.compression.CompressionProvider;
 import carousel.api.crypto.CryptoProvider;
 import carousel.api.providers.ProviderStatus;
 import carousel.api.providers.ProviderUse;
 import carousel.api.service.ClusterService;
 import carousel.api.transport.TransportProvider;
+import carousel.common.lifecycle.TimedCall;
 import carousel.shell.internal.bundle.Bundles;
 import carousel.shell.internal.view.Provider.Kind;
 import java.time.Instant;
