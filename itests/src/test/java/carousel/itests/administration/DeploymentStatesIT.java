@@ -1,7 +1,5 @@
 package carousel.itests.administration;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -22,6 +20,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks on one node what a deployed bundle does, and compares that with what the node reports. */
 class DeploymentStatesIT {
@@ -45,10 +45,9 @@ class DeploymentStatesIT {
     }
 
     private void enableAdministration(NodeProcess node) throws IOException, InterruptedException {
-            node.shell("keygen -k " + directory.resolve("key"));
-            Files.writeString(
-                    node.home().resolve("etc/carousel.administration.cfg"), "key=" + directory.resolve("key"));
-            Await.untilAsserted("the node takes part", () -> node.shell("on one ring"));
+        node.shell("keygen -k " + directory.resolve("key"));
+        Files.writeString(node.home().resolve("etc/carousel.administration.cfg"), "key=" + directory.resolve("key"));
+        Await.untilAsserted("the node takes part", () -> node.shell("on one ring"));
     }
 
     private static String orders(NodeProcess node) throws IOException {

@@ -58,7 +58,10 @@ class FaultySwapSoakIT {
     /** One of the services that a node runs. Each way has its own. */
     private record Service(int nodeId, Way way) {
         EchoBundle echo() {
-            return new EchoBundle(way.name().toLowerCase(Locale.ROOT), 40 + way.ordinal(), false);
+            return new EchoBundle(
+                    way.name().toLowerCase(Locale.ROOT),
+                    40 + List.of(Way.values()).indexOf(way),
+                    false);
         }
     }
 

@@ -89,7 +89,7 @@ public class FaultyServiceIT {
     private void assertRollsBack(EchoBundle echo, Way way, Set<ServiceFault> faults) throws Exception {
         deployWorking(echo, way, ServiceFault.NONE, "1.0.0");
         for (ServiceFault fault : faults) {
-            Path jar = echo.write(fault, "2.0." + fault.ordinal(), node.jars());
+            Path jar = echo.write(fault, "2.0." + List.of(ServiceFault.values()).indexOf(fault), node.jars());
             Optional<String> rejection = way.update(node.state(), echo.symbolicName(), jar);
             assertTrue(
                     fault + " through " + way + ": " + rejection,
@@ -159,7 +159,8 @@ public class FaultyServiceIT {
     @Category(Essential.class)
     public void firstDeploymentWaitsForItsSettings() throws Exception {
         for (Way way : Way.values()) {
-            EchoBundle echo = new EchoBundle("configured" + way.ordinal(), 49, false);
+            EchoBundle echo =
+                    new EchoBundle("configured" + List.of(Way.values()).indexOf(way), 49, false);
             deploy(echo, way, ServiceFault.REQUIRES_SETTINGS, "1.0.0");
             awaitWaiting(echo, "(setting|configuration)");
             Files.writeString(node.state().resolveSibling("etc/" + echo.symbolicName() + ".cfg"), "limit=1\n");
