@@ -22,6 +22,7 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceRegistration;
+import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.wiring.FrameworkWiring;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -399,7 +400,8 @@ public final class BundleReplacer {
         done.await();
         for (Bundle bundle : restarted) {
             try {
-                activate(bundle, Bundle.START_TRANSIENT);
+                boolean isLazy = bundle.adapt(BundleStartLevel.class).isActivationPolicyUsed();
+                activate(bundle, Bundle.START_TRANSIENT | (isLazy ? Bundle.START_ACTIVATION_POLICY : 0));
                 logStart(bundle);
             } catch (BundleException | IllegalStateException e) {
                 logRestartFailure(bundle, e);
