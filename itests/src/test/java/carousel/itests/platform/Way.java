@@ -63,6 +63,8 @@ public enum Way {
     private static Optional<String> drop(Path state, Path file, Path jar) throws IOException, InterruptedException {
         Path partial = Files.copy(jar, state.resolveSibling("partial"));
         Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+        // The first query can share a check that began before the move, and so report the previous file.
+        rejection(state, file);
         Await.until(
                 "the node has accepted or rejected " + file,
                 () -> isKept(state, jar) || rejection(state, file).isPresent());
