@@ -63,8 +63,6 @@ public enum Way {
     private static Optional<String> drop(Path state, Path file, Path jar) throws IOException, InterruptedException {
         Path partial = Files.copy(jar, state.resolveSibling("partial"));
         Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
-        // The first query can share a check that began before the move, and so report the previous file.
-        rejection(state, file);
         Await.until(
                 "the node has accepted or rejected " + file,
                 () -> isKept(state, jar) || rejection(state, file).isPresent());
@@ -73,7 +71,8 @@ public enum Way {
 
     private static Optional<String> rejection(Path state, Path file) throws IOException {
         try (ShellConnection shell = new ShellConnection(state)) {
-            return Pattern.compile(Pattern.quote(file + " is not deployed: ") + "([^\"\\\\]|\\\\.)*+")
+            // Another problem's message may quote an earlier rejection from the log.
+            return Pattern.compile("(?<=\")" + Pattern.quote(file + " is not deployed: ") + "([^\"\\\\]|\\\\.)*+")
                     .matcher(shell.execute("doctor --json").output())
                     .results()
                     .map(MatchResult::group)

@@ -44,6 +44,7 @@ public final class BundleProblems implements ProblemSource {
     public synchronized CompletionStage<List<Problem>> problems() {
         List<Bundle> deployed = bundles.all().stream()
                 .filter(bundle -> bundle.getLocation().matches("(file|cluster):.*"))
+                .filter(bundle -> !bundles.replacer().isChanging(bundle))
                 .toList();
         long nowMillis = System.currentTimeMillis();
         List<Problem> problems = new ArrayList<>();
