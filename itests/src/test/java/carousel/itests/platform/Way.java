@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Optional;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -72,10 +71,11 @@ public enum Way {
     private static Optional<String> rejection(Path state, Path file) throws IOException {
         try (ShellConnection shell = new ShellConnection(state)) {
             // Another problem's message may quote an earlier rejection from the log.
-            return Pattern.compile("(?<=\")" + Pattern.quote(file + " is not deployed: ") + "([^\"\\\\]|\\\\.)*+")
+            String message = Pattern.quote(file + " is not deployed: ") + "([^\"\\\\]|\\\\.)*+";
+            return Pattern.compile("\"bundle_rejected\"[^{}]*?(" + message + ")")
                     .matcher(shell.execute("doctor --json").output())
                     .results()
-                    .map(MatchResult::group)
+                    .map(match -> match.group(1))
                     .findFirst();
         }
     }
