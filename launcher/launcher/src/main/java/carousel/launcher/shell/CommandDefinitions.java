@@ -26,6 +26,9 @@ final class CommandDefinitions {
     /** The package of grep, sort and their like, which are of use only inside the node's shell. */
     private static final String FILTERS = "carousel/shell/internal/filter/";
 
+    /** Every distribution has this class, but only a satellite uses it, instead of the real command "cluster". */
+    private static final String SATELLITE_STATUS = "carousel/shell/internal/view/SatelliteStatusCommand.class";
+
     private CommandDefinitions() {}
 
     /** Returns the syntax of each command, by its name. */
@@ -54,6 +57,7 @@ final class CommandDefinitions {
             }
             for (JarEntry entry : Collections.list(jar.entries())) {
                 if (entry.getName().endsWith(".class")
+                        && !entry.getName().equals(SATELLITE_STATUS)
                         && (withFilters || !entry.getName().startsWith(FILTERS))) {
                     try (InputStream in = jar.getInputStream(entry)) {
                         strings(in.readAllBytes()).stream()
