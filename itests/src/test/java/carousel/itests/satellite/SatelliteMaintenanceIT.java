@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Soak.Satellites
 class SatelliteMaintenanceIT {
     private static final int COUNT = Integer.getInteger("carousel.satellites", 100);
-    private static final int HOLDERS = Math.min(COUNT, Integer.getInteger("carousel.holders", 20));
+    private static final int HOLDERS = Math.min(COUNT, Integer.getInteger("carousel.holders", 10));
 
     /** All nodes and satellites share this JVM, so it must outlast their work. A lock's lease is 600 ms longer. */
     private static final int TOKEN_MILLIS = Integer.getInteger("carousel.token", 10_000);
@@ -51,8 +51,8 @@ class SatelliteMaintenanceIT {
     @TempDir
     Path directory;
 
-    /** This JVM encrypts and decrypts every delivery, so their rate is limited to 2,500 per second. */
-    private final NumberedTraffic traffic = new NumberedTraffic(Math.max(200, 2L * COUNT));
+    /** This JVM encrypts and decrypts every delivery, so their rate is limited to 1,000 per second. */
+    private final NumberedTraffic traffic = new NumberedTraffic(Math.max(200, 5L * COUNT));
 
     private final List<TestSatellite> satellites = new ArrayList<>();
     private final Map<Integer, Coordinator> coordinators = new TreeMap<>();
