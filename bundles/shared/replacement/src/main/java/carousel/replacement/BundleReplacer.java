@@ -22,7 +22,6 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceRegistration;
-import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.wiring.FrameworkWiring;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -386,6 +385,8 @@ public final class BundleReplacer {
         List<Bundle> restarted = withUsers(bundles).stream()
                 .filter(bundle -> bundle.getState() == Bundle.ACTIVE && bundle.getBundleId() != 0)
                 .filter(bundle -> !isOfDistribution(bundle))
+                // Only the framework knows whether it must restart such a bundle lazily.
+                .filter(bundle -> bundle.getHeaders().get(Constants.BUNDLE_ACTIVATIONPOLICY) == null)
                 .sorted()
                 .toList();
         for (int index = restarted.size() - 1; index >= 0; index--) {
@@ -400,8 +401,7 @@ public final class BundleReplacer {
         done.await();
         for (Bundle bundle : restarted) {
             try {
-                boolean isLazy = bundle.adapt(BundleStartLevel.class).isActivationPolicyUsed();
-                activate(bundle, Bundle.START_TRANSIENT | (isLazy ? Bundle.START_ACTIVATION_POLICY : 0));
+                activate(bundle, Bundle.START_TRANSIENT);
                 logStart(bundle);
             } catch (BundleException | IllegalStateException e) {
                 logRestartFailure(bundle, e);
