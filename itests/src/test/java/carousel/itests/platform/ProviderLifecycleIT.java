@@ -2,6 +2,7 @@ package carousel.itests.platform;
 
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertThrows;
 import static org.junit.Assert.assertTrue;
 
 import carousel.api.compression.CompressionProvider;
@@ -148,7 +149,12 @@ public class ProviderLifecycleIT {
                 updateInUse(namespace, offered.get(i), bundle, way, "91.0." + i);
             }
         }
-        if (namespace.equals(CompressionProvider.NAMESPACE)) {
+        if (way == Way.CLUSTER) {
+            IOException rejection = assertThrows(IOException.class, () -> node.remove(way, name));
+            assertTrue(rejection.toString(), rejection.toString().contains("would lose its only provider"));
+            node.reload((id, text) -> without(COMPRESSION_MODEL, text));
+            node.remove(way, name);
+        } else if (namespace.equals(CompressionProvider.NAMESPACE)) {
             leaveWhileCompressing(name, way);
         } else {
             node.remove(way, name);
