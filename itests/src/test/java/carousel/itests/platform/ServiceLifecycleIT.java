@@ -274,7 +274,7 @@ public class ServiceLifecycleIT {
         }
     }
 
-    /** The kernel's planes need root, so the test registers one and checks what it is told to forward. */
+    /** The kernel's planes need root, so the test registers one and checks the settings that it receives. */
     private void disableABackend() throws Exception {
         RecordingPlane plane = new RecordingPlane();
         var registration = context.registerService(DataPlane.class, plane, null);

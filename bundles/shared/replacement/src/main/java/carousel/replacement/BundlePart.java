@@ -9,7 +9,7 @@ import java.util.Set;
  * @param requirements the settings and services that a working part requires, or those that a waiting part lacks
  */
 public record BundlePart(Kind kind, String name, State state, String detail, Set<String> requirements) {
-    /** What a part is. */
+    /** The type of a part. */
     public enum Kind {
         COMPONENT,
         SERVICE

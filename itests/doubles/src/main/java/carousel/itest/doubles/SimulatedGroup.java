@@ -59,7 +59,7 @@ public class SimulatedGroup {
     /**
      * Nodes that can reach each other, and the total order of their events.
      *
-     * @param members the nodes that listeners are told of, which excludes satellites that have a parent
+     * @param members the nodes that are reported to listeners, without satellites that have a parent
      */
     record Ring(long sequence, List<Integer> nodes, List<Integer> members, List<SimulatedSession.Event> order) {
         Ring(long sequence, List<Integer> nodes, List<SimulatedSession.Event> order) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a satellite's cmap clients see after outages and moves. */
+/** Tests the values and events of a satellite's cmap clients after outages and moves. */
 class CmapLinkTest {
     private static final String OWN = "satellite.1001.state";
 

@@ -16,7 +16,7 @@ public final class Outbox implements Pacer.Task {
     /** A connection also lags with this many buffers, because short messages to many satellites fill the budget. */
     static final int LAG_BUFFERS = 1000;
 
-    /** What all connections of a parent share. */
+    /** The state that all connections of a parent share. */
     public record Shared(Pacer pacer, Congestion congestion, SendBudget budget) {}
 
     private final LinkChannel channel;
