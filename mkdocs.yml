@@ -104,6 +104,7 @@ nav:
       - reference/messages.md
       - reference/access.md
       - reference/cmap.md
+      - reference/guarantee-details.md
       - reference/corosync-differences.md
       - reference/deprecated-names.md
       - reference/performance.md
