@@ -1,6 +1,7 @@
 """Runs the steps of a tutorial on booted containers, including the actions that its comments name."""
 
 import re
+import shutil
 import time
 from collections.abc import Mapping
 from concurrent.futures import ThreadPoolExecutor
@@ -80,6 +81,11 @@ class Machines:
         )
         for shell in self.running():
             shell.run(PREPARE_SSH, key)
+
+    def copy_to_all(self, source: Path, name: str) -> None:
+        """Copies a file of this host into the working directory of each machine."""
+        for shell in self.running():
+            shutil.copyfile(source, self.hosts.file(shell.name, f"{shell.directory}/{name}"))
 
     def close(self) -> None:
         self.traffic.stop_sending()

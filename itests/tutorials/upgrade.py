@@ -1,16 +1,18 @@
 """Installs the previous release from the apt repository, and upgrades its cluster under traffic, one node at a time."""
 
 from dataclasses import replace
+from pathlib import Path
 
 from machines import JOIN_TOKEN, SKIP_CACHES, Machines
-from page import Commands, Step
+from page import Commands, Step, read_steps
 from previous import PREVIOUS_VERSION
-from shell import Shell, expect
+from shell import Shell, StepFailed, expect
 from traffic import Traffic
 
+INSTALL_PAGE = Path(__file__).resolve().parents[2] / "docs/operating/install.md"
 INSTALL = "apt install carousel"
 
-# The command of docs/operating/install.md.
+# The command of docs/operating/upgrading.md.
 UPGRADE = "apt update && apt install carousel"
 
 RUNNING_VERSION = r"grep -aoP 'carousel/lib/carousel\.launcher-\K[0-9.]*[0-9]' /proc/$(pidof corosync)/cmdline"
@@ -21,10 +23,18 @@ def await_all_votes(shell: Shell) -> None:
     shell.tasks.until(f"{shell.name} counts three votes", lambda: shell.attempt(votes).returncode == 0, 0.2)
 
 
+def on_each_machine(steps: list[Step], command: str) -> Commands:
+    """Returns the first block that has the command."""
+    for step in steps:
+        if isinstance(step, Commands) and command in step.script:
+            return replace(step, place="each machine")
+    raise StepFailed(f'the page has no block with "{command}"')
+
+
 def install_previous_release(machines: Machines, steps: list[Step]) -> None:
-    """Follows the first tutorial up to its firewall rules, but with the previous release."""
-    install, firewall = (step for step in steps[:2] if isinstance(step, Commands))
-    expect(INSTALL in install.script, "the tutorial does not begin with the installation")
+    """Installs the previous release from the manual's apt repository, and adds the first tutorial's firewall rules."""
+    install = on_each_machine(read_steps(INSTALL_PAGE), INSTALL)
+    firewall = on_each_machine(steps, "ufw allow")
     machines.perform(Commands("each machine", SKIP_CACHES))
     machines.perform(replace(install, script=install.script.replace(INSTALL, f"{INSTALL}='{PREVIOUS_VERSION}*'")))
     machines.perform(firewall)
