@@ -98,7 +98,7 @@ explain_resolution() {
 # Prints a checksum that changes when a source is written, renamed or deleted, whatever its modification time says.
 state_of_sources() {
     # shellcheck disable=SC2086 # one path per word
-    (cd "$root" && pwd && find $SOURCES \( -name target -o -name __pycache__ \) -prune -o ! -type d -printf '%p %s %C@\n') | cksum
+    (cd "$root" && pwd && find $SOURCES \( -name target -o -name generated -o -name __pycache__ \) -prune -o ! -type d -printf '%p %s %C@\n') | cksum
 }
 
 # is_stale MODULE: whether any source has changed since the module was built. This only saves the start of Maven, in

@@ -81,14 +81,15 @@
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.component</artifactId><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.util.promise</artifactId><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.util.function</artifactId><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
-    <!-- for launcher/run.bndrun: what stands outside the framework -->
+    <!-- For a node that bnd runs: the logging, which is outside the framework, and a shell on the terminal. -->
+    <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.gogo.shell</artifactId><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.logging</artifactId><version>${project.version}</version><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
   </dependencies>
   <build>
     <plugins>
       <plugin>
-        <!-- target/index.xml: the same bundles as an OSGi repository, for the bnd command line and Bndtools -->
+        <!-- target/index.xml: the same bundles as an OSGi repository, which explains why a distribution does not resolve -->
         <groupId>biz.aQute.bnd</groupId><artifactId>bnd-indexer-maven-plugin</artifactId>
         <configuration><localURLs>REQUIRED</localURLs><includeJar>false</includeJar><attach>false</attach><includeGzip>false</includeGzip><indexName>carousel</indexName></configuration>
         <executions><execution><id>index</id><phase>package</phase><goals><goal>index</goal></goals></execution></executions>

@@ -15,7 +15,7 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
-        <configuration><archive><addMavenDescriptor>false</addMavenDescriptor><manifestEntries><Automatic-Module-Name>carousel.sam</Automatic-Module-Name></manifestEntries></archive></configuration>
+        <configuration><archive><addMavenDescriptor>false</addMavenDescriptor><manifestFile>src/main/MANIFEST.MF</manifestFile></archive></configuration>
       </plugin>
     </plugins>
   </build>
