@@ -45,7 +45,7 @@ final class CommandDefinitions {
         return commands;
     }
 
-    /** Returns the help texts in a bundle, optionally with those of the filters and of the satellite. */
+    /** Returns the help texts in a bundle, optionally with those of the filters. */
     static List<String> helpTexts(Path bundle, boolean withFilters) throws IOException {
         List<String> texts = new ArrayList<>();
         try (JarFile jar = new JarFile(bundle.toFile(), false)) {
@@ -57,7 +57,7 @@ final class CommandDefinitions {
             }
             for (JarEntry entry : Collections.list(jar.entries())) {
                 if (entry.getName().endsWith(".class")
-                        && (withFilters || !entry.getName().equals(SATELLITE_STATUS))
+                        && !entry.getName().equals(SATELLITE_STATUS)
                         && (withFilters || !entry.getName().startsWith(FILTERS))) {
                     try (InputStream in = jar.getInputStream(entry)) {
                         strings(in.readAllBytes()).stream()

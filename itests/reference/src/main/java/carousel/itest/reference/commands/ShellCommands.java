@@ -46,6 +46,7 @@ final class ShellCommands {
     static Map<Group, List<Help>> read(Path root) throws IOException {
         String standardBundles = Files.readString(root.resolve("launcher/distributions/standard/node.bndrun"));
         Map<Group, List<Help>> groups = new EnumMap<>(Group.class);
+        Set<String> withoutHelp = new TreeSet<>();
         for (Path bundle : bundles()) {
             Set<String> registered = registeredCommands(bundle);
             boolean isStandard = standardBundles.contains("\t" + symbolicName(bundle) + ";version=");
@@ -58,9 +59,12 @@ final class ShellCommands {
                 }
                 groups.computeIfAbsent(group, key -> new ArrayList<>()).add(Help.parse(name, text));
             }
-            if (!registered.isEmpty()) {
-                throw new IllegalStateException("The commands " + registered + " of " + bundle + " have no help text.");
-            }
+            withoutHelp.addAll(registered);
+        }
+        // A satellite's "cluster" has no section, because that of a ring member includes it.
+        groups.values().forEach(commands -> commands.forEach(help -> withoutHelp.remove(help.name())));
+        if (!withoutHelp.isEmpty()) {
+            throw new IllegalStateException("The commands " + withoutHelp + " have no help text.");
         }
         groups.values().forEach(commands -> commands.sort(Comparator.comparing(Help::name)));
         return groups;
