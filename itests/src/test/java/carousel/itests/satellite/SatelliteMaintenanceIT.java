@@ -40,10 +40,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Soak.Satellites
 class SatelliteMaintenanceIT {
     private static final int COUNT = Integer.getInteger("carousel.satellites", 100);
-    private static final int HOLDERS = Math.min(COUNT, Integer.getInteger("carousel.holders", 10));
+    private static final int HOLDERS = Math.min(COUNT, Integer.getInteger("carousel.holders", 20));
 
     /** All nodes and satellites share this JVM, so it must outlast their work. A lock's lease is 600 ms longer. */
     private static final int TOKEN_MILLIS = Integer.getInteger("carousel.token", 10_000);
+
+    /** The time between two messages of a sender. This JVM encrypts and decrypts every delivery. */
+    private static final int INTERVAL_MILLIS = Integer.getInteger("carousel.interval", Math.max(200, 2 * COUNT));
 
     private static final int SENDERS = 2;
     private static final int FIRST = 1001;
@@ -51,8 +54,7 @@ class SatelliteMaintenanceIT {
     @TempDir
     Path directory;
 
-    /** This JVM encrypts and decrypts every delivery, so their rate is limited to 1,000 per second. */
-    private final NumberedTraffic traffic = new NumberedTraffic(Math.max(200, 5L * COUNT));
+    private final NumberedTraffic traffic = new NumberedTraffic(INTERVAL_MILLIS);
 
     private final List<TestSatellite> satellites = new ArrayList<>();
     private final Map<Integer, Coordinator> coordinators = new TreeMap<>();
