@@ -1,4 +1,4 @@
-"""Measures what new nodes cost in their first minute, without any warm-up.
+"""Measures what new nodes cost in their first minutes, without any warm-up.
 
 Each round starts a new ring of three for each system, with aes256/sha256 and without real-time scheduling. Carousel
 runs as in the tutorials: the distribution "full" with the start-up caches of the package, managed, and with a singleton
@@ -6,7 +6,7 @@ and a floating address. Corosync runs alone; "./carousel bench host" adds Pacema
 same group, and node 2 sends. These phases follow each other on the same processes:
 
   Start        until the ring has formed, the address is served, the clients have joined and the nodes are quiet
-  At rest      no messages; the resident memory and the threads are read afterwards
+  At rest      no messages for six times --seconds, so a minute; the memory and the threads are read afterwards
   10/s, 100/s  64-byte messages at this rate
   Bursts       2,000 messages of 1,000 bytes, then 20 of 1 MB, each until the JIT compilers have finished
   Status       one call of "carousel status" or "corosync-quorumtool -s"; only the command's own CPU time
@@ -37,6 +37,7 @@ BURSTS = {"2,000 messages of 1 KB": (2000, 1000), "20 messages of 1 MB": (20, 1_
 QUIET_SECONDS = 0.4
 QUIET_CPU_SHARE = 0.02
 STATUS_CALLS = 5
+REST_FACTOR = 6
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
@@ -103,7 +104,8 @@ def measure(session: Session, cluster: Cluster, seconds: float) -> dict[str, flo
     values = {"Start: CPU, ms": cpu_millis(cluster)}
     with cluster.stable():
         for load in map(pacing.Load, (0, 10, 100)):
-            values[f"{load}: CPU, %"] = pacing.measure([members], load, seconds)[members.name]["CPU, %"]
+            phase_seconds = seconds if load.rate else REST_FACTOR * seconds
+            values[f"{load}: CPU, %"] = pacing.measure([members], load, phase_seconds)[members.name]["CPU, %"]
             if not load.rate:
                 values["Resident memory, MB"] = statistics.mean(map(processes.resident_megabytes, cluster.pids()))
                 values["Threads"] = statistics.mean(map(processes.thread_count, cluster.pids()))
