@@ -21,6 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Scrapes a node of the distribution {@code full}. */
 class MetricsIT {
     private static final Pattern SERVED = Pattern.compile("Metrics are served at (http://[^ ]+/metrics)");
+    private static final String PROTOBUF_OR_TEXT =
+            "application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited,text/plain;q=0.5";
 
     @TempDir
     Path directory;
@@ -49,9 +51,10 @@ class MetricsIT {
     }
 
     private static String scrape(String address) throws Exception {
-        return HttpClient.newHttpClient()
-                .send(HttpRequest.newBuilder(URI.create(address)).build(), BodyHandlers.ofString())
-                .body();
+        HttpRequest request = HttpRequest.newBuilder(URI.create(address))
+                .header("Accept", PROTOBUF_OR_TEXT)
+                .build();
+        return HttpClient.newHttpClient().send(request, BodyHandlers.ofString()).body();
     }
 
     @Test

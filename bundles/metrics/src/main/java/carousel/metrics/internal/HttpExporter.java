@@ -2,16 +2,11 @@ package carousel.metrics.internal;
 
 import carousel.api.process.ThreadPools;
 import carousel.api.process.ThreadStartException;
-import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.prometheus.metrics.exporter.httpserver.HealthyHandler;
-import io.prometheus.metrics.exporter.httpserver.MetricsHandler;
 import io.prometheus.metrics.model.registry.MultiCollector;
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import java.io.FilterOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,57 +80,15 @@ final class HttpExporter implements AutoCloseable {
                         "/",
                         new NodePages(readiness),
                         "/metrics",
-                        this::scrape,
+                        exchange -> metrics().handle(exchange),
                         "/-/healthy",
                         exchange -> new HealthyHandler().handle(exchange))
                 .forEach((path, handler) -> server.createContext(path, handler).setAuthenticator(hostCheck));
     }
 
-    /**
-     * Prometheus' handler would log a stack trace for a failed write, and then ignore it. The JDK closes the connection
-     * only if the handler throws.
-     */
-    private void scrape(HttpExchange exchange) throws IOException {
-        WatchedStream body = new WatchedStream(exchange.getResponseBody());
-        exchange.setStreams(null, body);
-        metrics().handle(exchange);
-        if (body.failure != null) {
-            throw body.failure;
-        }
-    }
-
-    private static final class WatchedStream extends FilterOutputStream {
-        @Nullable
-        IOException failure;
-
-        WatchedStream(OutputStream out) {
-            super(out);
-        }
-
-        @Override
-        public void write(byte[] bytes, int offset, int length) {
-            try {
-                out.write(bytes, offset, length);
-            } catch (IOException e) {
-                failure = e;
-            }
-        }
-
-        @Override
-        public void close() {
-            try {
-                out.close();
-            } catch (IOException e) {
-                failure = e;
-            }
-        }
-    }
-
     private synchronized HttpHandler metrics() {
         if (metrics == null) {
-            PrometheusRegistry registry = new PrometheusRegistry();
-            collectors.get().forEach(registry::register);
-            metrics = new MetricsHandler(registry);
+            metrics = new MetricsPage(collectors.get());
         }
         return metrics;
     }

@@ -36,9 +36,12 @@ final class NodePages implements HttpHandler {
         }
     }
 
-    private static void respond(HttpExchange exchange, int status, String text) throws IOException {
-        byte[] body = text.getBytes(StandardCharsets.UTF_8);
-        exchange.getResponseHeaders().set("Content-Type", "text/plain; charset=utf-8");
+    static void respond(HttpExchange exchange, int status, String text) throws IOException {
+        respond(exchange, status, "text/plain; charset=utf-8", text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    static void respond(HttpExchange exchange, int status, String contentType, byte[] body) throws IOException {
+        exchange.getResponseHeaders().set("Content-Type", contentType);
         boolean isHeadRequest = "HEAD".equals(exchange.getRequestMethod());
         exchange.sendResponseHeaders(status, isHeadRequest ? -1 : body.length);
         if (!isHeadRequest) {
