@@ -206,7 +206,7 @@ final class MetricTable {
             gauge(
                             "runtime\\.members\\.(\\d+)\\.status",
                             "corosync_member_joined",
-                            "1 if the node in the label is in the local node's ring, 0 if it has left",
+                            "1 if the node in the label is in the local node's ring, 0 if it has left; omitted once it is removed from the nodelist",
                             "node")
                     .withStringValues(Map.of("joined", 1.0, "left", 0.0)),
             counter(

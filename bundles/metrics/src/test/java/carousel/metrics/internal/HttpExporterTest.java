@@ -224,6 +224,23 @@ class HttpExporterTest {
     }
 
     @Test
+    void omitsANodeThatHasLeftBothTheRingAndTheNodelist() throws Exception {
+        keys.with("nodelist.node.0.nodeid", CmapValue.unsigned32(0xffff_fffeL))
+                .with("nodelist.node.1.nodeid", CmapValue.unsigned32(21))
+                .with("runtime.members.4294967294.status", CmapValue.of("left"))
+                .with("runtime.members.21.status", CmapValue.of("left"))
+                .with("runtime.members.2.status", CmapValue.of("left"))
+                .with("runtime.members.2.join_count", CmapValue.unsigned32(1))
+                .with("runtime.members.3.status", CmapValue.of("joined"));
+        assertEquals(
+                List.of(
+                        "corosync_member_joined{node=\"21\"} 0.0",
+                        "corosync_member_joined{node=\"3\"} 1.0",
+                        "corosync_member_joined{node=\"4294967294\"} 0.0"),
+                samples());
+    }
+
+    @Test
     void exportsSupervisedApplications() throws Exception {
         keys.with("stats.sam.shop.v2.state", CmapValue.of("running"))
                 .with("stats.sam.shop.v2.restarts", CmapValue.unsigned64(2))
