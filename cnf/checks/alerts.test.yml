@@ -16,6 +16,8 @@ tests:
         values: "2x65"
       - series: 'corosync_quorum_votes{instance="b",kind="needed"}'
         values: "2x65"
+      - series: 'corosync_quorum_votes{instance="b",kind="expected"}'
+        values: "3x65"
       - series: 'corosync_member_joined{instance="b",node="1"}'
         values: "1x5 0x60"
       - series: 'corosync_knet_link_enabled{instance="b",node="1",link="0"}'
@@ -23,6 +25,8 @@ tests:
       - series: 'corosync_knet_link_connected{instance="b",node="1",link="0"}'
         values: "1x5 0x60"
       - series: 'corosync_totem_state_entered_total{instance="b",state="gather"}'
+        values: "0+1x65"
+      - series: 'corosync_totem_token_lost_total{instance="b",state="operational"}'
         values: "0+1x65"
       - series: 'carousel_sam_restarts_total{instance="b",application="shop"}'
         values: "0x5 0+1x60"
@@ -182,3 +186,97 @@ tests:
           - exp_labels: {severity: warning, instance: a, area: heap}
             exp_annotations:
               summary: "a is running out of heap or file descriptors"
+  - name: planned work leaves no alert
+    # The nodes restart in turn from minute 1, and a token is lost once. Node 3 is removed in minute 6, but remains a target.
+    interval: 10s
+    input_series:
+      - series: 'up{job="one",instance="a"}'
+        values: "1x5 0x1 1x112"
+      - series: 'up{job="one",instance="c"}'
+        values: "1x35 0x84"
+      - series: 'corosync_quorate{job="one",instance="a"}'
+        values: "1x5 stale _ 1x112"
+      - series: 'corosync_quorate{job="one",instance="c"}'
+        values: "1x35 stale"
+      - series: 'corosync_totem_state_entered_total{job="one",instance="a",state="gather"}'
+        values: "9x5 stale _ 2x3 3+1x7 10x100"
+      - series: 'corosync_totem_token_lost_total{job="one",instance="a",state="operational"}'
+        values: "0x5 stale _ 0x5 1x106"
+      - series: 'corosync_member_joined{job="one",instance="a",node="3"}'
+        values: "1x5 stale _ 1x9 0x1 1x15 0 stale"
+      - series: 'corosync_quorum_votes{job="one",instance="a",kind="present"}'
+        values: "3x35 2x84"
+      - series: 'corosync_quorum_votes{job="one",instance="a",kind="expected"}'
+        values: "3x36 2x83"
+      - series: 'corosync_quorum_votes{job="one",instance="a",kind="needed"}'
+        values: "2x120"
+      # A singleton moves.
+      - series: 'carousel_problem{job="one",instance="a",level="critical",kind="singleton_down",subject="web"}'
+        values: "_x30 1 1 stale"
+    promql_expr_test:
+      - {expr: 'count_over_time(ALERTS{alertstate="firing"}[20m])', eval_time: 20m, exp_samples: []}
+  - name: early evictions make a ring unstable without a lost token
+    interval: 1m
+    input_series:
+      - series: 'corosync_totem_state_entered_total{instance="a",state="gather"}'
+        values: "0+1x10"
+      - series: 'corosync_totem_token_lost_total{instance="a",state="operational"}'
+        values: "0x10"
+      - series: 'carousel_failover_events_total{instance="a",kind="unresponsive"}'
+        values: "0 1 1 1 1 1 1 1 1 2 2"
+    alert_rule_test:
+      - {eval_time: 8m, alertname: RingUnstable}
+      - eval_time: 10m
+        alertname: RingUnstable
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, state: gather}
+            exp_annotations:
+              summary: "a: the ring re-formed 10 times in ten minutes"
+              description: "The token is timing out. Check for an overloaded node, packet loss, or a low totem.token."
+  - name: one of two clusters is gone
+    # Node a fails in minute 2. From minute 10, node b responds without metrics. The job "web" has no Carousel nodes.
+    interval: 1m
+    input_series:
+      - series: 'up{job="ha",cluster="one",instance="a"}'
+        values: "1 1 0x200"
+      - series: 'up{job="ha",cluster="one",instance="b"}'
+        values: "1x202"
+      - series: 'up{job="ha",cluster="two",instance="c"}'
+        values: "1x202"
+      - series: 'up{job="web",instance="d"}'
+        values: "0x202"
+      - series: 'corosync_quorate{job="ha",cluster="one",instance="a"}'
+        values: "1 1 stale"
+      - series: 'corosync_quorate{job="ha",cluster="one",instance="b"}'
+        values: "1x9 stale"
+      - series: 'corosync_quorate{job="ha",cluster="two",instance="c"}'
+        values: "1x99 stale"
+    alert_rule_test:
+      - {eval_time: 11m, alertname: ClusterDown}
+      - eval_time: 12m
+        alertname: ClusterDown
+        exp_alerts:
+          - &first_cluster_down
+            exp_labels: {severity: critical, job: ha, cluster: one}
+            exp_annotations: &job_down
+              summary: "No node of the job ha delivers metrics"
+              description: "Check that the nodes are running, and that Prometheus can scrape them."
+      - eval_time: 200m
+        alertname: ClusterDown
+        exp_alerts:
+          - *first_cluster_down
+          - {exp_labels: {severity: critical, job: ha, cluster: two}, exp_annotations: *job_down}
+  - name: all nodes were gone before Prometheus started
+    interval: 1m
+    input_series:
+      - series: 'up{job="ha",instance="a"}'
+        values: "0x5"
+    alert_rule_test:
+      - {eval_time: 1m, alertname: ClusterDown}
+      - eval_time: 2m
+        alertname: ClusterDown
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: "No node delivers metrics"
+              description: "Check that the nodes are running, and that Prometheus can scrape them."

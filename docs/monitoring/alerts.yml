@@ -1,8 +1,21 @@
 # Prometheus alerting rules for Carousel. Load them with "rule_files: [alerts.yml]" in prometheus.yml.
 # The durations and thresholds assume that all nodes are at one site.
+# Targets belong to one cluster if they differ only in "instance", so give each cluster a job or a label of its own.
 groups:
   - name: cluster
     rules:
+      - alert: ClusterDown
+        # While one node responds, it reports the others, and a target that remains for a removed node is harmless.
+        # The first part finds a cluster that has had metrics within a week. The second needs no history.
+        expr: >-
+          (group without (instance) (up and last_over_time(corosync_quorate[1w]))
+          unless group without (instance) (corosync_quorate))
+          or on () absent(corosync_quorate)
+        for: 90s
+        labels: {severity: critical}
+        annotations:
+          summary: "No node{{ with $labels.job }} of the job {{ . }}{{ end }} delivers metrics"
+          description: "Check that the nodes are running, and that Prometheus can scrape them."
       - alert: QuorumLost
         expr: corosync_quorate == 0
         for: 10s
@@ -11,7 +24,11 @@ groups:
           summary: "{{ $labels.instance }} has lost quorum"
           description: "Check the members with carousel quorumtool, and the links with carousel links."
       - alert: NoVoteToSpare
-        expr: corosync_quorum_votes{kind="present"} - ignoring(kind) corosync_quorum_votes{kind="needed"} == 0
+        # A complete cluster of one or two nodes never has a vote to spare.
+        expr: >-
+          corosync_quorum_votes{kind="present"} - ignoring(kind) corosync_quorum_votes{kind="needed"} == 0
+          unless ignoring(kind)
+          corosync_quorum_votes{kind="present"} >= ignoring(kind) corosync_quorum_votes{kind="expected"}
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -29,7 +46,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: node {{ $labels.node }} does not respond on link {{ $labels.link }}"
       - alert: RingUnstable
-        expr: increase(corosync_totem_state_entered_total{state="gather"}[10m]) > 5
+        # Clean stops and starts also form rings, so the node must have seen two failures: lost tokens, or the early
+        # evictions of fast failover. The limit is 1.5, because "increase" extrapolates.
+        expr: >-
+          increase(corosync_totem_state_entered_total{state="gather"}[10m]) > 5
+          and ignoring(state) (
+          sum without (state) (increase(corosync_totem_token_lost_total{state!="gather"}[10m])) > 1.5
+          or sum without (kind) (increase(carousel_failover_events_total{kind=~"unresponsive|isolated"}[10m])) > 1.5)
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }}: the ring re-formed {{ $value | humanize }} times in ten minutes"
