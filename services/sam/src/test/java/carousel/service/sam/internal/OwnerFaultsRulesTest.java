@@ -493,6 +493,16 @@ class OwnerFaultsRulesTest implements HostWatchdog {
         assertEquals(level, units.disks().fitness("db").level());
     }
 
+    @ParameterizedTest
+    @CsvSource({"INCOMPLETE_VOLUME, true", "UNREADABLE, false"})
+    void remedyNamesTheSettingsThatHideAVolume(DiskProbe.State state, boolean isVolume) {
+        disk.state = state;
+        advance(4000);
+        String advice = units.problems().get(0).advice();
+        assertEquals(isVolume, advice.contains("lvmdevices --adddev"), advice);
+        assertEquals(isVolume, advice.contains("vgchange --systemid"), advice);
+    }
+
     @Test
     void leftoverReservationIsReportedUntilItIsCleared() {
         machine.units.leftovers =

@@ -10,6 +10,9 @@ import java.util.Optional;
 /** Describes the problems of a singleton's disks. */
 final class DiskProblems {
     private static final String REPAIR_PATH = "Repair this node's path to the disk.";
+    private static final String REVEAL_VOLUME = "If the path works, LVM hides the volume. If this node has a devices"
+            + " file, add each disk with \"lvm lvmdevices --adddev DISK\"; otherwise check the filters in lvm.conf. If the"
+            + " volume group has another host's system id, run \"vgchange --systemid '' GROUP\" on that host.";
 
     private DiskProblems() {}
 
@@ -34,14 +37,15 @@ final class DiskProblems {
                         + " singleton and check the file system.");
     }
 
-    static Problem unavailable(String name, Disk disk, String reason) {
+    /** {@code isVolume} is whether LVM lacks a disk of the volume, which its own settings can cause. */
+    static Problem unavailable(String name, Disk disk, String reason, boolean isVolume) {
         return new Problem(
                 Severity.WARNING,
                 "disk_unavailable",
                 name,
                 "Singleton " + name + " has lost redundancy, because this node cannot read " + disk + ": " + reason
                         + ".",
-                REPAIR_PATH);
+                isVolume ? REPAIR_PATH + " " + REVEAL_VOLUME : REPAIR_PATH);
     }
 
     static Problem unreadableOnOwner(String name, Disk disk, String reason, boolean hasTimedOut) {

@@ -180,7 +180,7 @@ final class DiskWatch {
                     isHeld
                             ? DiskProblems.unreadableOnOwner(
                                     name, disk, reading.detail(), fitness().level() == Fitness.Level.UNFIT)
-                            : DiskProblems.unavailable(name, disk, reading.detail()));
+                            : DiskProblems.unavailable(name, disk, reading.detail(), is(State.INCOMPLETE_VOLUME)));
         }
         return switch (reading.state()) {
             case FULL -> Optional.of(DiskProblems.full(name, disk, reading.detail()));
