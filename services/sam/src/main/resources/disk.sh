@@ -5,6 +5,10 @@
 # The response is one line, with the exit status of the function "probe" and its output.
 export LC_ALL=C
 UNKNOWN=1 ABSENT=2 IN_USE=3 UNREADABLE=4 SHUT_DOWN=5 INACTIVE_VOLUME=6
+# Overrides the settings of lvm.conf that change a report's text, and have no option that turns them off. Its choice of
+# devices still applies, because it also applies to the volume's activation.
+PLAIN_REPORT='report { prefixes=0 columns_as_rows=0 compact_output=0 compact_output_cols="" buffered=1 }'
+PLAIN_LOG='log { report_command_log=0 prefix="" command_names=0 silent=0 }'
 
 # Prints the free blocks, the blocks, their size, the free inodes and the inodes. For a minute after a failure of the
 # singleton, this repeats what unit.sh has recorded.
@@ -25,12 +29,13 @@ probe_volume() {
     if [ -z "$(find "$lock.volume" -mmin -0.5)" ] && true > "$lock.volume.new"; then
         systemd-run --quiet --collect --service-type=oneshot --property=DefaultDependencies=no \
             --property=LogLevelMax=warning --property=StandardError=null --property=StandardOutput="file:$lock.volume.new" \
-            pvs --readonly --noheadings --nosuffix --units=b --options=dev_size,pv_size,pv_name \
+            pvs --readonly --config="$PLAIN_REPORT $PLAIN_LOG" --reportformat=basic --separator=' ' --noheadings \
+            --nosuffix --units=b --sort=pv_name --options=dev_size,pv_size,pv_name \
             --select="lv_path=$device || lv_dm_path=$device" && mv -f "$lock.volume.new" "$lock.volume"
     fi
     [ -n "$(find "$lock.volume" -mmin -2)" ] || { echo 'the command pvs has failed' && return $UNKNOWN; }
     while read -r size expected name; do
-        dd if="$name" of=/dev/null bs=4096 count=1 iflag=direct || size=0
+        dd if="$name" of=/dev/null bs=4096 count=1 iflag=direct || size=0 name=- # LVM may call it "unknown device"
         printf '%s ' "$size" "$expected" "$name"
     done < "$lock.volume"
     return $INACTIVE_VOLUME
