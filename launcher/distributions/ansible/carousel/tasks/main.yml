@@ -11,12 +11,20 @@
     path: /usr/bin/carousel
   register: carousel_program
 
-# In check mode, apt does not know the repository of a new host.
-- name: Install the package, but never upgrade it
-  ansible.builtin.apt:
-    name: carousel
-    update_cache: true
-  when: not carousel_program.stat.exists and not ansible_check_mode
+- name: Install and hold the package
+  block:
+    # In check mode, apt does not know the repository of a new host.
+    - name: Install the package, but never upgrade it
+      ansible.builtin.apt:
+        name: carousel
+        update_cache: true
+        allow_change_held_packages: true
+      when: not carousel_program.stat.exists and not ansible_check_mode
+  always:
+    - name: Hold the package
+      ansible.builtin.import_tasks: hold.yml
+      vars:
+        carousel_held_package: carousel
 
 - name: Share the join secret of the satellites
   ansible.builtin.include_tasks: join-secret.yml

@@ -24,11 +24,19 @@
       changed_when: false
       when: carousel_satellite_state == 'latest' or not carousel_package.stat.exists
 
-    # An upgrade checks the new release, restarts the satellite, and keeps the previous release if that fails.
-    - name: Install or upgrade the package
-      ansible.builtin.apt:
-        name: carousel-satellite
-        state: "{{ carousel_satellite_state }}"
+    - name: Install and hold the package
+      block:
+        # An upgrade checks the new release, restarts the satellite, and keeps the previous release if that fails.
+        - name: Install or upgrade the package
+          ansible.builtin.apt:
+            name: carousel-satellite
+            state: "{{ carousel_satellite_state }}"
+            allow_change_held_packages: true
+      always:
+        - name: Hold the package
+          ansible.builtin.import_tasks: hold.yml
+          vars:
+            carousel_held_package: carousel-satellite
 
     - name: Write the join secret or the cluster key
       ansible.builtin.include_tasks: write-secret.yml

@@ -7,6 +7,13 @@
   check_mode: false
   no_log: true
 
+# ansible-core 2.14 ignores allow_change_held_packages in a removal.
+- name: Release the hold
+  ansible.builtin.import_tasks: hold.yml
+  vars:
+    carousel_held_package: carousel-satellite
+    carousel_selection: install
+
 # The package stops and disables the service.
 - name: Purge the package
   ansible.builtin.apt:

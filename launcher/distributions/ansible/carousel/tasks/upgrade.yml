@@ -14,11 +14,12 @@
   changed_when: false
   any_errors_fatal: true
 
+# Without only_upgrade, this also finds a package that a failed upgrade has left unconfigured.
 - name: Look for an upgrade
   ansible.builtin.apt:
     name: carousel
     state: latest # noqa: package-latest
-    only_upgrade: true
+    allow_change_held_packages: true
   check_mode: true
   diff: false
   register: carousel_upgrade
@@ -30,13 +31,20 @@
   ansible.builtin.import_tasks: ok-to-stop.yml
   when: carousel_upgrade.changed and carousel_allow_outage | string | trim | lower in carousel_false_words
 
-# The package checks the new release, restarts the node, and keeps the previous release if that fails.
-- name: Upgrade the package
-  ansible.builtin.apt:
-    name: carousel
-    state: latest # noqa: package-latest
-    only_upgrade: true
-  any_errors_fatal: true
+# The batch has one host, so its failure ends the play.
+- name: Upgrade and hold the package
+  block:
+    # The package checks the new release, restarts the node, and keeps the previous release if that fails.
+    - name: Upgrade the package
+      ansible.builtin.apt:
+        name: carousel
+        state: latest # noqa: package-latest
+        allow_change_held_packages: true
+  always:
+    - name: Hold the package
+      ansible.builtin.import_tasks: hold.yml
+      vars:
+        carousel_held_package: carousel
 
 - name: Check the cluster after the upgrade
   ansible.builtin.import_tasks: health.yml
