@@ -1,6 +1,6 @@
 """Runs the Ansible role for one parent and two satellites, and checks the satellite's Debian package."""
 
-from automation import PLAY, changed_hosts, expect_refusal, prepare_control
+from automation import PLAY, Ansible, changed_hosts, expect_hold, expect_no_change, expect_refusal, prepare_control
 from machines import Machines
 from page import Commands, File, Step
 from release import URL, with_url
@@ -48,9 +48,9 @@ def check_installation(control: Shell, parent: Shell, first: Shell, second: Shel
     expect(first.run("pidof corosync") == process, "a new entry has restarted another satellite")
     expect(parent.run(SECRET_SUM) == second.run(SECRET_SUM), "the secrets differ")
     second.run("test ! -e /etc/corosync/authkey; test $(stat -c %a /etc/corosync/join.secret) = 600")
+    expect_hold([first, second], "carousel-satellite")
     for options in ("", "--check"):
-        output = control.run(f"{PLAY} satellites.yml {options}")
-        expect(not changed_hosts(output), f"a second run changes something: {output}")
+        expect_no_change(control, f"satellites.yml {options}")
 
 
 def check_upgrade(control: Shell, satellite: Shell) -> None:
@@ -59,10 +59,12 @@ def check_upgrade(control: Shell, satellite: Shell) -> None:
     output = control.run(f"{PLAY} satellites.yml -e carousel_satellite_state=latest")
     expect(changed_hosts(output) == {satellite.name}, output)
     expect(satellite.run("pidof corosync") != process, "the upgrade has not restarted the satellite")
+    expect_hold([satellite], "carousel-satellite")
 
 
 def check_wrong_package(satellite: Shell) -> None:
     """Installs the package of ring members by mistake, and follows the advice of its warning."""
+    satellite.run("apt-mark unhold carousel-satellite")
     satellite.run("touch /etc/carousel/own.txt; apt-get install carousel; systemctl start corosync")
     for command in ("carousel check", "carousel cluster status --check", "journalctl -u corosync"):
         satellite.await_output(command, lambda text: "looks like a satellite's file" in text, "the warning")
@@ -73,17 +75,17 @@ def check_wrong_package(satellite: Shell) -> None:
 
 def check_removal(control: Shell, satellite: Shell) -> None:
     """Removes one satellite through the inventory, in a play that also has the other."""
-    removal = f"{PLAY} satellites.yml"
-    control.run(f"sed -i '/^{satellite.name} /s/$/ carousel_satellite_state=absent/' hosts.ini; {removal}")
+    control.run(f"sed -i '/^{satellite.name} /s/$/ carousel_satellite_state=absent/' hosts.ini; {PLAY} satellites.yml")
     state = satellite.attempt("systemctl is-active corosync || systemctl is-enabled corosync").stdout.split()
     expect(state == ["inactive", "disabled"], f"the service is {state}")
     left = satellite.attempt("ls -d /etc/carousel /etc/corosync/join.secret /usr/share/carousel* 2> /dev/null").stdout
     expect(not left, f"files are left: {left}")
-    expect(not changed_hosts(output := control.run(removal)), f"a second removal changes something: {output}")
+    expect(not satellite.run("apt-mark showhold"), "the hold is left")
+    expect_no_change(control, "satellites.yml")
 
 
-def run_satellite_role(machines: Machines, steps: list[Step]) -> None:
-    control = prepare_control(machines)
+def run_satellite_role(ansible: Ansible, machines: Machines, steps: list[Step]) -> None:
+    control = prepare_control(machines, ansible)
     for step in steps:
         is_download = isinstance(step, Commands) and "carousel.tar.gz" in step.script
         if is_download or (isinstance(step, File) and step.path == "satellites.yml"):
@@ -96,4 +98,5 @@ def run_satellite_role(machines: Machines, steps: list[Step]) -> None:
     check_upgrade(control, first)
     check_wrong_package(second)
     check_removal(control, first)
+    expect_hold([second], "carousel-satellite")
     expect_parent(second)
