@@ -24,7 +24,7 @@
     - name: Hold the package
       ansible.builtin.import_tasks: hold.yml
       vars:
-        carousel_held_package: carousel
+        carousel_package: carousel
 
 - name: Share the join secret of the satellites
   ansible.builtin.include_tasks: join-secret.yml

@@ -4,25 +4,25 @@
   when: carousel_release_url | length > 0
 
 - name: Look for the package
-  ansible.builtin.stat:
-    path: /usr/share/doc/carousel-satellite
-  register: carousel_package
+  ansible.builtin.import_tasks: package-state.yml
+  vars:
+    carousel_package: carousel-satellite
 
 - name: Predict the set-up of a new host
   ansible.builtin.debug:
     msg: This host would be installed as a satellite.
   changed_when: true
-  when: ansible_check_mode and not carousel_package.stat.exists
+  when: ansible_check_mode and not carousel_has_package
 
 # In check mode, apt does not know the repository of a new host.
 - name: Set up the satellite
-  when: carousel_package.stat.exists or not ansible_check_mode
+  when: carousel_has_package or not ansible_check_mode
   block:
     - name: Update the package lists
       ansible.builtin.apt:
         update_cache: true
       changed_when: false
-      when: carousel_satellite_state == 'latest' or not carousel_package.stat.exists
+      when: carousel_satellite_state == 'latest' or not carousel_has_package
 
     - name: Install and hold the package
       block:
@@ -36,7 +36,7 @@
         - name: Hold the package
           ansible.builtin.import_tasks: hold.yml
           vars:
-            carousel_held_package: carousel-satellite
+            carousel_package: carousel-satellite
 
     - name: Write the join secret or the cluster key
       ansible.builtin.include_tasks: write-secret.yml

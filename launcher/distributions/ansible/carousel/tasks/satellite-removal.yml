@@ -11,7 +11,7 @@
 - name: Release the hold
   ansible.builtin.import_tasks: hold.yml
   vars:
-    carousel_held_package: carousel-satellite
+    carousel_package: carousel-satellite
     carousel_selection: install
 
 # The package stops and disables the service.

@@ -44,7 +44,7 @@
     - name: Hold the package
       ansible.builtin.import_tasks: hold.yml
       vars:
-        carousel_held_package: carousel
+        carousel_package: carousel
 
 - name: Check the cluster after the upgrade
   ansible.builtin.import_tasks: health.yml
