@@ -190,6 +190,8 @@ def prepare_control(machines: Machines, ansible: Ansible) -> Shell:
 def run_role(ansible: Ansible, machines: Machines, steps: list[Step]) -> None:
     expect(shutil.which("ansible-lint") is not None, "ansible-lint is missing")
     control = prepare_control(machines, ansible)
+    # The page's service needs /usr/share/doc, which the root of Debian 13 excludes.
+    on_all(machines, "rm -f /etc/dpkg/dpkg.cfg.d/99mmdebstrap")
     for step in steps:
         control.perform(with_url(step, URL))
     if ansible.root == "/":
