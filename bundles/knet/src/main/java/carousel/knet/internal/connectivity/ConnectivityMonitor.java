@@ -1,6 +1,7 @@
 package carousel.knet.internal.connectivity;
 
 import carousel.api.diagnosis.Problem;
+import carousel.api.internal.RingCandidates;
 import carousel.api.knet.Connectivity;
 import carousel.api.knet.ConnectivitySettings;
 import carousel.api.knet.ConnectivityView;
@@ -191,6 +192,11 @@ public final class ConnectivityMonitor implements Connectivity {
         if (isEnabled() && link.isEnabled() && !link.isConnected()) {
             prober.ping(link, now, TICK_NANOS);
         }
+    }
+
+    /** Returns whether the ring has a host as a member, or waits for it to become one. */
+    public boolean isNeededByRing(PeerHost host) {
+        return user instanceof RingCandidates ring && ring.isCandidate(host.id);
     }
 
     /** Returns whether a link that is down may send the next ping immediately after each pong, to come up sooner. */

@@ -223,13 +223,21 @@ public final class PacketReceiver {
         }
     }
 
-    /**
-     * Returns whether each pong immediately triggers the next ping, which brings the link up faster. This is not done
-     * for a restarted peer while a Corosync node is reachable: the ring would stall until that node's links to the peer
-     * are up too.
-     */
+    /** Returns whether each pong immediately triggers the next ping, which brings the link up faster. */
     private boolean usesEarlyPings(Link link) {
-        return link.isNew() || (link.isPeerNew() && !hosts.isDaemonReachable());
+        return (link.isNew() || link.isPeerNew()) && mayComeUpEarly(link);
+    }
+
+    /**
+     * Returns whether a link may come up before its regular pings have been answered (knet-wire 4.4). A ring that hears
+     * a new node stalls until all members reach that node, and a daemon can need the regular pings for that. There is
+     * no such harm without a third node, or if the ring already waits for the peer.
+     */
+    private boolean mayComeUpEarly(Link link) {
+        return hosts.all().length == 1
+                || link.host.isReachable()
+                || monitor.isNeededByRing(link.host)
+                || !hosts.mayHaveDaemon();
     }
 
     private void receivedPong(Link link, ByteBuffer packet, int at, int length, InetSocketAddress source) {
@@ -295,7 +303,7 @@ public final class PacketReceiver {
             return;
         }
         link.counters.data.received(length);
-        if (!link.isConnected() && link.isEnabled() && link.heartbeat.hasPong()) {
+        if (!link.isConnected() && link.isEnabled() && link.heartbeat.hasPong() && mayComeUpEarly(link)) {
             // As in libknet 1.27 and later, a pong followed by data brings the link up (knet-wire 3.3).
             linkStates.up(link);
         }

@@ -1,5 +1,6 @@
 package carousel.knet.internal.link;
 
+import carousel.api.knet.PeerKind;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +30,14 @@ public final class HostTable {
         return all;
     }
 
-    public boolean isDaemonReachable() {
-        return Arrays.stream(all).anyMatch(host -> host.isReachable() && !host.isCarousel());
+    /** Returns whether a peer responds that is a Corosync daemon, or has not yet shown that it is none. */
+    public boolean mayHaveDaemon() {
+        for (PeerHost host : all) {
+            if ((host.kind() == PeerKind.COROSYNC || host.kind() == PeerKind.UNKNOWN) && host.hasCountedPong()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     public void add(PeerHost host) {

@@ -402,8 +402,14 @@ public final class PeerHost {
     }
 
     /** Returns whether the peer's pings identify it as a Carousel node. */
-    boolean isCarousel() {
-        return isCarousel;
+    /** Returns whether a link to the peer is up, or is coming up. */
+    boolean hasCountedPong() {
+        for (Link link : links) {
+            if (link.isConnected() || link.heartbeat.hasPong()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Records that a complete message compressed with this model was received. */

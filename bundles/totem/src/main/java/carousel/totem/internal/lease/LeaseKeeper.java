@@ -2,6 +2,7 @@ package carousel.totem.internal.lease;
 
 import carousel.api.internal.OpenPromises;
 import carousel.api.internal.PromiseStore;
+import carousel.api.internal.RingCandidates;
 import carousel.api.knet.Connectivity;
 import carousel.api.knet.HeartbeatUser;
 import carousel.api.loop.LoopTimer;
@@ -28,7 +29,7 @@ import java.util.concurrent.TimeUnit;
  * lacks this node. Such a ring would share a voter with the promises of the lease. That voter can have committed it
  * neither before its promise (O-2) nor after it (O-4).
  */
-public final class LeaseKeeper implements HeartbeatUser {
+public final class LeaseKeeper implements HeartbeatUser, RingCandidates {
     /** The member that keeps the lease. */
     public interface Owner {
         DetectionMode mode();
@@ -418,6 +419,11 @@ public final class LeaseKeeper implements HeartbeatUser {
                 publish(lease.times());
             }
         }
+    }
+
+    @Override
+    public boolean isCandidate(int nodeId) {
+        return owner.isCandidate(nodeId);
     }
 
     @Override
