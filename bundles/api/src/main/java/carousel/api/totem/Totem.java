@@ -156,9 +156,9 @@ public interface Totem extends AutoCloseable {
     }
 
     /**
-     * Leaves the ring cleanly. This member sends its queued messages for at most one token timeout or 10 seconds,
-     * whichever is shorter. During a ring change, it instead waits up to 2 seconds for the new ring. It then announces
-     * that it is leaving (protocol rule X-1), and stops. The method does not block.
+     * Leaves the ring cleanly. This member first sends its queued messages or, during a ring change, waits for the new
+     * ring. It waits for at most one token timeout or 2 seconds, whichever is shorter. It then announces that it is
+     * leaving (protocol rule X-1), and stops. The method does not block.
      *
      * @param done runs on the event loop when this member has stopped
      */

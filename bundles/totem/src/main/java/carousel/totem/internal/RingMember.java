@@ -30,11 +30,11 @@ import java.util.Map;
  * DatagramIntake} handles incoming datagrams, and {@link RingStates} implements the state transitions.
  */
 public final class RingMember implements Totem, RingProgress {
-    /** Keeps a stop within the 15 seconds that the launchers allow, even if the token is lost and its timeout is long. */
-    private static final long MAX_LEAVE_MILLIS = 10_000;
-
-    /** A ring change that takes longer is waiting for a timeout in GATHER, where the members accept a leave message. */
-    private static final long MAX_RING_CHANGE_MILLIS = 2000;
+    /**
+     * The longest wait before the leave message. A ring that takes longer to deliver or to form is waiting for a timeout,
+     * which can exceed the time that the launchers allow for a stop.
+     */
+    private static final long MAX_LEAVE_MILLIS = 2000;
 
     private final RingContext context;
     private final SendQueues sendQueues;
@@ -283,8 +283,7 @@ public final class RingMember implements Totem, RingProgress {
             finishLeaving();
             return;
         }
-        long limitMillis = isDraining ? MAX_LEAVE_MILLIS : MAX_RING_CHANGE_MILLIS;
-        context.start(leaveTimer, Math.min(context.settings.tokenMillis(), limitMillis));
+        context.start(leaveTimer, Math.min(context.settings.tokenMillis(), MAX_LEAVE_MILLIS));
         tokenPassing.requestToken();
     }
 

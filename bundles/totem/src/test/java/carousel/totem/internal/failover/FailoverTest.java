@@ -131,7 +131,7 @@ class FailoverTest {
     }
 
     @Test
-    void leavesWithinTenSecondsWhileALongTokenTimeoutRuns() {
+    void leavesWithinTwoSecondsWhileALongTokenTimeoutRuns() {
         TestCluster cluster = new TestCluster(2, 1, 2);
         Totem totem = cluster.node(1).totem;
         totem.update(TotemSettings.defaults(1, 60_000));
@@ -145,7 +145,7 @@ class FailoverTest {
 
         totem.leave(() -> hasLeft.set(true));
 
-        assertBetween(9900, 10_100, cluster.millisUntil(hasLeft::get));
+        assertBetween(1900, 2100, cluster.millisUntil(hasLeft::get));
     }
 
     @Test
