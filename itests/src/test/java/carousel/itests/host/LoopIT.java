@@ -97,6 +97,16 @@ class LoopIT {
     }
 
     @Test
+    void requestedStopInterruptsBundleThatWaits() throws Exception {
+        Path markerFile = directory.resolve("started");
+        ProbeBundle.drop(node.deploy().resolve("probe.jar"), ProbeBundle.HANGS_ON_STOP, markerFile);
+        Await.until("the bundle is active", () -> Files.exists(markerFile));
+        assertEquals(0, node.stop(), node::log);
+        assertTrue(node.log().contains("so the node interrupts it"), node::log);
+        assertTrue(node.log().contains("exiting normally"), node::log);
+    }
+
+    @Test
     void exitsDespiteBundleThatDoesNotStop() throws Exception {
         Path markerFile = directory.resolve("told");
         ProbeBundle.drop(node.deploy().resolve("probe.jar"), ProbeBundle.HANGS_ON_STOP, markerFile);

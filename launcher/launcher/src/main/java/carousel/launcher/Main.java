@@ -20,7 +20,7 @@ public final class Main {
     /** The clock for all timeouts, which stretches them on an overloaded machine. */
     private static final LoadAwareClock CLOCK = LoadAwareClock.ofThisProcess();
 
-    /** The time that bundles have to stop. It keeps the shutdown after the {@link Drain} within 10 s. */
+    /** The time that bundles have to stop. Unless one blocks, it keeps the stop after the {@link Drain} within 10 s. */
     static final long STOP_TIMEOUT_MILLIS = 9_000;
 
     /** The time that queued log lines have to reach their targets at exit. */

@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
@@ -26,6 +27,7 @@ import org.osgi.framework.FrameworkEvent;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
+import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.framework.launch.Framework;
 import org.osgi.framework.launch.FrameworkFactory;
 import org.osgi.framework.startlevel.FrameworkStartLevel;
@@ -46,6 +48,14 @@ final class StandaloneFramework {
     /** How often the timeout is checked while waiting for the framework to stop. */
     private static final long POLL_MILLIS = 500;
 
+    /**
+     * The time that the remaining bundles get after a blocked stop has been interrupted. It exceeds the 2 s for which
+     * the node may wait before it leaves the ring.
+     */
+    private static final long INTERRUPTED_STOP_MILLIS = 2_500;
+
+    private static final int MAX_INTERRUPTS = 2;
+
     private final Framework framework;
     private final ClassArchive archive;
     private final LongSupplier loadAwareNanos;
@@ -56,6 +66,9 @@ final class StandaloneFramework {
 
     /** Whether all bundles of the distribution have had their turn to start. */
     private volatile boolean isUp;
+
+    /** The framework's thread that starts and stops the bundles; null until they have started. */
+    private volatile @Nullable Thread startLevelThread;
 
     private StandaloneFramework(
             StateDirectory stateDirectory, Framework framework, ClassArchive archive, LongSupplier loadAwareNanos) {
@@ -140,6 +153,7 @@ final class StandaloneFramework {
             code.watchBundles(context, shared::isShared);
             node.framework.start();
             node.framework.adapt(FrameworkStartLevel.class).setStartLevel(top, event -> {
+                node.startLevelThread = Thread.currentThread();
                 LOGGER.info(
                         "framework up with {} bundles in {} ms",
                         context.getBundles().length,
@@ -184,11 +198,43 @@ final class StandaloneFramework {
             exitStatus.compareAndSet(0, NodeFailure.OTHER);
         }
         drain();
-        if (!stopBundles(timeoutMillis)) {
+        if (!stopBundles(timeoutMillis) && !interruptBlockedStop()) {
             LOGGER.error("bundles did not stop within {} ms, exiting anyway", timeoutMillis);
             exitStatus.compareAndSet(0, NodeFailure.OTHER);
         }
         return exitStatus.get();
+    }
+
+    /**
+     * Interrupts a bundle that blocks a clean stop, so that the node still leaves its ring. A deployed bundle can wait
+     * for the other nodes for a whole token timeout, for example to release a lock.
+     *
+     * @return whether all bundles have stopped
+     */
+    private boolean interruptBlockedStop() throws InterruptedException {
+        Thread stopping = startLevelThread;
+        BundleContext context = framework.getBundleContext();
+        if (stopping == null || context == null || exitStatus.get() != 0) {
+            return false;
+        }
+        try {
+            // A bundle may restore the interrupt status, which must not end the waits of the next one.
+            context.addBundleListener((SynchronousBundleListener) event -> {
+                if (Thread.currentThread().equals(stopping)) {
+                    Thread.interrupted();
+                }
+            });
+        } catch (IllegalStateException e) {
+            return awaitStop(INTERRUPTED_STOP_MILLIS); // The framework has just stopped its last bundle.
+        }
+        for (int i = 0; i < MAX_INTERRUPTS; i++) {
+            LOGGER.warn("A bundle has not stopped in time, so the node interrupts it.");
+            stopping.interrupt();
+            if (awaitStop(INTERRUPTED_STOP_MILLIS)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Waits for the supervised applications. A node that fails, before or meanwhile, must exit without that delay. */

@@ -243,6 +243,9 @@ final class NodeLifecycle implements NodeEngine.Owner {
         }
         state.updateAndGet(before -> before == State.ENDED ? before : State.LEAVING);
         registration.unregister();
+        if (processEnds) {
+            Thread.interrupted(); // The launcher may have interrupted a component that has just been deactivated.
+        }
         CountDownLatch done = new CountDownLatch(1);
         boolean leaves = stop(done::countDown);
         if (leaves) {
