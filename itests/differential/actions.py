@@ -13,6 +13,8 @@ from tasks import Failed
 
 # A ring that has just formed is observed for this long, because a loss can follow.
 OBSERVATION_SECONDS = 1.5
+# In this time, the client of a node that is cut off sends messages that cannot be delivered.
+CUT_OFF_SECONDS = 0.5
 
 
 class Actions:
@@ -35,8 +37,18 @@ class Actions:
         self._observe(f"start {list(nodes)}", begin_seconds)
 
     def stop(self, node: int) -> None:
-        self._ring.stop(node)
+        status = self._ring.stop(node)
         self._observe(f"stop {node}", time.monotonic())
+        self.observations[-1] = replace(self.observations[-1], exit_status=status)
+
+    def stop_while_cut_off(self, node: int) -> None:
+        """Stops a node that has lost the token, and has messages to send."""
+        self._partition([node], self.others(node))
+        self._tasks.sleep(CUT_OFF_SECONDS)
+        status = self._ring.stop(node)
+        self._observe(f"cut off and stop {node}", None)
+        self.observations[-1] = replace(self.observations[-1], exit_status=status)
+        self._ring.control("heal")
 
     def kill(self, *nodes: int) -> None:
         begin_seconds = time.monotonic()
@@ -130,12 +142,14 @@ class Actions:
         self.published_seconds = (token_millis + self._ring.timeout_millis(node, "consensus")) / 1000
 
     def _await_rings(self, groups: Collection[Collection[int]]) -> dict[int, ClientState]:
-        """Waits until each group is a ring that responds to queries. A ring of all nodes must also have all votes."""
+        """Waits until each group is a ring that responds and delivers. A ring of all nodes must also have all votes."""
         ring, begin_seconds = self._ring, time.monotonic()
 
         def is_formed(group: Collection[int]) -> bool:
             clients = [client for node, client in ring.clients().items() if node in group]
             if not all(c.members == c.voters == set(group) and c.query_seconds > begin_seconds for c in clients):
+                return False
+            if not all((c.delivery_seconds or 0) > begin_seconds for c in clients):
                 return False
             is_complete = len(group) == self.file.node_count
             return not is_complete or all(c.is_quorate for c in clients) and all(map(ring.has_all_votes, group))
@@ -165,7 +179,11 @@ class Actions:
                 lost_quorum=frozenset(node for node in clients if clients[node].has_lost_quorum),
                 lost_members=frozenset((node, lost) for node in clients for lost in clients[node].lost_members),
                 quorate=frozenset(node for node in clients if clients[node].is_quorate),
+                stall_seconds=round(max((client.stall_seconds or 0 for client in clients.values()), default=0), 2),
             )
         )
-        for client in clients.values():
-            client.forget_losses()
+        for node, client in self._ring.clients().items():
+            if node in clients:
+                client.forget_losses()
+            else:
+                client.stall_seconds = None  # The gap of a paused node would hide the stall that its return causes.

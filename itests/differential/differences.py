@@ -7,6 +7,9 @@ from dataclasses import dataclass
 ATTEMPTS = 4
 # The timeouts do not include forming the ring and notifying the client.
 RING_FORMATION_SECONDS = 0.75
+# Even two rings of daemons differ in a stall by up to one ping interval, depending on the phases of their pings. That
+# interval is a quarter of the token timeout, and the published time is 2.2 token timeouts.
+PING_INTERVALS_PER_PUBLISHED_TIME = 8.8
 
 
 @dataclass(frozen=True)
@@ -24,6 +27,10 @@ class Observation:
     quorate: frozenset[int] = frozenset()
     keeps_unreachable_pair: bool = False
     tool_status: int = 0
+    # The longest time without a delivery, on the nodes that were running before the action.
+    stall_seconds: float = 0
+    # The exit status of the node that the action has stopped.
+    exit_status: int = 0
 
 
 def compare(corosync: Sequence[Observation], carousel: Sequence[Observation]) -> set[str]:
@@ -51,6 +58,11 @@ def _compare(corosync: Observation, carousel: Observation) -> Iterator[str]:
         yield f"Carousel's new ring takes longer than the published {carousel.published_seconds} s"
     if carousel.tool_status != corosync.tool_status:
         yield f"the tool exits with {carousel.tool_status} on Carousel, and with {corosync.tool_status} on Corosync"
+    phase_seconds = corosync.published_seconds / PING_INTERVALS_PER_PUBLISHED_TIME
+    if carousel.stall_seconds > corosync.stall_seconds + phase_seconds + RING_FORMATION_SECONDS:
+        yield "delivery stalls longer with Carousel"
+    if carousel.exit_status not in (0, corosync.exit_status):
+        yield f"the node exits with {carousel.exit_status} on Carousel, and with {corosync.exit_status} on Corosync"
 
 
 def repeated(attempt: Callable[[], set[str]]) -> set[str]:

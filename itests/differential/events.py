@@ -1,4 +1,4 @@
-"""Evaluates the output of a libquorum client, "quorumpeer rings"."""
+"""Evaluates the output of a node's clients, "quorumpeer rings" and "stallpeer"."""
 
 from dataclasses import dataclass, field
 
@@ -15,6 +15,9 @@ class ClientState:
     query_seconds: float = 0
     has_lost_quorum: bool = False
     lost_members: set[int] = field(default_factory=set)
+    delivery_seconds: float | None = None
+    # The longest time between two deliveries. It is None if the last observation has not included the node.
+    stall_seconds: float | None = None
 
     def read(self, line: str) -> None:
         kind, nanos, *values = line.rstrip("\n").split(" ")
@@ -31,11 +34,15 @@ class ClientState:
             # A response can overtake older notifications, so only those change is_quorate.
             self.has_lost_quorum |= self.is_quorate and values[0] == "0"
             self.query_seconds = int(nanos) / 1e9
+        elif kind == "delivery":
+            if self.delivery_seconds is not None and self.stall_seconds is not None:
+                self.stall_seconds = max(self.stall_seconds, int(nanos) / 1e9 - self.delivery_seconds)
+            self.delivery_seconds = int(nanos) / 1e9
         else:
-            raise ValueError(f"quorumpeer printed an unknown line: {line!r}")
+            raise ValueError(f"a client printed an unknown line: {line!r}")
 
     def forget_losses(self) -> None:
-        self.has_lost_quorum, self.lost_members = False, set()
+        self.has_lost_quorum, self.lost_members, self.stall_seconds = False, set(), 0
 
 
 def parse_ids(text: str) -> frozenset[int]:

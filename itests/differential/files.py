@@ -14,6 +14,8 @@ class File:
     token_millis: int | None = None
     has_device: bool = False
     failure_detection: str | None = None
+    # The nodes that still run Corosync in Carousel's ring, as during a migration.
+    daemons: tuple[int, ...] = ()
 
     @property
     def nodes(self) -> list[int]:
@@ -56,4 +58,7 @@ FILES = (
     File("long-token", 3, share=1, token_millis=10_000),
     File("two-node", 2, share=3),
     File("device", 2, share=2, has_device=True),
+    File("one-daemon", 3, share=3, daemons=(1,)),
+    File("two-daemons", 3, share=2, daemons=(1, 3)),
+    File("one-daemon-long-token", 3, share=1, token_millis=10_000, daemons=(1,)),
 )

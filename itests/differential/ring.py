@@ -1,4 +1,4 @@
-"""Runs the nodes of one engine in the namespaces of corosync-cluster, each with a libquorum client."""
+"""Runs the nodes of one ring in the namespaces of corosync-cluster, each with a libquorum and a libcpg client."""
 
 import contextlib
 import itertools
@@ -18,19 +18,20 @@ from tasks import TIMEOUT_SECONDS, Failed, Tasks
 from waiting import tail
 
 NATIVE = Path(__file__).resolve().parents[1] / "native"
+DAEMON = ("corosync", "-f")
 QUERY_INTERVAL_MILLIS = 250
 NICENESS = -10
 RING_NUMBERS = itertools.count()
 
 
 class Ring:
-    def __init__(self, tasks: Tasks, file: File, engine: Sequence[str], client: Path, logs: Path) -> None:
-        """Takes the command that runs a node, the program quorumpeer, and an empty directory for this ring's logs."""
+    def __init__(self, tasks: Tasks, file: File, engine: Sequence[str], programs: Path, logs: Path) -> None:
+        """Takes the command that runs a node, the directory of the clients, and an empty one for this ring's logs."""
         self.tasks = tasks
         self.file = file
         self.name = logs.name
         self._engine = engine
-        self._client = client
+        self._programs = programs
         self._logs = logs
         self._cluster = f"ring{next(RING_NUMBERS)}"
         self._prefixes: dict[int, list[str]] = {}
@@ -66,8 +67,8 @@ class Ring:
     def timeout_millis(self, node: int, name: str) -> int:
         return int(run(*self._prefixes[node], "corosync-cmapctl", "-g", f"runtime.config.totem.{name}").split()[-1])
 
-    def _launch(self, host: int, role: str, command: Sequence[str]) -> None:
-        with (self._logs / f"{role}{host}.log").open("ab") as log:
+    def _launch(self, host: int, role: str, command: Sequence[str], log_role: str | None = None) -> None:
+        with (self._logs / f"{log_role or role}{host}.log").open("ab") as log:
             self._processes.setdefault(host, {})[role] = subprocess.Popen(
                 [*self._prefixes[host], *command],
                 stdin=subprocess.DEVNULL,
@@ -81,8 +82,9 @@ class Ring:
         for node in nodes:
             self.tasks.node_logs[f"{self.name} {node}"] = partial(tail, self._logs / f"node{node}.log")
             self._clients[node] = (self._logs / f"client{node}.log").open("a+b"), ClientState()
-            self._launch(node, "node", self._engine)
-            self._launch(node, "client", [str(self._client), "rings", str(QUERY_INTERVAL_MILLIS)])
+            self._launch(node, "node", DAEMON if node in self.file.daemons else self._engine)
+            self._launch(node, "client", [str(self._programs / "quorumpeer"), "rings", str(QUERY_INTERVAL_MILLIS)])
+            self._launch(node, "sender", [str(self._programs / "stallpeer")], log_role="client")
         self.tasks.until(f"{self.name} has started {nodes}", lambda: all(self.clients()[n].members for n in nodes))
         # Forming a ring takes dozens of token rotations, which last seconds if each node first waits for a CPU.
         for process in (process for node in nodes for process in self._processes[node].values()):
@@ -99,11 +101,13 @@ class Ring:
         votes = self.file.node_count + self.file.has_device
         return bool(re.search(rf"Total votes: +{votes}\b", self.tool(node, "corosync-quorumtool -s").stdout))
 
-    def stop(self, node: int) -> None:
-        """Stops the programs cleanly, in the order of their systemd units."""
+    def stop(self, node: int) -> int:
+        """Stops the programs cleanly, in the order of their systemd units. Returns the exit status of the node."""
         for process in reversed(self._processes[node].values()):
             self._terminate(process)
+        status = self._processes[node]["node"].wait()
         self.kill([node])
+        return status
 
     def _terminate(self, process: subprocess.Popen[bytes]) -> None:
         process.terminate()

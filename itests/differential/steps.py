@@ -50,7 +50,9 @@ def long_pause(actions: Actions, nodes: list[int]) -> None:
 
 def staggered_pause(actions: Actions, nodes: list[int]) -> None:
     # The first node waits for the others for the consensus timeout, which is 1.2 token timeouts.
-    actions.pause((pause_seconds(actions, token_timeouts=3), nodes[:1]), (0.5 * actions.token_seconds, nodes[1:]))
+    # A daemon then needs up to 0.8 token timeouts for its links. In a mixed ring, it must not lose that race by itself.
+    delay_seconds = (0.25 if actions.file.daemons else 0.5) * actions.token_seconds
+    actions.pause((pause_seconds(actions, token_timeouts=3), nodes[:1]), (delay_seconds, nodes[1:]))
 
 
 def pause_seconds(actions: Actions, token_timeouts: float) -> float:
@@ -60,6 +62,11 @@ def pause_seconds(actions: Actions, token_timeouts: float) -> float:
 
 def restart(actions: Actions, nodes: list[int]) -> None:
     actions.stop(nodes[0])
+    actions.start(nodes[0])
+
+
+def stop_during_stall(actions: Actions, nodes: list[int]) -> None:
+    actions.stop_while_cut_off(nodes[0])
     actions.start(nodes[0])
 
 
@@ -104,6 +111,7 @@ STEPS: tuple[Step, ...] = (
     long_pause,
     staggered_pause,
     restart,
+    stop_during_stall,
     restart_during_maintenance,
     cold_start,
     expected_votes,

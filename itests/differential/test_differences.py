@@ -45,6 +45,17 @@ class CompareTest(unittest.TestCase):
         self.assertEqual([], differences({"ring_seconds": 1}, {"ring_seconds": 8.2}))
         self.assertTrue(differences({"ring_seconds": 9}, {"ring_seconds": 9}))
 
+    def test_stall_may_exceed_corosyncs_by_one_ping_interval(self):
+        longer = ["delivery stalls longer with Carousel"]
+        self.assertEqual([], differences({"stall_seconds": 0.2}, {"stall_seconds": 1.5}))
+        self.assertEqual(longer, differences({"stall_seconds": 0.2}, {"stall_seconds": 2}))
+        self.assertEqual([], differences({"stall_seconds": 8}, {"stall_seconds": 9.5}))
+        self.assertEqual(longer, differences({"stall_seconds": 8}, {"stall_seconds": 10}))
+
+    def test_stop_must_not_fail_only_with_carousel(self):
+        self.assertEqual(1, len(differences({}, {"exit_status": 1})))
+        self.assertEqual([], differences({"exit_status": 1}, {}))
+
     def test_different_delays_are_the_same_difference(self):
         self.assertEqual(differences({}, {"ring_seconds": 9}), differences({}, {"ring_seconds": 10}))
 
@@ -79,6 +90,14 @@ class ClientStateTest(unittest.TestCase):
 
     def test_member_that_leaves_and_joins_in_one_change_is_lost(self):
         self.assertEqual({2}, client("ring 3 1,2 2").lost_members)
+
+    def test_stall_is_the_longest_gap_since_the_last_observation(self):
+        state = client("delivery 1000000000", "delivery 9000000000")
+        self.assertIsNone(state.stall_seconds)
+        state.forget_losses()
+        for seconds in (12, 13):
+            state.read(f"delivery {seconds}000000000\n")
+        self.assertEqual(3, state.stall_seconds)
 
     def test_ring_time_is_that_of_the_last_change_of_members(self):
         self.assertEqual(3, client("ring 3000000000 1 2", "ring 4000000000 1 ").ring_seconds)
