@@ -1,5 +1,7 @@
 package carousel.shell.internal.view;
 
+import carousel.api.cpg.Cpg;
+import carousel.api.cpg.GroupName;
 import carousel.api.diagnosis.ClusterHealth;
 import carousel.api.diagnosis.HealthReport;
 import carousel.api.diagnosis.Problem;
@@ -12,6 +14,7 @@ import carousel.shell.internal.command.Usage;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
 import carousel.text.command.ToolOutput;
+import java.util.Set;
 import org.apache.felix.service.command.Descriptor;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
@@ -43,6 +46,9 @@ public final class DoctorCommand {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     volatile ParentStatus.@Nullable Source satellite;
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+    volatile @Nullable Cpg cpg;
+
     @Descriptor(Usage.DOCTOR)
     public void doctor(@Descriptor("options") String[] arguments) throws CommandFailure, InterruptedException {
         run(arguments, ToolOutput.ofCommand());
@@ -59,7 +65,8 @@ public final class DoctorCommand {
         Node running = node;
         FailoverView failover = new FailoverView(
                 report.diagnosis().failover(),
-                running == null ? null : Responses.await(running.configuration(), Responses.NO_RESPONSE));
+                running == null ? null : Responses.await(running.configuration(), Responses.NO_RESPONSE),
+                groups());
         ParentStatus parent = ParentView.of(satellite);
         output.line(
                 options.isJson()
@@ -69,5 +76,13 @@ public final class DoctorCommand {
         if (report.problems().stream().anyMatch(Problem::isFault)) {
             throw new CommandFailure(FAULTS_FOUND, "");
         }
+    }
+
+    /** Returns the ring's process groups. A satellite has no ring, and would have to query its parent. */
+    private Set<GroupName> groups() throws CommandFailure, InterruptedException {
+        Cpg service = cpg;
+        return service == null || satellite != null
+                ? Set.of()
+                : Responses.await(service.groups(), Responses.NO_RESPONSE).keySet();
     }
 }

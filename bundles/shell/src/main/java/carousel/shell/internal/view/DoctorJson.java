@@ -35,8 +35,10 @@ final class DoctorJson {
         }
         ClusterConfiguration configuration = failover.configuration();
         if (configuration != null) {
-            json.with("failure_detection", FailureDetection.of(configuration).value());
+            json.with("failure_detection", FailureDetection.of(configuration).value())
+                    .with("early_retransmission", failover.hasEarlyRetransmission());
         }
+        failover.advice().ifPresent(advice -> json.with("failure_detection_advice", advice));
         if (quorum != null) {
             json.with("quorum", quorum.json());
         }

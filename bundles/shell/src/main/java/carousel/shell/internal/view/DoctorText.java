@@ -47,6 +47,7 @@ final class DoctorText {
         failover.detection().ifPresent(detection -> lines.add(line("Detection", detection)));
         lines.add(line("Failover", failover.text()));
         failover.choice().ifPresent(choice -> lines.add(line("Choice", choice)));
+        failover.advice().ifPresent(advice -> lines.add(line("Advice", advice)));
         if (!diagnosis.failover().times().equals(FailoverTimes.UNKNOWN)) {
             lines.add(line("Guarantee", guarantee(diagnosis.failover().times())));
         }

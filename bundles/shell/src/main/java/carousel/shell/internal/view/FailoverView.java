@@ -2,18 +2,24 @@ package carousel.shell.internal.view;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.FailureDetection;
+import carousel.api.cpg.GroupName;
 import carousel.api.totem.FailoverStatus;
 import carousel.api.totem.FailoverStatus.Mode;
 import carousel.api.totem.FailoverTimes;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Describes the times of failure detection for {@code carousel:doctor}.
  *
  * @param configuration the node's configuration, or null if it is not available
+ * @param groups the process groups of the ring
  */
-record FailoverView(FailoverStatus status, @Nullable ClusterConfiguration configuration) {
+record FailoverView(FailoverStatus status, @Nullable ClusterConfiguration configuration, Set<GroupName> groups) {
+    /** The group of Pacemaker's controller, whose name includes C's terminator. */
+    private static final GroupName PACEMAKER = GroupName.of("crmd\0");
+
     /** Returns the pause after which a node still has its membership and quorum. */
     long toleratedPauseMillis() {
         return status.mode() == Mode.FAST
@@ -48,12 +54,34 @@ record FailoverView(FailoverStatus status, @Nullable ClusterConfiguration config
     Optional<String> detection() {
         return configuration == null || status.times().equals(FailoverTimes.UNKNOWN)
                 ? Optional.empty()
-                : Optional.of(FailureDetection.explain(configuration));
+                : Optional.of(FailureDetection.explain(configuration)
+                        + (hasEarlyRetransmission()
+                                ? ""
+                                : "; unlike a file without the key, this turns off early retransmission, fast link"
+                                        + " switching and the reports on other nodes' paths"));
     }
 
-    /** Returns both possible times with the line that selects each, unless the ring has to use Corosync's timing. */
+    /** Returns false if the key itself selects {@code corosync}, which differs from that mode as the default. */
+    boolean hasEarlyRetransmission() {
+        return configuration == null
+                || !FailureDetection.COROSYNC
+                        .value()
+                        .equals(configuration.keys().get(FailureDetection.KEY));
+    }
+
+    /** Returns the advice for a ring whose mode does not suit Pacemaker, if Pacemaker runs on any member. */
+    Optional<String> advice() {
+        boolean hasOwnRules = status.mode() == Mode.FAST || status.times().guarantee() == FailoverTimes.Guarantee.LEASE;
+        return hasOwnRules && groups.contains(PACEMAKER)
+                ? Optional.of(
+                        "Pacemaker runs on this ring, and expects Corosync's membership rules; set"
+                                + " \"failure_detection: corosync\" in the section totem on all nodes (docs/operating/migration.md)")
+                : Optional.empty();
+    }
+
+    /** Returns both possible times with the line that selects each, unless the ring needs Corosync's timing. */
     Optional<String> choice() {
-        if (configuration == null || status.mode() == Mode.COROSYNC) {
+        if (configuration == null || status.mode() == Mode.COROSYNC || advice().isPresent()) {
             return Optional.empty();
         }
         return Optional.of("in the section totem, \"failure_detection: tolerant\" waits "
