@@ -53,6 +53,7 @@ class MaglevNatIT {
             assertTrue(status.contains(" ready") && status.contains(" owner"), status);
         });
         awaitUpload(balancer, "10.77.0.1");
+        assertEquals("10.77.0.1", sourceOfOwnConnection());
 
         SingleBalancer.run("m1", "nft flush ruleset");
         Await.until("the node restores its table", () -> !tables().isEmpty());
@@ -62,9 +63,16 @@ class MaglevNatIT {
         SingleBalancer.run("b2", "ip route replace default via 10.77.0.1");
         node.shell("carousel:cmapctl -s maglev.pool.web.snat str no");
         awaitUpload(balancer, "10.9.1.5");
+        assertEquals("192.0.2.1", sourceOfOwnConnection());
 
         assertEquals(0, node.stop(), node::log);
         assertEquals("", tables());
+    }
+
+    /** Connects from the balancer's own host, and returns the source address that the backend saw. */
+    private static String sourceOfOwnConnection() throws Exception {
+        return SingleBalancer.run("m1", "curl -sS --noproxy '*' -m 20 --data-binary x http://" + ADDRESS)
+                .split(" ", 2)[1];
     }
 
     private static String tables() throws Exception {

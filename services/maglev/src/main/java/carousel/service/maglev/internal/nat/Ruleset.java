@@ -74,6 +74,10 @@ final class Ruleset {
         // The priorities are those of nftables' dstnat (-100) and srcnat (100), and just after dstnat.
         rule("select", "type nat hook prerouting priority -100;");
         rule("observe", "type filter hook prerouting priority -90;");
+        // The host's own connections pass the output hook instead. Those to a local backend pass both hooks.
+        rule("select_own", "type nat hook output priority -100;");
+        rule("observe_own", "type filter hook output priority -90;");
+        rule("observe", "iif lo accept");
         rule("source", "type nat hook postrouting priority 100;");
         Set<InetAddress> seen = new HashSet<>();
         for (VirtualAddress address : addresses) {
@@ -160,6 +164,12 @@ final class Ruleset {
                 .append('\n');
     }
 
+    /** Adds a rule to a base chain, and to its counterpart for the host's own packets. */
+    private void ruleForAllClients(String chain, String rule) {
+        rule(chain, rule);
+        rule(chain + "_own", rule);
+    }
+
     private String counter(String keyPrefix, boolean countsFlows) {
         String name = name("counter", keyPrefix, countsFlows);
         if (objects.putIfAbsent("counter " + name, new StringBuilder()) == null) {
@@ -193,7 +203,7 @@ final class Ruleset {
         String select = name("select", address.name());
         String observe = name("observe", address.name());
         String port = address.port() == 0 ? "" : " th dport " + address.port();
-        rule("select", destination(address.address()) + protocol(address) + port + " goto " + select);
+        ruleForAllClients("select", destination(address.address()) + protocol(address) + port + " goto " + select);
         if (usesSnat && guard(address)) {
             rule(
                     "source",
@@ -205,7 +215,7 @@ final class Ruleset {
                 ? List.of(" meta l4proto tcp", " meta l4proto udp", " meta l4proto sctp")
                 : List.of(protocol(address));
         for (String protocol : protocols) {
-            rule("observe", "ct direction original " + translated(address, protocol) + " goto " + observe);
+            ruleForAllClients("observe", "ct direction original " + translated(address, protocol) + " goto " + observe);
             rule("source", translated(address, protocol) + (usesSnat ? " masquerade" : " accept"));
         }
         rule(select, counter("vip." + address.name() + ".", true));
@@ -340,9 +350,9 @@ final class Ruleset {
         String echo = destination(address.address()) + " " + icmp + " type echo-request ";
         Pool pool = state.poolOf(address);
         if (address.echo() == VirtualAddress.Echo.REPLY) {
-            rule("select", echo + "redirect");
+            ruleForAllClients("select", echo + "redirect");
         } else if (address.echo() == VirtualAddress.Echo.FORWARD && pool.table().size() > 0) {
-            rule(
+            ruleForAllClients(
                     "select",
                     echo + "goto "
                             + backendChain(
