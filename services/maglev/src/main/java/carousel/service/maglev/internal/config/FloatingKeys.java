@@ -13,6 +13,7 @@ import carousel.text.value.Key;
 import carousel.text.value.KeyTable;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -101,7 +102,11 @@ public final class FloatingKeys {
     private final KeyReader keys;
     private final Map<String, Check> checks;
     private final List<VirtualAddress> virtualAddresses;
-    private final Set<InetAddress> taken = new HashSet<>();
+
+    /** For each address, the names of the interfaces of each of its uses. */
+    private final Map<InetAddress, List<List<String>>> uses = new HashMap<>();
+
+    private record Entry(FloatingSettings.Address address, Interfaces interfaces) {}
 
     FloatingKeys(KeyReader keys, Map<String, Check> checks, List<VirtualAddress> virtualAddresses) {
         this.keys = keys;
@@ -110,15 +115,23 @@ public final class FloatingKeys {
     }
 
     List<FloatingSettings> parse() throws InvalidConfigurationException {
+        Map<String, List<Entry>> entries = new HashMap<>();
+        for (String name : keys.sections("floating.")) {
+            entries.put(name, addresses("floating." + name + ".", name));
+        }
         List<FloatingSettings> all = new ArrayList<>();
         for (String name : keys.sections("floating.")) {
             String prefix = "floating." + name + ".";
-            Map<FloatingSettings.Address, Interfaces> addresses = addresses(prefix, name);
+            List<FloatingSettings.Address> addresses = new ArrayList<>();
             Map<InetAddress, Interfaces> interfaces = new HashMap<>();
-            addresses.forEach((address, names) -> interfaces.put(address.address(), names));
+            for (Entry entry : entries.getOrDefault(name, List.of())) {
+                FloatingSettings.Address address = withUniqueId(entry);
+                addresses.add(address);
+                interfaces.put(address.id(), entry.interfaces());
+            }
             all.add(new FloatingSettings(
                     name,
-                    List.copyOf(addresses.keySet()),
+                    List.copyOf(addresses),
                     interfaces,
                     priorities(prefix + PRIORITY.prefix()),
                     preemption(prefix),
@@ -132,25 +145,33 @@ public final class FloatingKeys {
         return all;
     }
 
+    private FloatingSettings.Address withUniqueId(Entry entry) {
+        FloatingSettings.Address plain = entry.address();
+        if (uses.getOrDefault(plain.address(), List.of()).size() == 1) {
+            return plain;
+        }
+        InetAddress id = LinkLocalIds.idOf(plain.address(), entry.interfaces().names());
+        return new FloatingSettings.Address(plain.address(), plain.prefixLength(), plain.isBalanced(), id);
+    }
+
     /** Reads {@code addr} and each {@code addr.PART}. The parts exist because a line of corosync.conf is short. */
-    private Map<FloatingSettings.Address, Interfaces> addresses(String prefix, String name)
-            throws InvalidConfigurationException {
+    private List<Entry> addresses(String prefix, String name) throws InvalidConfigurationException {
         String ofSameName = virtualAddresses.stream()
                 .filter(address -> address.name().equals(name))
                 .map(address -> AddressText.of(address.address()))
                 .findFirst()
                 .orElse("");
         Interfaces common = interfaces(prefix + INTERFACE.name());
-        Map<FloatingSettings.Address, Interfaces> addresses = new LinkedHashMap<>();
+        List<Entry> addresses = new ArrayList<>();
         Set<String> parts = keys.sections(prefix + PART_ADDR.prefix());
         for (String text : keys.list(ADDR.in(prefix).withDefault(parts.isEmpty() ? ofSameName : ""))) {
-            addresses.put(address(prefix + "addr", text), common);
+            addresses.add(entry(prefix + "addr", text, common));
         }
         for (String part : parts) {
             String key = prefix + PART_ADDR.prefix() + part;
             Interfaces own = interfaces(prefix + PART_INTERFACE.prefix() + part);
             for (String text : keys.list(key, "")) {
-                addresses.put(address(key, text), own.names().isEmpty() ? common : own);
+                addresses.add(entry(key, text, own.names().isEmpty() ? common : own));
             }
         }
         return addresses;
@@ -160,7 +181,7 @@ public final class FloatingKeys {
         return new Interfaces(MapKeys.PREFIX + key, keys.interfaces(key));
     }
 
-    private FloatingSettings.Address address(String key, String text) throws InvalidConfigurationException {
+    private Entry entry(String key, String text, Interfaces interfaces) throws InvalidConfigurationException {
         String[] parts = text.split("/", 2);
         InetAddress address = KeyReader.literal(key, parts[0]);
         int bits = address.getAddress().length * Byte.SIZE;
@@ -171,12 +192,21 @@ public final class FloatingKeys {
         if (address.isAnyLocalAddress() || address.isLoopbackAddress() || address.isMulticastAddress()) {
             throw KeyReader.invalid(key, text, "a unicast address that is not a loopback address");
         }
-        if (!taken.add(address)) {
-            throw KeyReader.invalid(key, text, "an address that occurs only once in maglev.floating");
-        }
         boolean isBalanced =
                 virtualAddresses.stream().anyMatch(other -> other.address().equals(address));
-        return new FloatingSettings.Address(address, Integer.parseInt(length), isBalanced);
+        List<String> names = interfaces.names();
+        List<List<String>> earlier = uses.computeIfAbsent(address, unused -> new ArrayList<>());
+        if (!earlier.isEmpty() && (isBalanced || !LinkLocalIds.isPerInterface(address))) {
+            throw KeyReader.invalid(key, text, "an address that occurs only once in maglev.floating");
+        }
+        if (earlier.stream()
+                .anyMatch(other -> other.isEmpty() || names.isEmpty() || !Collections.disjoint(other, names))) {
+            throw KeyReader.invalid(
+                    key, text, "a link-local address that occurs only once, or each time with other interfaces");
+        }
+        earlier.add(names);
+        return new Entry(
+                new FloatingSettings.Address(address, Integer.parseInt(length), isBalanced, address), interfaces);
     }
 
     private Map<Integer, Integer> priorities(String prefix) throws InvalidConfigurationException {

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  * A set of addresses that one node owns at a time.
  *
  * @param addresses empty for a set that only elects an owner and runs commands
- * @param interfacesByAddress the interfaces that may carry each address
+ * @param interfacesById the interfaces that may carry each address, by its id
  * @param priorities by node id; the node with the highest priority is preferred, and 0 excludes a node
  * @param checks their results are local, and the nodes do not vote on them
  * @param application the name of a SAM application that must run on the owner; empty for none
@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 public record FloatingSettings(
         String name,
         List<Address> addresses,
-        Map<InetAddress, Interfaces> interfacesByAddress,
+        Map<InetAddress, Interfaces> interfacesById,
         Map<Integer, Integer> priorities,
         Preemption preemption,
         List<TrackedCheck> checks,
@@ -40,8 +40,9 @@ public record FloatingSettings(
      *
      * @param prefixLength the configured length, or the length of the whole address
      * @param isBalanced whether it is also a virtual address with a pool
+     * @param id unique among all floating addresses; the address itself, unless it has one of the {@link LinkLocalIds}
      */
-    public record Address(InetAddress address, int prefixLength, boolean isBalanced) {}
+    public record Address(InetAddress address, int prefixLength, boolean isBalanced, InetAddress id) {}
 
     /**
      * The interfaces for an address.
@@ -93,13 +94,17 @@ public record FloatingSettings(
         return addresses.stream().map(Address::address).toList();
     }
 
+    public List<InetAddress> ids() {
+        return addresses.stream().map(Address::id).toList();
+    }
+
     public Interfaces interfacesOf(Address address) {
-        return Objects.requireNonNull(interfacesByAddress.get(address.address()));
+        return Objects.requireNonNull(interfacesById.get(address.id()));
     }
 
     /** Returns the distinct lists of interface names. */
     public Set<List<String>> interfaces() {
-        return interfacesByAddress.values().stream().map(Interfaces::names).collect(Collectors.toSet());
+        return interfacesById.values().stream().map(Interfaces::names).collect(Collectors.toSet());
     }
 
     /** Returns the number of addresses for the election, in which a set without any counts as one. */

@@ -396,10 +396,11 @@ public final class Elector {
 
     private Map<InetAddress, String> obstacles(FloatingSettings floating, boolean mayOwn) {
         Map<InetAddress, String> obstacles = new LinkedHashMap<>();
-        for (InetAddress address : floating.ipAddresses()) {
-            String reason = mayOwn || isSpare(floating) ? ability.obstacles().get(address) : "This node has no quorum.";
+        for (FloatingSettings.Address address : floating.addresses()) {
+            String reason =
+                    mayOwn || isSpare(floating) ? ability.obstacles().get(address.id()) : "This node has no quorum.";
             if (reason != null) {
-                obstacles.put(address, reason);
+                obstacles.put(address.address(), reason);
             }
         }
         return obstacles;
@@ -477,7 +478,7 @@ public final class Elector {
     private Role roleOfSpare(FloatingSettings floating) {
         Level outlook = fitness(floating).outlook();
         if (outlook == Level.BLOCKED
-                || floating.ipAddresses().stream().anyMatch(ability.obstacles()::containsKey)
+                || floating.ids().stream().anyMatch(ability.obstacles()::containsKey)
                 || isSeparatedFromOwner(floating)
                 || reachability.hasWorseFirewall(floating, ability.links())) {
             return Role.BLOCKED;

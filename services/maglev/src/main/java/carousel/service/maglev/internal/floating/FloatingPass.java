@@ -6,6 +6,7 @@ import carousel.service.maglev.internal.agreement.LinkReport;
 import carousel.service.maglev.internal.agreement.OwnerCandidacy.Presence;
 import carousel.service.maglev.internal.config.FloatingSettings;
 import carousel.service.maglev.internal.config.FloatingSettings.Address;
+import carousel.service.maglev.internal.config.LinkLocalIds;
 import carousel.service.maglev.internal.floating.AddressProbes.Target;
 import carousel.service.maglev.internal.floating.FloatingHost.Ability;
 import carousel.service.maglev.internal.floating.FloatingHost.Abstention;
@@ -68,7 +69,7 @@ final class FloatingPass {
     /** An address whose interface works. */
     private record Site(Address address, Place place, NeighbourPorts.Entry entry, AddressWatch watch) {}
 
-    /** The state that outlives a pass. */
+    /** The state that outlives a pass. Like a pass, it refers to addresses by {@link Address#id}. */
     static final class Memory {
         private final Map<InetAddress, Slot> slots = new HashMap<>();
         private final Map<InetAddress, AddressWatch> watches = new ConcurrentHashMap<>();
@@ -145,7 +146,7 @@ final class FloatingPass {
         Status reported = verdict.abstention() == Abstention.NONE ? requirements : spareChecks;
         if (reported.level() == Level.BLOCKED) {
             problems.add(new Problem("floating " + name, reported.reason()));
-            floating.addresses().forEach(address -> obstacles.put(address.address(), reported.reason()));
+            floating.addresses().forEach(address -> obstacles.put(address.id(), reported.reason()));
         }
         verdict.warnings().forEach(warning -> problems.add(new Problem("floating " + name, warning)));
         List<Site> sites = new ArrayList<>();
@@ -190,22 +191,21 @@ final class FloatingPass {
     private Level outlook(FloatingSettings floating, Status checks) {
         Level level = checks.level();
         for (Address address : floating.addresses()) {
-            InetAddress ip = address.address();
-            AddressWatch watch = Objects.requireNonNull(memory.watches.get(ip));
-            if (obstacles.containsKey(ip)) {
+            AddressWatch watch = Objects.requireNonNull(memory.watches.get(address.id()));
+            if (obstacles.containsKey(address.id())) {
                 level = Level.BLOCKED;
             } else if (floating.isProbed() && !watch.isCleared()) {
                 level = worse(level, Level.PENDING);
                 isBusy |= !watch.isExamined();
             }
-            level = address.isBalanced() ? worse(level, readiness.forSpare(ip)) : level;
+            level = address.isBalanced() ? worse(level, readiness.forSpare(address.address())) : level;
         }
         return level;
     }
 
     private void recordStanding(FloatingSettings floating, boolean isMaster, boolean isWaiting, long claims) {
         Fitness result = Objects.requireNonNull(fitness.get(floating.name()));
-        List<InetAddress> all = floating.ipAddresses();
+        List<InetAddress> all = floating.ids();
         boolean isCutOff =
                 !all.isEmpty() && assignment.links().cutOff().keySet().containsAll(all);
         boolean isFaulty = result.abstention() == Abstention.NONE && ((result.usable() == 0 && !isWaiting) || isCutOff);
@@ -213,7 +213,11 @@ final class FloatingPass {
         if (isMaster) {
             state = State.MASTER;
             servedByName.put(
-                    floating.name(), all.stream().filter(served::contains).toList());
+                    floating.name(),
+                    all.stream()
+                            .filter(served::contains)
+                            .map(LinkLocalIds::addressOf)
+                            .toList());
         }
         int priority = floating.effectivePriority(nodeId, result.priorityChange());
         standings.put(floating.name(), new Standing(state, priority, claims));
@@ -221,7 +225,7 @@ final class FloatingPass {
 
     private void block(Address address, String message) {
         report(address, message);
-        obstacles.put(address.address(), message);
+        obstacles.put(address.id(), message);
     }
 
     private void report(Address address, String message) {
@@ -231,15 +235,15 @@ final class FloatingPass {
     /** Finds out whether this host could serve an address. Adds it to {@code sites} if its interface works. */
     private Candidate inspect(FloatingSettings floating, Address address, Level requirements, List<Site> sites) {
         InetAddress ip = address.address();
-        seen.add(ip);
-        AddressWatch watch = memory.watches.computeIfAbsent(ip, key -> new AddressWatch());
+        seen.add(address.id());
+        AddressWatch watch = memory.watches.computeIfAbsent(address.id(), key -> new AddressWatch());
         watch.setAnsweredByKernel(isLeased(address));
         FloatingSettings.Interfaces interfaces = floating.interfacesOf(address);
         Site site;
         try {
             Place place = network.place(ip, interfaces.names(), interfaces.key());
             ownMacs.add(place.mac());
-            site = new Site(address, place, memory.ports.use(place, ip), watch);
+            site = new Site(address, place, memory.ports.use(place, address), watch);
         } catch (IOException e) {
             block(address, String.valueOf(e.getMessage()));
             watch.forget();
@@ -247,7 +251,7 @@ final class FloatingPass {
         }
         sites.add(site);
         if (floating.verifiesLink()) {
-            survey.add(site.entry(), site.place(), ip);
+            survey.add(site.entry(), site.place(), address.id());
         }
         Condition condition =
                 Condition.of(address.isBalanced() ? worse(requirements, balancing(address)) : requirements);
@@ -270,7 +274,7 @@ final class FloatingPass {
             String message = HolderMessages.describe(floating, site.address(), site.place(), watch, assignment, names);
             report(site.address(), message);
             if (!watch.isServed()) {
-                obstacles.putIfAbsent(site.address().address(), message);
+                obstacles.putIfAbsent(site.address().id(), message);
             }
         }
         if (!watch.isServed()) {
@@ -354,7 +358,7 @@ final class FloatingPass {
     }
 
     private Condition leasability(Address address, Place place) {
-        Optional<String> holder = network.otherHolder(address.address(), address.isBalanced());
+        Optional<String> holder = network.otherHolder(address.address(), address.isBalanced(), place);
         if (holder.isPresent()) {
             block(
                     address,
@@ -362,7 +366,7 @@ final class FloatingPass {
                             + ". Remove it there, and stop any other program that manages it, such as keepalived.");
             return Condition.TAKEN;
         }
-        Slot slot = memory.slots.get(address.address());
+        Slot slot = memory.slots.get(address.id());
         if (slot != null && !slot.leaseError.isEmpty() && nowNanos - slot.leaseNanos < REJECTION_NANOS) {
             block(address, slot.leaseError);
             return Condition.BROKEN;
@@ -376,7 +380,7 @@ final class FloatingPass {
         Address address = site.address();
         Place place = site.place();
         InetAddress ip = address.address();
-        Slot slot = memory.slots.computeIfAbsent(ip, key -> new Slot());
+        Slot slot = memory.slots.computeIfAbsent(address.id(), key -> new Slot());
         boolean isNew = slot.served == null || slot.served.index() != place.index() || slot.served.mac() != place.mac();
         InetAddress hop = assignment.standbyHops().get(ip);
         if (hop != null && place.ownAddress().isPresent()) {
@@ -394,7 +398,7 @@ final class FloatingPass {
             site.watch().announcements.restart();
         }
         slot.served = place;
-        served.add(ip);
+        served.add(address.id());
     }
 
     /** Puts a plain address on its interface, or renews it. */
@@ -419,10 +423,10 @@ final class FloatingPass {
 
     /** Releases every address that no {@link #visit} has served. */
     void finish() {
-        memory.slots.forEach((address, slot) -> {
-            if (slot.served != null && !served.contains(address)) {
+        memory.slots.forEach((id, slot) -> {
+            if (slot.served != null && !served.contains(id)) {
                 slot.served = null;
-                LOG.info("Released the floating address {}.", AddressText.of(address));
+                LOG.info("Released the floating address {}.", AddressText.of(LinkLocalIds.addressOf(id)));
             }
         });
         memory.slots.keySet().retainAll(seen);

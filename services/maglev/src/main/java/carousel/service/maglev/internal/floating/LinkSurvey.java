@@ -2,6 +2,7 @@ package carousel.service.maglev.internal.floating;
 
 import carousel.api.node.NodeNames;
 import carousel.service.maglev.internal.agreement.LinkReport.Link;
+import carousel.service.maglev.internal.config.LinkLocalIds;
 import carousel.service.maglev.internal.floating.FloatingHost.Assignment;
 import carousel.service.maglev.internal.plane.FloatingNetwork;
 import carousel.service.maglev.internal.plane.FloatingNetwork.Place;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +39,7 @@ final class LinkSurvey {
     private final List<Problem> problems = new ArrayList<>();
     private final Map<InetAddress, String> obstacles = new HashMap<>();
 
-    /** The floating addresses of one IP version on one interface. */
+    /** The ids of the floating addresses of one IP version on one interface. */
     private record Segment(NeighbourPorts.Entry entry, Place place, Set<InetAddress> floating) {
         InetAddress first() {
             return floating.iterator().next();
@@ -74,14 +76,15 @@ final class LinkSurvey {
         this.names = names;
     }
 
-    void add(NeighbourPorts.Entry entry, Place place, InetAddress address) {
+    void add(NeighbourPorts.Entry entry, Place place, InetAddress id) {
         segments.computeIfAbsent(entry.key(), key -> new Segment(entry, place, new LinkedHashSet<>()))
                 .floating()
-                .add(address);
+                .add(id);
     }
 
-    /** Offers the probes that are due. {@code floating} has all floating addresses. */
-    void offerProbes(int nodeId, Set<InetAddress> floating, ProbeBudget budget, long nowNanos) throws IOException {
+    /** Offers the probes that are due. {@code ids} are those of all floating addresses. */
+    void offerProbes(int nodeId, Set<InetAddress> ids, ProbeBudget budget, long nowNanos) throws IOException {
+        Set<InetAddress> floating = ids.stream().map(LinkLocalIds::addressOf).collect(Collectors.toSet());
         for (Segment segment : segments.values()) {
             HostView view = new HostView(network, segment, floating);
             segment.entry()
@@ -91,15 +94,17 @@ final class LinkSurvey {
         }
     }
 
-    /** Collects the results. {@code served} has this node's addresses. */
+    /** Collects the results. {@code served} has the ids of this node's addresses. */
     void evaluate(Set<InetAddress> served) {
         for (Segment segment : segments.values()) {
             LinkWatch watch = segment.entry().watch();
             // On an interface without a permanent address, only the owner can be probed.
             Optional<InetAddress> own = network.sourceFor(
                             segment.first(), segment.place().index())
-                    .or(() ->
-                            segment.floating().stream().filter(served::contains).findFirst());
+                    .or(() -> segment.floating().stream()
+                            .filter(served::contains)
+                            .findFirst()
+                            .map(LinkLocalIds::addressOf));
             links.add(watch.report(segment.floating(), own));
             describe(segment, watch);
         }

@@ -1,5 +1,7 @@
 package carousel.service.maglev.internal.floating;
 
+import carousel.service.maglev.internal.config.FloatingSettings.Address;
+import carousel.service.maglev.internal.config.LinkLocalIds;
 import carousel.service.maglev.internal.host.NeighbourPort;
 import carousel.service.maglev.internal.host.ProbeTag;
 import carousel.service.maglev.internal.plane.FloatingNetwork.Place;
@@ -11,6 +13,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** Keeps one {@link NeighbourPort} open for each interface and IP version that a pass has used. Not thread-safe. */
 final class NeighbourPorts {
@@ -21,14 +25,24 @@ final class NeighbourPorts {
         }
     }
 
-    /** An open port, and what is known about the hosts that it reaches. */
-    record Entry(Key key, NeighbourPort port, LinkWatch watch) {}
+    /**
+     * An open port, and what is known about the hosts that it reaches.
+     *
+     * @param linkLocalIds the ids of the link-local floating addresses on this interface, which the port's thread reads
+     */
+    record Entry(Key key, NeighbourPort port, LinkWatch watch, Map<InetAddress, InetAddress> linkLocalIds) {}
 
-    private record Receiver(LinkWatch link, Map<InetAddress, AddressWatch> addresses)
+    private record Receiver(
+            LinkWatch link, Map<InetAddress, AddressWatch> addresses, Map<InetAddress, InetAddress> linkLocalIds)
             implements NeighbourPort.Listener {
+        private @Nullable AddressWatch watchOf(InetAddress address) {
+            InetAddress id = LinkLocalIds.isPerInterface(address) ? linkLocalIds.get(address) : address;
+            return id == null ? null : addresses.get(id);
+        }
+
         @Override
         public void claimed(InetAddress address, long mac, boolean isResponse) {
-            AddressWatch watch = addresses.get(address);
+            AddressWatch watch = watchOf(address);
             if (watch != null && isResponse) {
                 watch.claimed(mac, System.nanoTime());
             }
@@ -37,7 +51,7 @@ final class NeighbourPorts {
 
         @Override
         public void probed(InetAddress address, long mac, ProbeTag tag) {
-            AddressWatch watch = addresses.get(address);
+            AddressWatch watch = watchOf(address);
             if (watch != null) {
                 watch.probedBy(mac, tag, System.nanoTime());
             }
@@ -61,14 +75,16 @@ final class NeighbourPorts {
     }
 
     /** Returns the port for an address, and opens it if necessary. */
-    Entry use(Place place, InetAddress address) throws IOException {
-        Key key = new Key(place, address);
+    Entry use(Place place, Address address) throws IOException {
+        Key key = new Key(place, address.address());
         Entry entry = ports.get(key);
         if (entry == null) {
             LinkWatch watch = new LinkWatch();
-            NeighbourPort.Listener listener = new Receiver(watch, addresses);
+            Map<InetAddress, InetAddress> linkLocalIds = new ConcurrentHashMap<>();
+            NeighbourPort.Listener listener = new Receiver(watch, addresses, linkLocalIds);
             try {
-                entry = new Entry(key, new NeighbourPort(key.link(), key.mac(), key.isV6(), listener), watch);
+                entry = new Entry(
+                        key, new NeighbourPort(key.link(), key.mac(), key.isV6(), listener), watch, linkLocalIds);
             } catch (IOException e) {
                 throw new IOException(
                         "Cannot open a packet socket on " + place.name() + " (" + e.getMessage()
@@ -76,6 +92,9 @@ final class NeighbourPorts {
                         e);
             }
             ports.put(key, entry);
+        }
+        if (LinkLocalIds.isPerInterface(address.address())) {
+            entry.linkLocalIds().put(address.address(), address.id());
         }
         used.computeIfAbsent(key, unused -> new HashSet<>());
         return entry;

@@ -72,7 +72,7 @@ final class Reachability {
         Map<InetAddress, Integer> newYielded = new HashMap<>();
         for (FloatingSettings floating : settings) {
             for (FloatingSettings.Address each : floating.addresses()) {
-                InetAddress address = each.address();
+                InetAddress address = each.id();
                 candidacies.forEach((member, candidacy) -> {
                     Bid bid = candidacy.bids().get(floating.name());
                     // A node that waits for a singleton is not eligible. It can show that this node is cut off, and the
@@ -131,7 +131,7 @@ final class Reachability {
             LinkReport other = reports.getOrDefault(member.getKey(), LinkReport.NONE);
             if (bid != null
                     && bid.priority() > 0
-                    && floating.ipAddresses().stream().anyMatch(address -> hasWorseFirewall(address, own, other))) {
+                    && floating.ids().stream().anyMatch(address -> hasWorseFirewall(address, own, other))) {
                 return true;
             }
         }
@@ -153,7 +153,7 @@ final class Reachability {
     /** Returns for how many addresses of a set this node yields. */
     int countYielded(FloatingSettings floating) {
         return (int) floating.addresses().stream()
-                .filter(address -> yielded.containsKey(address.address()))
+                .filter(address -> yielded.containsKey(address.id()))
                 .count();
     }
 
@@ -164,7 +164,7 @@ final class Reachability {
     boolean mayPreempt(FloatingSettings floating, Optional<GroupMember> owner, LinkReport own, long nowNanos) {
         LinkReport ofOwner = owner.map(reports::get).orElse(LinkReport.NONE);
         boolean isUnproven = floating.addresses().stream()
-                .map(FloatingSettings.Address::address)
+                .map(FloatingSettings.Address::id)
                 .filter(address -> ofOwner.linkOf(address).isPresent())
                 .flatMap(address -> own.linkOf(address).stream())
                 .anyMatch(link ->
@@ -182,7 +182,7 @@ final class Reachability {
      */
     boolean isSeparatedFrom(GroupMember member, FloatingSettings floating, LinkReport own) {
         LinkReport other = reports.getOrDefault(member, LinkReport.NONE);
-        for (InetAddress address : floating.ipAddresses()) {
+        for (InetAddress address : floating.ids()) {
             Link here = own.linkOf(address).orElse(null);
             Link there = other.linkOf(address).orElse(null);
             if (here != null

@@ -1,6 +1,7 @@
 package carousel.service.maglev.internal.plane;
 
 import carousel.api.config.AddressText;
+import carousel.service.maglev.internal.config.LinkLocalIds;
 import carousel.service.maglev.internal.host.LibC;
 import carousel.service.maglev.internal.host.Netlink;
 import carousel.service.maglev.internal.host.Netlink.Kind;
@@ -140,12 +141,14 @@ public final class FloatingNetwork implements AutoCloseable {
     }
 
     /**
-     * Returns the name of an interface that has the address, other than by a lease of this node.
+     * Returns the name of an interface that has the address, other than by a lease of this node. For a link-local IPv6
+     * address, only the interface of {@code place} counts.
      *
      * @param isBalanced whether to ignore {@code lo}, which has the address if this host is a backend
      */
-    public Optional<String> otherHolder(InetAddress address, boolean isBalanced) {
+    public Optional<String> otherHolder(InetAddress address, boolean isBalanced, Place place) {
         return hostAddresses.stream()
+                .filter(own -> own.link() == place.index() || !LinkLocalIds.isPerInterface(address))
                 .filter(own -> own.address().equals(address) && !(isBalanced && own.link() == HostNetwork.LOOPBACK))
                 .map(own -> host.link(own.link()))
                 .filter(Objects::nonNull)
@@ -155,7 +158,7 @@ public final class FloatingNetwork implements AutoCloseable {
 
     /** Returns whether an interface has the address, other than by a lease of this node. */
     public boolean isPermanent(InetAddress address) {
-        return otherHolder(address, false).isPresent();
+        return hostAddresses.stream().anyMatch(own -> own.address().equals(address));
     }
 
     /** Returns the host's addresses on an interface that have the IP version of {@code like}. */

@@ -262,10 +262,14 @@ class ConfigurationParserTest {
                         .map(BackendSettings::port)
                         .toList());
         assertEquals(
-                List.of(new FloatingSettings.Address(Packets.address("10.0.0.7"), 24, false)),
+                List.of(new FloatingSettings.Address(
+                        Packets.address("10.0.0.7"), 24, false, Packets.address("10.0.0.7"))),
                 configuration.floating().get(0).addresses());
         FloatingSettings web = configuration.floating().get(1);
-        assertEquals(List.of(new FloatingSettings.Address(Packets.address("192.0.2.10"), 32, true)), web.addresses());
+        assertEquals(
+                List.of(new FloatingSettings.Address(
+                        Packets.address("192.0.2.10"), 32, true, Packets.address("192.0.2.10"))),
+                web.addresses());
         assertEquals(List.of(100, 150), List.of(web.priority(1), web.priority(2)));
     }
 

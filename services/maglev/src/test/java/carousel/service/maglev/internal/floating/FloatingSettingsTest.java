@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.service.maglev.internal.config.FloatingSettings;
+import carousel.service.maglev.internal.config.LinkLocalIds;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -47,6 +49,38 @@ class FloatingSettingsTest {
                         () -> TestElectors.parse("a", "addr: 192.0.2.1", "check: one", line))
                 .getMessage();
         assertTrue(String.valueOf(message).contains(expected), message);
+    }
+
+    @Test
+    void linkLocalAddressHasAnIdForEachOfItsInterfaces() {
+        FloatingSettings floating = TestElectors.parse(
+                "a", "addr: fe80::1/64 fe80::2", "interface: eth0", "addr.b: fe80::1/64", "interface.b: eth1");
+        assertEquals(3, Set.copyOf(floating.ids()).size());
+        assertEquals(
+                floating.ipAddresses(),
+                floating.ids().stream().map(LinkLocalIds::addressOf).toList());
+        assertEquals(floating.ipAddresses().get(1), floating.ids().get(1));
+        assertEquals(
+                List.of("eth0"),
+                floating.interfacesOf(floating.addresses().get(0)).names());
+        assertEquals(
+                List.of("eth1"),
+                floating.interfacesOf(floating.addresses().get(2)).names());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "fe80::1, interface: eth0, interface.b: eth1 eth0",
+        "fe80::1, interface: eth0, whole: yes",
+        "fe80::1, whole: yes, interface.b: eth1",
+        "2001:db8::1, interface: eth0, interface.b: eth1"
+    })
+    void rejectsARepeatedAddressThatMayBeTheSameOne(String address, String first, String second) {
+        String message = assertThrows(
+                        IllegalArgumentException.class,
+                        () -> TestElectors.parse("a", "addr: " + address, "addr.b: " + address, first, second))
+                .getMessage();
+        assertTrue(String.valueOf(message).contains("only once"), message);
     }
 
     @Test
