@@ -5,11 +5,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Collects the addresses of one floating address section, with their interfaces. */
@@ -30,15 +31,24 @@ final class AddressTranslator {
 
     /** Adds the addresses of an instance. {@code counterparts} has that instance from the file of each server. */
     void add(Statement instance, List<Statement> counterparts) {
-        List<UnaryOperator<String>> interfaces =
+        List<Map<String, List<String>>> interfaces =
                 counterparts.stream().map(AddressTranslator::interfacesOf).toList();
-        for (Statement entry : entries(instance)) {
+        Map<String, Integer> counts = new HashMap<>();
+        for (ListedAddress listed : ListedAddress.allOf(instance)) {
             hasEntries = true;
-            Optional<String> address = address(entry);
+            Statement entry = listed.line();
+            int occurrence = counts.merge(listed.text(), 1, Integer::sum) - 1;
+            Optional<String> address = address(listed);
             if (address.isEmpty()) {
                 continue;
             }
-            noteOptions(entry);
+            noteOptions(listed);
+            if (!listed.isFirstOnLine()) {
+                result.note(
+                        entry,
+                        "The nodes serve every address on this line, whereas keepalived 2.2 ignores all but the first."
+                                + " Delete an address that must stay unused.");
+            }
             if (address.get().contains(":")
                     && address.get().contains("/")
                     && !address.get().endsWith("/128")) {
@@ -47,8 +57,11 @@ final class AddressTranslator {
                         "An IPv6 address is added as deprecated, so the host does not choose it as the source of its own"
                                 + " connections, even in this subnet. A program that needs it must bind to it.");
             }
-            List<String> names = interfaces.stream()
-                    .map(ofServer -> ofServer.apply(entry.word(0)))
+            List<String> names = IntStream.range(0, counterparts.size())
+                    .mapToObj(server -> interfaces.get(server).getOrDefault(listed.text(), List.of()).stream()
+                            .skip(occurrence)
+                            .findFirst()
+                            .orElseGet(() -> interfaceOf(counterparts.get(server))))
                     .filter(name -> !name.isEmpty())
                     .distinct()
                     .toList();
@@ -64,29 +77,30 @@ final class AddressTranslator {
 
     /** Returns an instance's addresses as they are written, in lower case and without their prefix lengths. */
     static Stream<String> listedAddresses(Statement instance) {
-        return entries(instance).stream().map(entry -> entry.keyword().split("/", 2)[0]);
+        return ListedAddress.allOf(instance).stream()
+                .map(listed -> listed.text().toLowerCase(Locale.ROOT).split("/", 2)[0]);
     }
 
-    private static List<Statement> entries(Statement instance) {
-        return instance.takeAll("virtual_ipaddress", "virtual_ipaddress_excluded").stream()
-                .flatMap(list -> list.takeEntries().stream())
-                .toList();
+    /** Returns an instance's own interface, or an empty string. */
+    private static String interfaceOf(Statement instance) {
+        return instance.take("interface").map(setting -> setting.word(1)).orElse("");
     }
 
-    /** Returns the interface for each address of an instance, or an empty string. */
-    private static UnaryOperator<String> interfacesOf(Statement instance) {
-        String ofInstance =
-                instance.take("interface").map(setting -> setting.word(1)).orElse("");
-        Map<String, String> devices = new HashMap<>();
-        entries(instance).stream()
-                .filter(entry -> entry.words().contains("dev"))
-                .forEach(entry ->
-                        devices.put(entry.word(0), entry.word(entry.words().indexOf("dev") + 1)));
-        return address -> devices.getOrDefault(address, ofInstance);
+    /** Returns the interface for each occurrence of each address. A link-local address can occur more than once. */
+    private static Map<String, List<String>> interfacesOf(Statement instance) {
+        String ofInstance = interfaceOf(instance);
+        Map<String, List<String>> interfaces = new HashMap<>();
+        for (ListedAddress listed : ListedAddress.allOf(instance)) {
+            interfaces
+                    .computeIfAbsent(listed.text(), unused -> new ArrayList<>())
+                    .add(listed.options().getOrDefault("dev", ofInstance));
+        }
+        return interfaces;
     }
 
-    private Optional<String> address(Statement entry) {
-        String[] parts = entry.word(0).split("/", 2);
+    private Optional<String> address(ListedAddress listed) {
+        Statement entry = listed.line();
+        String[] parts = listed.text().split("/", 2);
         if (parts.length == 2 && !PREFIX_LENGTH.matcher(parts[1]).matches()) {
             result.note(entry, "Expected a prefix length after the slash. " + NOT_SERVED);
             return Optional.empty();
@@ -95,15 +109,16 @@ final class AddressTranslator {
                 .map(address -> parts.length == 1 ? address : address + "/" + parts[1]);
     }
 
-    private void noteOptions(Statement entry) {
-        for (int i = 1; i < entry.words().size(); i += 2) {
-            String option = entry.word(i);
+    private void noteOptions(ListedAddress listed) {
+        Statement entry = listed.line();
+        for (Map.Entry<String, String> setting : listed.options().entrySet()) {
+            String option = setting.getKey();
             if (option.equals("label")) {
                 result.remark(entry, "The address gets no label, so \"ip address\" shows it but ifconfig does not.");
             } else if (option.equals("brd") || option.equals("broadcast")) {
                 result.remark(entry, "The address gets no broadcast address of its own. That of the interface stays.");
             } else if (!option.equals("dev")
-                    && !(option.equals("scope") && entry.word(i + 1).equals("global"))) {
+                    && !(option.equals("scope") && setting.getValue().equals("global"))) {
                 result.note(
                         entry,
                         "Of the options, only dev is translated. The address is an ordinary one of global scope.");

@@ -16,20 +16,27 @@ final class InstanceIndex {
     private final Set<String> repeatedRouters = new HashSet<>();
 
     InstanceIndex(Statement file) {
+        Set<String> sharedAddresses = new HashSet<>();
         for (Statement instance : file.takeAll("vrrp_instance")) {
             if (instances.putIfAbsent(routerKey(instance), instance) != null) {
                 repeatedRouters.add(routerKey(instance));
             }
             instances.putIfAbsent(instance.word(1), instance);
-            exactKeys(instance).forEach(key -> instances.putIfAbsent(key, instance));
+            instances.putIfAbsent(nameKey(instance), instance);
+            addressKeys(instance).distinct().forEach(key -> {
+                if (instances.putIfAbsent(key, instance) != null) {
+                    sharedAddresses.add(key);
+                }
+            });
         }
+        instances.keySet().removeAll(sharedAddresses); // One link-local address can be in several networks.
     }
 
     /** Returns this file's counterpart of an instance from the file {@code origin}. */
     Optional<Statement> counterpart(Statement instance, InstanceIndex origin) {
         Stream<String> uniqueRouter = Stream.of(routerKey(instance))
                 .filter(router -> !repeatedRouters.contains(router) && !origin.repeatedRouters.contains(router));
-        return Stream.of(exactKeys(instance), uniqueRouter, Stream.of(instance.word(1)))
+        return Stream.of(Stream.of(nameKey(instance)), addressKeys(instance), uniqueRouter, Stream.of(instance.word(1)))
                 .flatMap(keys -> keys)
                 .flatMap(key -> Stream.ofNullable(instances.get(key)))
                 .findFirst();
@@ -41,10 +48,12 @@ final class InstanceIndex {
                 .orElse(instance.word(1));
     }
 
-    private static Stream<String> exactKeys(Statement instance) {
+    private static String nameKey(Statement instance) {
+        return routerKey(instance) + " name " + instance.word(1);
+    }
+
+    private static Stream<String> addressKeys(Statement instance) {
         String router = routerKey(instance);
-        return Stream.concat(
-                Stream.of(router + " name " + instance.word(1)),
-                AddressTranslator.listedAddresses(instance).map(address -> router + " address " + address));
+        return AddressTranslator.listedAddresses(instance).map(address -> router + " address " + address);
     }
 }

@@ -71,6 +71,53 @@ class VrrpTranslatorTest {
         assertKeys(expected, "floating.a.(check|weight|reverse).*", translate(file));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            192.0.2.1 192.0.2.2/24                    | 192.0.2.1 192.0.2.2/24           | eth0
+            192.0.2.1 dev eth1.5 192.0.2.2 192.0.2.3  | 192.0.2.1 192.0.2.2 192.0.2.3    | eth1.5
+            192.0.2.1 label eth0:1 192.0.2.2          | 192.0.2.1 192.0.2.2              | eth0
+            192.0.2.1 brd 192.0.2.255 2001:db8::1     | 192.0.2.1 2001:db8::1            | eth0
+            """)
+    void takesEveryAddressOnALine(String line, String addresses, String device) throws IOException {
+        Translation result = translate("vrrp_instance a { interface eth0 ~ virtual_ipaddress { " + line + " } }");
+
+        assertEquals(addresses, result.maglev().keys("").get("floating.a.addr"));
+        assertEquals(device, result.maglev().keys("").get("floating.a.interface"));
+        assertEquals(1, notes(result).size(), result::text);
+        assertTrue(notes(result).get(0).contains("ignores all but the first"), result::text);
+    }
+
+    @Test
+    void reportsALineThatBeginsWithAnOption() throws IOException {
+        Translation result =
+                translate("vrrp_instance a { interface eth0 ~ virtual_ipaddress { 192.0.2.1 ~ dev eth1 192.0.2.2 } }");
+
+        assertEquals("192.0.2.1", result.maglev().keys("").get("floating.a.addr"));
+        assertTrue(notes(result).get(0).contains("dev: Expected an IP address"), result::text);
+    }
+
+    @Test
+    void instanceMayHaveALinkLocalAddressOnTwoInterfaces() throws IOException {
+        String file = "vrrp_instance a { interface eth0 ~ virtual_ipaddress { fe80::1 ~ fe80::1 dev eth1 } }";
+
+        assertKeys(
+                "addr.1=fe80::1, addr.2=fe80::1, interface.1=eth0 ens0, interface.2=eth1 ens1",
+                "floating.a.(addr|interface).*",
+                translate(file, file.replace("eth", "ens").replace("{ interface", "{ priority 50 ~ interface")));
+    }
+
+    @Test
+    void instancesWithOneLinkLocalAddressFindTheirCounterpartsByAnotherAddress() throws IOException {
+        String instance = "vrrp_instance %s { interface eth%2$d ~ virtual_router_id 1 ~ priority %3$d ~"
+                + " virtual_ipaddress { fe80::1 ~ 2001:db8:%2$d::1 } }~";
+        Translation result = translate(
+                instance.formatted("a", 1, 110) + instance.formatted("b", 2, 120),
+                instance.formatted("c", 1, 10) + instance.formatted("d", 2, 20));
+
+        assertEquals("eth2", result.maglev().keys("").get("floating.b.interface"));
+        assertEquals("20", result.maglev().keys("").get("floating.b.priority.2"));
+    }
+
     @Test
     void syncGroupIgnoresTheWeightsOfInstancesByDefault() throws IOException {
         String file = "vrrp_script s { script true ~ weight 2 }~ vrrp_sync_group a { group { b c } ~ OPTION }~"
