@@ -9,6 +9,7 @@ import carousel.itests.fixture.ProgramRun;
 import carousel.itests.fixture.Soak;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -21,21 +22,29 @@ import org.junit.jupiter.api.Timeout;
 class DifferentialIT {
     static final int TIMEOUT_SECONDS = 840;
 
-    /** Enough for the plain file to get every kind of step. */
-    private static final String STEPS = "45";
-
     private static final Path TESTS =
             Path.of(System.getProperty("carousel.program")).resolveSibling("itests");
 
     @Test
     void clientsGetCorosyncsMembershipQuorumAndTimes() throws Exception {
+        compare(45, "plain", "long-token", "two-node", "device");
+    }
+
+    @Test
+    void mixedRingIsNoWorseThanOneOfDaemons() throws Exception {
+        compare(30, "one-daemon", "two-daemons", "one-daemon-long-token");
+    }
+
+    /** Runs the steps, which must be enough for the first file to get every kind. */
+    private static void compare(int steps, String... files) throws Exception {
         Optional<String> missing = CorosyncCluster.missing().or(CorosyncCluster::missingLibraries);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         for (String program : List.of("/usr/sbin/corosync-qdevice", "/usr/bin/corosync-qnetd")) {
             assumeTrue(Files.exists(Path.of(program)), "skipped: " + program + " is missing (.ci/run installs it)");
         }
-        List<String> command =
-                List.of("differential/run", System.getProperty("full.dir"), "target/differential", "--steps", STEPS);
+        List<String> command = new ArrayList<>(List.of("differential/run", System.getProperty("full.dir")));
+        command.addAll(List.of("target/differential", "--steps", Integer.toString(steps), "--files"));
+        command.addAll(List.of(files));
         ProgramRun run = ProgramRun.of(TESTS, command, TIMEOUT_SECONDS);
         System.out.print(run.output());
         assertEquals(0, run.status(), run.output() + run.errors());
