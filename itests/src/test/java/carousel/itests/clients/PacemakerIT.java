@@ -1,11 +1,13 @@
 package carousel.itests.clients;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
+import carousel.itests.fixture.Doctor;
 import carousel.itests.fixture.Essential;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.ProgramRun;
@@ -152,10 +154,13 @@ public class PacemakerIT {
         Optional<String> missing = missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         ring = new NamespaceRing(directory, 0, 3);
+        assertFalse(Doctor.text(ring.node(1)).contains("Pacemaker"));
         for (int node = 1; node <= 3; node++) {
             startPacemaker(node);
         }
         await(1, "there is a DC", "Current DC: node", "partition with quorum", "Online: [ node1 node2 node3 ]");
+        String doctor = Doctor.text(ring.node(1)); // The ring has the mode adaptive.
+        assertTrue(doctor.contains("Pacemaker runs on this ring"), doctor);
 
         done(1, "crm_attribute", "-t", "crm_config", "-n", "stonith-enabled", "-v", "false");
         done(1, "cibadmin", "-o", "resources", "-C", "-X", DUMMY);
