@@ -1,6 +1,8 @@
 package carousel.deployment.internal;
 
 import carousel.api.os.FileErrors;
+import carousel.deployment.internal.FileStates.Event;
+import carousel.deployment.internal.FileStates.State;
 import carousel.replacement.BundleJar;
 import carousel.replacement.BundleReplacer;
 import carousel.text.Printable;
@@ -31,7 +33,10 @@ import org.osgi.framework.wiring.FrameworkWiring;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the node's bundles in step with the jars in the watched directories. Thread-safe; its methods block. */
+/**
+ * Keeps the node's bundles in step with the jars in the watched directories. {@link FileStates} lists the states of a
+ * file and their transitions. Thread-safe; its methods block.
+ */
 final class DeployedFiles {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
 
@@ -40,15 +45,7 @@ final class DeployedFiles {
     private final UnaryOperator<String> signatures;
     private final WorkingJars working;
     private final UndeployedJars undeployed;
-
-    /** The files that were rejected because of other bundles, and so are tried again when those change. */
-    private final Set<File> waiting = new TreeSet<>();
-
-    /** The files whose update has broken a bundle or failed otherwise. They may work together with a waiting file. */
-    private final Set<File> rolledBack = new TreeSet<>();
-
-    /** The files whose bundles are installed, but have not started yet. */
-    private final Set<File> unstarted = new TreeSet<>();
+    private final FileStates states;
 
     DeployedFiles(
             BundleContext context, UnaryOperator<String> signatures, WorkingJars working, UndeployedJars undeployed) {
@@ -57,6 +54,7 @@ final class DeployedFiles {
         this.signatures = signatures;
         this.working = working;
         this.undeployed = undeployed;
+        this.states = new FileStates(working);
     }
 
     static String location(File file) {
@@ -81,7 +79,7 @@ final class DeployedFiles {
         for (File file : failed) {
             installWorkingCopy(file);
         }
-        for (File file : List.copyOf(unstarted)) {
+        for (File file : states.files(State::isUnstarted)) {
             Optional<String> failure = start(file);
             if (failure.isPresent() && absent.contains(file) && !failed.contains(file) && installWorkingCopy(file)) {
                 reject(file, failure.get());
@@ -94,17 +92,17 @@ final class DeployedFiles {
     }
 
     synchronized void changed(File file) throws InterruptedException {
-        if (!install(file) && (waiting.contains(file) || rolledBack.contains(file))) {
+        if (!install(file) && states.of(file).isRetriable()) {
             updateTogether();
         }
-        for (File next : List.copyOf(unstarted)) {
+        for (File next : states.files(State::isUnstarted)) {
             start(next);
         }
         retryUnresolved();
     }
 
     synchronized void deleted(File file) throws BundleException, IOException, InterruptedException {
-        List.of(waiting, rolledBack, unstarted).forEach(files -> files.remove(file));
+        states.on(Event.DELETED, file);
         undeployed.forget(file);
         try {
             Bundle bundle = context.getBundle(location(file));
@@ -137,8 +135,8 @@ final class DeployedFiles {
 
     /** Deploys the files and starts the bundles that have lacked another bundle. */
     synchronized void retryUnresolved() throws InterruptedException {
-        for (File file : List.copyOf(waiting)) {
-            if (file.exists() && install(file) && unstarted.contains(file)) {
+        for (File file : states.files(State::isWaiting)) {
+            if (file.exists() && install(file) && states.of(file).isUnstarted()) {
                 start(file);
             }
         }
@@ -148,7 +146,7 @@ final class DeployedFiles {
     private boolean isOfFile(String location) {
         try {
             File file = new File(URI.create(location));
-            return unstarted.contains(file) || working.copyOf(file).isPresent();
+            return states.of(file).isUnstarted() || working.copyOf(file).isPresent();
         } catch (IllegalArgumentException e) {
             return false;
         }
@@ -162,7 +160,7 @@ final class DeployedFiles {
                 .toList();
         for (Bundle bundle : unresolved) {
             if (!replacer.isChanging(bundle) && wiring.resolveBundles(List.of(bundle))) {
-                Optional<File> own = unstarted.stream()
+                Optional<File> own = states.files(State::isUnstarted).stream()
                         .filter(file -> location(file).equals(bundle.getLocation()))
                         .findAny();
                 if (own.isPresent()) {
@@ -176,14 +174,13 @@ final class DeployedFiles {
 
     /** Installs or updates the bundle of a file, and returns whether that has succeeded. */
     private boolean install(File file) throws InterruptedException {
-        waiting.remove(file);
-        rolledBack.remove(file);
+        states.on(Event.TRIED, file);
         try (BundleJar jar = read(file.toPath())) {
             Bundle bundle = target(file, jar);
             if (bundle == null) {
                 bundle = installNew(file, jar);
             } else if (isTouched(file, bundle) || !replacer.hasContent(bundle, jar)) {
-                working.beginAttempt(file);
+                states.on(Event.UPDATE_BEGUN, file);
                 replacer.update(Map.of(bundle, jar), true);
                 updated(file, bundle, jar);
             } else if (BundleReplacer.isOfDistribution(bundle)) {
@@ -193,15 +190,12 @@ final class DeployedFiles {
             replacer.refresh(NewWires.to(bundle, context));
             return true;
         } catch (BundleException e) {
-            if (e.getType() == BundleException.RESOLVE_ERROR || e.getType() == BundleException.DUPLICATE_BUNDLE_ERROR) {
-                working.excuse(file);
-                waiting.add(file);
-            } else {
-                rolledBack.add(file);
-            }
+            boolean isBlocked = e.getType() == BundleException.RESOLVE_ERROR
+                    || e.getType() == BundleException.DUPLICATE_BUNDLE_ERROR;
+            states.on(isBlocked ? Event.BLOCKED : Event.FAILED, file);
             reject(file, String.valueOf(e.getMessage()));
         } catch (IOException e) {
-            working.excuse(file);
+            states.on(Event.UNREADABLE, file);
             reject(file, FileErrors.reason(e));
         }
         return false;
@@ -217,8 +211,7 @@ final class DeployedFiles {
         if (BundleReplacer.isOfDistribution(bundle)) {
             LOGGER.info("bundle {} {} from {} replaces the distribution's", jar.name(), jar.version(), file);
         } else if (!isRunning && bundle.adapt(BundleStartLevel.class).isPersistentlyStarted()) {
-            working.excuse(file);
-            unstarted.add(file);
+            states.on(Event.UPDATED_WITHOUT_START, file);
             return;
         }
         working.keep(file, jar);
@@ -227,7 +220,7 @@ final class DeployedFiles {
     /** Updates the rejected files at once, because a library and its user may each need the other's new version. */
     private void updateTogether() throws InterruptedException {
         Map<Bundle, File> files = new TreeMap<>();
-        Stream.concat(waiting.stream(), rolledBack.stream())
+        states.files(State::isRetriable)
                 .forEach(file -> Optional.ofNullable(context.getBundle(location(file)))
                         .ifPresent(bundle -> files.put(bundle, file)));
         Set<Bundle> related = new HashSet<>();
@@ -249,8 +242,7 @@ final class DeployedFiles {
             files.forEach((bundle, file) -> {
                 updated(file, bundle, Objects.requireNonNull(jars.get(bundle)));
                 undeployed.deployed(file, bundle);
-                waiting.remove(file);
-                rolledBack.remove(file);
+                states.on(Event.UPDATED_TOGETHER, file);
             });
         } catch (BundleException | IOException e) {
             LOGGER.info(
@@ -299,7 +291,7 @@ final class DeployedFiles {
         if (BundleReplacer.isFragment(bundle)) {
             working.keep(file, jar);
         } else if (isOn("felix.fileinstall.bundles.new.start")) {
-            unstarted.add(file);
+            states.on(Event.INSTALLED, file);
         }
         return bundle;
     }
@@ -318,7 +310,7 @@ final class DeployedFiles {
                 return false;
             } else {
                 if (bundle.getState() == Bundle.INSTALLED) {
-                    waiting.add(file);
+                    states.on(Event.REVERTED_UNRESOLVED, file);
                 }
                 replacer.revert(Map.of(bundle, jar));
             }
@@ -337,19 +329,19 @@ final class DeployedFiles {
     private Optional<String> start(File file) throws InterruptedException {
         Bundle bundle = context.getBundle(location(file));
         if (bundle == null) {
-            unstarted.remove(file);
+            states.on(Event.START_ENDED, file);
             return Optional.empty();
         }
         Optional<String> failure = start(bundle);
         if (failure.isEmpty() || bundle.getState() == Bundle.ACTIVE) {
-            unstarted.remove(file);
+            states.on(Event.START_ENDED, file);
         }
         try {
             if (failure.isEmpty()) {
                 keepIfRunning(file, bundle);
             } else if (bundle.getState() != Bundle.INSTALLED
                     && replacer.predecessors(bundle).stream().anyMatch(BundleReplacer::isProvider)) {
-                working.beginAttempt(file);
+                states.on(Event.PROVIDER_FAILED, file);
                 replacer.uninstall(bundle);
                 reject(file, failure.get());
             }
