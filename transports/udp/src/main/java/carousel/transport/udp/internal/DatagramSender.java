@@ -169,10 +169,6 @@ final class DatagramSender {
         }
     }
 
-    boolean isSegmenting() {
-        return segmentation;
-    }
-
     long droppedPackets() {
         return droppedPackets;
     }

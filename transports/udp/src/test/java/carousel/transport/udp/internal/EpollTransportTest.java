@@ -19,6 +19,7 @@ import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.unix.IntegerUnixChannelOption;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -159,7 +160,7 @@ class EpollTransportTest {
                 assertEquals(1000, listener.takePacket().bytes().length);
             }
             assertEquals(500, listener.takePacket().bytes().length);
-            assertFalse(OnLoop.run(loop, sending.sender()::isSegmenting));
+            assertFalse(isSegmenting(sending.sender()));
         }
         assertEquals(0, here.waiting());
     }
@@ -170,7 +171,7 @@ class EpollTransportTest {
                 EpollDatagramChannel.isSegmentedDatagramPacketSupported(),
                 "the kernel does not segment packets of UDP");
         UdpEndpoint endpoint = (UdpEndpoint) open("127.0.0.1");
-        boolean segmenting = OnLoop.run(loop, endpoint.sender()::isSegmenting);
+        boolean segmenting = isSegmenting(endpoint.sender());
         OnLoop.run(loop, () -> {
             // Sending from a loopback address to an external one fails with EINVAL, with or without segmentation.
             endpoint.connect(new InetSocketAddress("203.0.113.1", 5405)).send(ByteBuffer.allocate(5000), 1000);
@@ -180,7 +181,13 @@ class EpollTransportTest {
         assertArrayEquals(new byte[] {1}, listener.takePacket().bytes());
         OnLoop.run(loop, () -> null);
         assertTrue(segmenting);
-        assertTrue(OnLoop.run(loop, endpoint.sender()::isSegmenting));
+        assertTrue(isSegmenting(endpoint.sender()));
+    }
+
+    private boolean isSegmenting(DatagramSender sender) throws Exception {
+        Field segmentation = DatagramSender.class.getDeclaredField("segmentation");
+        segmentation.setAccessible(true);
+        return OnLoop.run(loop, () -> segmentation.getBoolean(sender));
     }
 
     private TransportEndpoint open(String address) throws Exception {
