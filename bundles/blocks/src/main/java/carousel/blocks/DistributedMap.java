@@ -307,17 +307,31 @@ public final class DistributedMap<V> {
      *
      * <p>Changes are merged into one event per key when this member receives the whole state from another, and while
      * more than {@link Limits#MAX_LISTENER_BACKLOG_BYTES} of events wait for the listener. The listener always arrives
-     * at the current entries. An exception from the listener or the codec is logged, and the next event follows.
+     * at the current entries. An exception from the listener is logged, and the next event follows.
+     *
+     * <p>A value that the codec rejects is logged and not reported. The next change of that key is reported with an empty
+     * {@link MapEvent#previous}.
      *
      * @param prefix "" for all keys
      * @param listener runs on the callback executor, possibly after the write has returned
      */
     public Subscription watch(String prefix, MapListener<V> listener) {
         Objects.requireNonNull(prefix, "prefix");
-        return objects.watch(
-                table,
-                name,
-                prefix,
-                (key, previous, value) -> listener.changed(new MapEvent<>(key, decode(previous), decode(value))));
+        return objects.watch(table, name, prefix, (key, previous, value) -> report(listener, key, previous, value));
+    }
+
+    private void report(MapListener<V> listener, String key, byte @Nullable [] previous, byte @Nullable [] value) {
+        AtomicReference<Optional<V>> decoded = new AtomicReference<>();
+        if (objects.callbacks().callListener("codec of the map " + name, () -> decoded.set(decode(value)))) {
+            listener.changed(new MapEvent<>(key, decodeOrEmpty(previous), Objects.requireNonNull(decoded.get())));
+        }
+    }
+
+    private Optional<V> decodeOrEmpty(byte @Nullable [] previous) {
+        try {
+            return decode(previous);
+        } catch (Throwable rejection) { // Errors too, such as a missing class. It was logged when the value was new.
+            return Optional.empty();
+        }
     }
 }

@@ -7,7 +7,8 @@ import java.util.Optional;
  *
  * @param <V> the type of the values
  * @param key the key
- * @param previous the value that the listener last received for the key, or empty if the key is new to the listener
+ * @param previous the value that the listener last received for the key, or empty if the key is new to the listener or
+ *     the codec has rejected its last value
  * @param value the new value, or empty if the key was removed
  */
 public record MapEvent<V>(String key, Optional<V> previous, Optional<V> value) {}

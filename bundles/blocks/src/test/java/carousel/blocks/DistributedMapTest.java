@@ -40,6 +40,33 @@ class DistributedMapTest {
     }
 
     @Test
+    void valueThatTheCodecRejectsCostsNoLaterEvent() {
+        Codec<Long> numbers = Codec.of(number -> Codec.STRING.encode(number.toString()), bytes -> {
+            String text = Codec.STRING.decode(bytes);
+            if (text.equals("error")) {
+                throw new NoClassDefFoundError("NewPrice");
+            }
+            return Long.valueOf(text);
+        });
+        cluster.await(cluster.map(1).putAsync("price", "rejected before the watch"));
+        List<MapEvent<Long>> events = new ArrayList<>();
+        cluster.node(2).map("map", numbers).watch("", events::add);
+        for (String value : List.of("250", "error", "270", "280", "rejected")) {
+            cluster.await(cluster.map(1).putAsync("price", value));
+        }
+        cluster.await(cluster.map(1).removeAsync("price"));
+
+        assertEquals(
+                List.of(
+                        new MapEvent<>("price", Optional.empty(), Optional.of(250L)),
+                        new MapEvent<>("price", Optional.empty(), Optional.of(270L)),
+                        new MapEvent<>("price", Optional.of(270L), Optional.of(280L)),
+                        new MapEvent<Long>("price", Optional.empty(), Optional.empty())),
+                events);
+        assertEquals(3, cluster.node(2).status().listenerFailures());
+    }
+
+    @Test
     void readsByPrefixAndKeepsObjectsApart() {
         for (String key : List.of("a", "b/1", "b/ü", "b0")) {
             cluster.await(cluster.map(1).putAsync(key, key));
