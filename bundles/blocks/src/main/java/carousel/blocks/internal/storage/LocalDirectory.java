@@ -2,15 +2,19 @@ package carousel.blocks.internal.storage;
 
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import carousel.common.file.Descriptors;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
@@ -18,7 +22,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A directory in the local file system. */
+/**
+ * A directory in the local file system. Every call that takes a file descriptor goes through {@link Descriptors}, so
+ * that {@link WaitingDirectory} can tell a failed open from a failed sync.
+ */
 final class LocalDirectory implements Directory {
     private static final long ALMOST_FULL_BYTES = 1 << 20;
 
@@ -43,13 +50,13 @@ final class LocalDirectory implements Directory {
         // JVM therefore must not even open "lock". The JVM's own lock table, which all class loaders share, stops it at
         // the first file.
         try {
-            if (jvmLock == null) { // A full disk can make the caller repeat this method.
-                jvmLock = FileChannel.open(path.resolve("lock.jvm"), CREATE, READ, WRITE);
+            if (jvmLock == null) { // A shortage can make the caller repeat this method.
+                jvmLock = open(path.resolve("lock.jvm"), CREATE, READ, WRITE);
                 if (jvmLock.tryLock(0, Long.MAX_VALUE, true) == null) {
                     return false;
                 }
             }
-            processLock = FileChannel.open(path.resolve("lock"), CREATE, WRITE);
+            processLock = open(path.resolve("lock"), CREATE, WRITE);
             return processLock.tryLock() != null;
         } catch (OverlappingFileLockException lockedInThisJvm) {
             return false;
@@ -69,8 +76,9 @@ final class LocalDirectory implements Directory {
     }
 
     @Override
+    @SuppressWarnings("StreamResourceLeak") // The lambda passes the stream to the try statement.
     public List<String> list() throws IOException {
-        try (Stream<Path> files = Files.list(path)) {
+        try (Stream<Path> files = Descriptors.open(() -> Files.list(path))) {
             return files.map(file -> file.getFileName().toString()).sorted().toList();
         }
     }
@@ -83,12 +91,12 @@ final class LocalDirectory implements Directory {
     @Override
     public InputStream read(String name) throws IOException {
         // A channel would keep a direct buffer of the size of the largest read for the life of the thread.
-        return new FileInputStream(path.resolve(name).toFile());
+        return Descriptors.open(() -> new FileInputStream(path.resolve(name).toFile()));
     }
 
     @Override
     public WritableFile write(String name) throws IOException {
-        return new LocalFile(FileChannel.open(path.resolve(name), CREATE, WRITE));
+        return new LocalFile(open(path.resolve(name), CREATE, WRITE));
     }
 
     @Override
@@ -106,8 +114,9 @@ final class LocalDirectory implements Directory {
     public String copyToSubdirectory(Set<String> names) throws IOException {
         Path draft = Files.createDirectories(path.resolve("discarded.tmp"));
         for (String name : names) {
-            Path copy = Files.copy(path.resolve(name), draft.resolve(name), StandardCopyOption.REPLACE_EXISTING);
-            try (FileChannel channel = FileChannel.open(copy, WRITE)) {
+            try (InputStream original = read(name);
+                    FileChannel channel = open(draft.resolve(name), CREATE, TRUNCATE_EXISTING, WRITE)) {
+                original.transferTo(Channels.newOutputStream(channel));
                 channel.force(true);
             }
         }
@@ -128,10 +137,14 @@ final class LocalDirectory implements Directory {
 
     private static void sync(Path directory) throws IOException {
         if (CAN_SYNC_DIRECTORIES) {
-            try (FileChannel channel = FileChannel.open(directory, READ)) {
+            try (FileChannel channel = open(directory, READ)) {
                 channel.force(true);
             }
         }
+    }
+
+    private static FileChannel open(Path file, OpenOption... options) throws IOException {
+        return Descriptors.open(() -> FileChannel.open(file, options));
     }
 
     @Override

@@ -62,6 +62,7 @@ public interface ReplicaStore extends Closeable {
     /**
      * Sets the listener for a lack of space, before {@link #open}. A write that finds the disk full blocks until there is
      * space, if repeating it is safe. The listener receives a description then, and null when all writes have continued.
+     * A lasting shortage of file descriptors is treated in the same way.
      */
     default void setSpaceListener(Consumer<@Nullable String> listener) {}
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import carousel.common.file.DescriptorShortageException;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
@@ -12,7 +13,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 class WaitingDirectoryTest {
@@ -77,6 +80,51 @@ class WaitingDirectoryTest {
         }
         assertArrayEquals(new byte[] {1, 2, 3}, Files.readAllBytes(path.resolve("file")));
         assertEquals(List.of(true, false), reports);
+    }
+
+    /** Returns a directory on which the next calls fail before they reach the file system. */
+    private Directory failingWith(IOException failure) {
+        Directory local = new LocalDirectory(path);
+        WaitingDirectory waiting = new WaitingDirectory(
+                (Directory) Proxy.newProxyInstance(
+                        Directory.class.getClassLoader(),
+                        new Class<?>[] {Directory.class},
+                        (proxy, method, arguments) -> {
+                            if (!List.of("toString", "isFull").contains(method.getName()) && failuresLeft-- > 0) {
+                                throw failure;
+                            }
+                            return method.invoke(local, arguments);
+                        }),
+                Duration.ZERO);
+        waiting.setSpaceListener(problem -> reports.add(problem != null));
+        return waiting;
+    }
+
+    @Test
+    void repeatsEveryOpenDuringAShortageOfDescriptorsAndReportsOnlyALongOne() throws Throwable {
+        try (Directory directory = failingWith(new DescriptorShortageException(new IOException("EMFILE")))) {
+            List<Executable> operations = List.of(
+                    directory::tryLock,
+                    () -> directory.write("file").close(),
+                    () -> directory.read("file").close(),
+                    directory::list,
+                    directory::sync,
+                    () -> directory.copyToSubdirectory(Set.of("file")));
+            for (Executable operation : operations) {
+                failuresLeft = WaitingDirectory.UNREPORTED_OPEN_ATTEMPTS;
+                operation.execute();
+            }
+            assertEquals(List.of(), reports);
+            failuresLeft = WaitingDirectory.UNREPORTED_OPEN_ATTEMPTS + 1;
+            directory.sync();
+            assertEquals(List.of(true, false), reports);
+        }
+    }
+
+    @Test
+    void neverRepeatsAFailedSyncOfTheDirectory() {
+        failuresLeft = 1;
+        assertThrows(IOException.class, failingWith(new IOException("No space left on device"))::sync);
     }
 
     @Test
