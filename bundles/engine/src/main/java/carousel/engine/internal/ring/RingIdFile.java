@@ -7,6 +7,8 @@ import carousel.api.internal.PromiseStore;
 import carousel.api.os.FileErrors;
 import carousel.api.process.ThreadPools;
 import carousel.common.file.AtomicFiles;
+import carousel.common.file.DescriptorShortageException;
+import carousel.common.file.Descriptors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -40,6 +42,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>If the ring sequence overtakes the stored number, the event loop waits briefly for that thread. After that, the
  * ring continues with an unsynced number, as Corosync always does.
+ *
+ * <p>The file stays open, so that it can be written while no file descriptor is free. If the directory disappears while
+ * the node runs, as an embedded node's temporary directory can, it is created again.
  */
 public final class RingIdFile implements PromiseStore, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
@@ -56,6 +61,7 @@ public final class RingIdFile implements PromiseStore, AutoCloseable {
     /** How long the event loop waits for a write: far less than a token timeout, but enough for a healthy disk. */
     private static final long STORE_WAIT_MILLIS = 200;
 
+    private final Path directory;
     private final Path file;
     private final PromisesFile promisesFile;
     private final long closeTimeoutSeconds;
@@ -64,6 +70,9 @@ public final class RingIdFile implements PromiseStore, AutoCloseable {
 
     /** The sequence that is synced to disk. Written while holding this object's lock. */
     private volatile long durable;
+
+    /** The most recently opened channel of the file, or null. Guarded by this. */
+    private @Nullable FileChannel channel;
 
     /** Whether the last write failed, so that a lasting failure is logged once. Used only by the writer thread. */
     private boolean failing;
@@ -91,6 +100,7 @@ public final class RingIdFile implements PromiseStore, AutoCloseable {
         this.writer = writer;
         this.closeTimeoutSeconds = closeTimeoutSeconds;
         String name = "ringid_" + Integer.toUnsignedString(nodeId);
+        directory = stateDirectory;
         file = stateDirectory.resolve(name);
         promisesFile = new PromisesFile(stateDirectory.resolve("promises_" + Integer.toUnsignedString(nodeId)));
     }
@@ -99,7 +109,9 @@ public final class RingIdFile implements PromiseStore, AutoCloseable {
     public long load() throws IOException {
         byte[] bytes = new byte[0];
         try {
-            bytes = Files.readAllBytes(file);
+            bytes = Descriptors.open(() -> Files.readAllBytes(file));
+        } catch (DescriptorShortageException e) {
+            throw e; // The file is intact, so the sequence must not restart.
         } catch (NoSuchFileException e) {
             LOG.debug("Creating {}, because this is the node's first start", file);
         } catch (IOException e) {
@@ -115,6 +127,7 @@ public final class RingIdFile implements PromiseStore, AutoCloseable {
         }
         long loaded = ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).getLong();
         durable = loaded;
+        keepOpen();
         return loaded;
     }
 
@@ -191,6 +204,7 @@ public final class RingIdFile implements PromiseStore, AutoCloseable {
             return;
         }
         try {
+            restoreDirectory();
             write(sequence);
             failing = false;
         } catch (IOException e) {
@@ -210,11 +224,12 @@ public final class RingIdFile implements PromiseStore, AutoCloseable {
         ByteBuffer bytes =
                 ByteBuffer.allocate(LENGTH).order(ByteOrder.nativeOrder()).putLong(0, ringSequence);
         try {
-            writeAndSync(file, bytes.duplicate());
+            overwrite(bytes.duplicate());
         } catch (IOException e) {
             LOG.debug(
                     "Cannot overwrite {} in place, so it is replaced with a new file: {}", file, FileErrors.reason(e));
             replace(bytes.array());
+            keepOpen();
         }
         durable = ringSequence;
     }
@@ -231,12 +246,62 @@ public final class RingIdFile implements PromiseStore, AutoCloseable {
     }
 
     /** Overwrites the file in place. The 8 bytes lie in one sector, so a crash leaves the old or the new value. */
-    private static void writeAndSync(Path target, ByteBuffer bytes) throws IOException {
-        try (FileChannel channel = FileChannel.open(target, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+    private void overwrite(ByteBuffer bytes) throws IOException {
+        FileChannel target = open();
+        try {
             while (bytes.hasRemaining()) {
-                channel.write(bytes);
+                target.write(bytes, bytes.position());
             }
-            channel.force(false);
+            target.force(false);
+        } catch (IOException e) {
+            closeChannel();
+            throw e;
+        }
+    }
+
+    /** Opens the file by its name, because it may have been replaced. During a shortage, returns the last channel. */
+    private synchronized FileChannel open() throws IOException {
+        FileChannel opened;
+        try {
+            opened = Descriptors.open(() -> FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE));
+        } catch (DescriptorShortageException e) {
+            if (channel == null) {
+                throw e;
+            }
+            return channel;
+        } catch (IOException e) {
+            closeChannel();
+            throw e;
+        }
+        closeChannel();
+        channel = opened;
+        return opened;
+    }
+
+    private void keepOpen() {
+        try {
+            open();
+        } catch (IOException e) {
+            LOG.debug("Cannot keep {} open: {}", file, FileErrors.reason(e));
+        }
+    }
+
+    private synchronized void closeChannel() {
+        try {
+            if (channel != null) {
+                channel.close();
+            }
+        } catch (IOException e) {
+            LOG.debug("Cannot close {}: {}", file, FileErrors.reason(e));
+        }
+        channel = null;
+    }
+
+    private void restoreDirectory() {
+        try {
+            AtomicFiles.createPrivateDirectories(directory);
+        } catch (IOException e) {
+            LOG.debug("Cannot create {}: {}", directory, FileErrors.reason(e)); // The write reports the failure.
         }
     }
 
@@ -261,6 +326,10 @@ public final class RingIdFile implements PromiseStore, AutoCloseable {
                     "{}. The file keeps a higher ring sequence that was reserved in advance, so the node skips"
                             + " some sequence numbers at its next start",
                     e.getMessage());
+        } finally {
+            if (writer.isTerminated()) { // A stalled write holds the lock.
+                closeChannel();
+            }
         }
     }
 }

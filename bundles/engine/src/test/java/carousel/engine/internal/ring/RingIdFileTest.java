@@ -153,6 +153,18 @@ class RingIdFileTest {
     }
 
     @Test
+    void deletedDirectoryIsCreatedAgain() throws IOException {
+        RingIdFile file = newFile();
+        file.load();
+        Files.delete(directory.resolve("ringid_3"));
+        Files.delete(directory);
+        file.store(5000);
+        file.close();
+        assertEquals(5000, onDisk());
+        assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)));
+    }
+
+    @Test
     void stalledDiskDoesNotBlockARingThatIsAheadOfTheFile() throws IOException {
         ExecutorService writer = RingIdFile.newWriter();
         RingIdFile file = new RingIdFile(directory, 3, 60, 1, writer);

@@ -87,6 +87,19 @@ public final class AtomicFiles {
         replace(file, content, false, UNCHANGED);
     }
 
+    /** Creates a directory and its missing parents, accessible only to their owner. Does nothing if it exists. */
+    public static void createPrivateDirectories(Path directory) throws IOException {
+        if (Files.isDirectory(directory)) {
+            return;
+        }
+        if (isPosix(directory)) {
+            Files.createDirectories(
+                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        } else {
+            Files.createDirectories(directory);
+        }
+    }
+
     /** Deletes a file if it exists, and returns when the deletion would survive a power loss. */
     public static void deleteDurable(Path file) throws IOException {
         if (Files.deleteIfExists(file)) {
