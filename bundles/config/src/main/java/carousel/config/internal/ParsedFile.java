@@ -43,7 +43,9 @@ final class ParsedFile {
         leaseReason = LeaseReason.find(file, keys, isEmbedded);
         cryptoProblems = new Problems(file.toString());
         crypto = structureIntact ? CryptoConfiguration.read(keys, authkey, cryptoProblems) : null;
-        key = crypto == null ? CryptoConfiguration.optionalKey(keys, authkey) : ClusterSecret.of(crypto.key());
+        key = crypto == null
+                ? CryptoConfiguration.optionalKey(keys, authkey, cryptoProblems)
+                : ClusterSecret.of(crypto.key());
     }
 
     /** Returns the cluster key. It is read even if the ring is unencrypted, for TLS links and satellites. */

@@ -3,6 +3,8 @@ package carousel.config.internal.check;
 import carousel.api.crypto.ClusterSecret;
 import carousel.api.crypto.CryptoSettings;
 import carousel.api.os.FileErrors;
+import carousel.common.file.DescriptorShortageException;
+import carousel.common.file.Descriptors;
 import carousel.config.internal.grammar.ConfigurationKeys;
 import carousel.config.internal.grammar.FileNames;
 import carousel.config.internal.grammar.Problems;
@@ -54,7 +56,7 @@ public final class CryptoConfiguration {
         if (hash.equals(NONE)) {
             return null;
         }
-        byte[] key = key(keys, authkey, problems::plain);
+        byte[] key = key(keys, authkey, problems::plain, problems::plain);
         if (key == null) {
             return null;
         }
@@ -70,10 +72,11 @@ public final class CryptoConfiguration {
      * which are its only users, report it when they need it.
      *
      * @param authkey the key file if the configuration names none
+     * @param problems receives a shortage of file descriptors. A reload would otherwise take the key from the TLS links
      */
-    public static ClusterSecret optionalKey(ConfigurationKeys keys, Path authkey) {
+    public static ClusterSecret optionalKey(ConfigurationKeys keys, Path authkey, Problems problems) {
         StringBuilder problem = new StringBuilder();
-        byte[] key = key(keys, authkey, problem::append);
+        byte[] key = key(keys, authkey, problem::append, problems::plain);
         if (key != null) {
             return ClusterSecret.of(key);
         }
@@ -82,7 +85,8 @@ public final class CryptoConfiguration {
                 + " corosync-keygen creates one.");
     }
 
-    private static byte @Nullable [] key(ConfigurationKeys keys, Path authkey, Consumer<String> problems) {
+    private static byte @Nullable [] key(
+            ConfigurationKeys keys, Path authkey, Consumer<String> problems, Consumer<String> shortage) {
         String keyFile = keys.text(TotemKeys.KEYFILE.name());
         String keyText = keys.text(ConfigurationKeys.PRIVATE_KEY);
         if (keyFile != null || keyText == null) {
@@ -91,7 +95,7 @@ public final class CryptoConfiguration {
                 problems.accept("Could not open " + keyFile + ": No such file or directory");
                 return null;
             }
-            return keyFromFile(file, problems);
+            return keyFromFile(file, problems, shortage);
         }
         // Corosync includes the terminating NUL of the C string in the key.
         byte[] text = keyText.getBytes(StandardCharsets.ISO_8859_1);
@@ -107,14 +111,17 @@ public final class CryptoConfiguration {
         return key;
     }
 
-    private static byte @Nullable [] keyFromFile(Path file, Consumer<String> problems) {
+    private static byte @Nullable [] keyFromFile(Path file, Consumer<String> problems, Consumer<String> shortage) {
         if (Files.isDirectory(file)) {
             problems.accept("Could not read " + file + ": Is a directory");
             return null;
         }
         byte[] key;
-        try (InputStream in = Files.newInputStream(file)) {
+        try (InputStream in = Descriptors.open(() -> Files.newInputStream(file))) {
             key = in.readNBytes(CryptoSettings.MAX_KEY_BYTES);
+        } catch (DescriptorShortageException e) {
+            shortage.accept("Could not open " + e.getMessage());
+            return null;
         } catch (IOException e) {
             problems.accept("Could not open " + file + ": " + FileErrors.reason(e));
             return null;
