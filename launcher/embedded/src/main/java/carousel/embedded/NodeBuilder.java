@@ -499,6 +499,9 @@ public final class NodeBuilder {
         home.hold(self);
         try {
             NodeFiles files = files(home.directory());
+            if (dataDirectory == null) {
+                files.markTemporary();
+            }
             NodeIdFile idFile = new NodeIdFile(home.dataDirectory().orElse(null));
             RingMembers ring = new RingMembers(
                     new NodeIds(configured, self.member(), hasAutomaticIds, idFile),

@@ -5,16 +5,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import carousel.blocks.internal.replication.log.Lineage;
 import carousel.blocks.internal.replication.raft.GroupReplica;
 import carousel.common.file.AtomicFiles;
+import carousel.common.file.DescriptorShortageException;
 import carousel.embedded.internal.Deadline;
 import carousel.embedded.internal.Interrupts;
 import carousel.embedded.internal.LibraryLog;
 import carousel.framework.ConfigurationText;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Writes the files of a node that a builder has configured. All methods block on the disk. */
@@ -24,12 +28,18 @@ public final class NodeFiles {
     /** The subdirectory of the data directory that holds the locks, maps and counters. */
     public static final String COORDINATOR_DIRECTORY = "coordinator";
 
+    private static final String KEY = "authkey";
     private static final Logger LOG = LibraryLog.LOGGER;
     private static final long POLL_MILLIS = 100;
 
     private final Path directory;
     private final ConfigurationText settings;
     private final Map<String, String> linkKeys;
+
+    /** The owner of the directory if that is temporary, and otherwise null. */
+    private volatile @Nullable UserPrincipal temporaryOwner;
+
+    private volatile byte @Nullable [] key;
 
     public NodeFiles(Path directory, ConfigurationText settings, Map<String, String> linkKeys) {
         this.directory = directory;
@@ -69,15 +79,38 @@ public final class NodeFiles {
         }
     }
 
+    /** Makes later writes restore the directory and the key, if a cleaner of temporary files has deleted them. */
+    public void markTemporary() throws IOException {
+        temporaryOwner = Files.getOwner(directory);
+    }
+
+    private void restoreIfTemporary() throws IOException {
+        UserPrincipal owner = temporaryOwner;
+        if (owner == null) {
+            return;
+        }
+        AtomicFiles.createPrivateDirectories(directory);
+        // Any user can take a free name in /tmp, and could then read the key or change the configuration.
+        if (!Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS).equals(owner)) {
+            throw new IOException(directory + " was deleted, and now belongs to another user");
+        }
+        byte[] written = key;
+        if (written != null && !Files.exists(directory.resolve(KEY))) {
+            AtomicFiles.writePrivate(directory.resolve(KEY), written);
+        }
+    }
+
     /** Writes the cluster key, readable only by its owner, and refers to it in the configuration. */
-    public void writeKey(byte[] key) throws IOException {
-        Path file = directory.resolve("authkey");
-        AtomicFiles.writePrivate(file, key);
+    public void writeKey(byte[] clusterKey) throws IOException {
+        Path file = directory.resolve(KEY);
+        AtomicFiles.writePrivate(file, clusterKey);
+        key = clusterKey;
         settings.set("totem.keyfile", file.toString());
     }
 
     /** Writes corosync.conf. The list must {@linkplain MemberList#including include} this node. */
     void writeConfiguration(MemberList list) throws IOException {
+        restoreIfTemporary();
         AtomicFiles.writeVolatile(
                 directory.resolve(CONFIGURATION),
                 settings.text(list.members(), linkKeys).getBytes(UTF_8));
@@ -85,6 +118,7 @@ public final class NodeFiles {
 
     /** Stores a list so that it survives a power loss. A builder's list is not stored, so a later builder can change it. */
     void store(MemberList list) throws IOException {
+        restoreIfTemporary();
         if (list.isChanged()) {
             AtomicFiles.writeDurable(directory.resolve("members"), list.encode());
         } else {
@@ -96,6 +130,8 @@ public final class NodeFiles {
     Lineage lineage() {
         try {
             return GroupReplica.storedLineage(directory.resolve(COORDINATOR_DIRECTORY));
+        } catch (DescriptorShortageException e) {
+            throw new IllegalStateException("Cannot read the data directory: " + e.getMessage() + ".", e);
         } catch (IOException e) {
             return Lineage.NONE;
         }
