@@ -12,6 +12,7 @@ import carousel.blocks.internal.callbacks.Callbacks;
 import carousel.blocks.internal.callbacks.GrantGate;
 import carousel.blocks.internal.callbacks.LockUse;
 import carousel.blocks.internal.host.HostedCoordinator;
+import carousel.blocks.internal.host.MapSweeper;
 import carousel.blocks.internal.host.MemberWatchdog;
 import carousel.blocks.internal.host.NodeList;
 import carousel.blocks.internal.jmx.BeanRegistration;
@@ -462,6 +463,11 @@ public final class Coordinator implements AutoCloseable {
         @Override
         public MemberWatchdog watchdog() {
             return objects.watchdog();
+        }
+
+        @Override
+        public MapSweeper sweeper() {
+            return objects.sweeper();
         }
 
         @Override

@@ -8,6 +8,7 @@ import carousel.blocks.internal.callbacks.AvailabilityEvents;
 import carousel.blocks.internal.callbacks.Callbacks;
 import carousel.blocks.internal.callbacks.MapWatch;
 import carousel.blocks.internal.callbacks.MapWatches;
+import carousel.blocks.internal.host.MapSweeper;
 import carousel.blocks.internal.host.MemberWatchdog;
 import carousel.blocks.internal.host.NodeList;
 import carousel.blocks.internal.locks.ThreadHolds;
@@ -52,6 +53,7 @@ final class SharedObjects {
     private final LockRequests locks;
     private final ThreadHolds holds;
     private final MemberWatchdog watchdog;
+    private final MapSweeper sweeper;
     private final AvailabilityEvents availability;
     private final ExpiryTimer expiryTimer;
     private final Replica replica;
@@ -72,8 +74,10 @@ final class SharedObjects {
         synchronized (this) { // The replica's threads start here, and can call the observer before the assignment.
             replica = opener.apply(machine);
         }
+        sweeper = new MapSweeper(replica, machine::state, callbacks, maxStateBytes);
         Futures.whenDone(replica.closed(), LOG, "Ending the lock requests", (closed, failure) -> {
             expiryTimer.close();
+            sweeper.close();
             endLockRequests();
         });
         watchdog = new MemberWatchdog(
@@ -85,6 +89,10 @@ final class SharedObjects {
 
     MemberWatchdog watchdog() {
         return watchdog;
+    }
+
+    MapSweeper sweeper() {
+        return sweeper;
     }
 
     /** Fails all lock requests with the reason why the replica has left its group. */

@@ -3,9 +3,11 @@ package carousel.shedlock;
 import carousel.api.CorosyncException;
 import carousel.blocks.Coordinator;
 import carousel.blocks.DistributedMap;
+import carousel.blocks.LimitExceededException;
 import carousel.blocks.OutcomeUnknownException;
 import carousel.blocks.internal.callbacks.LockUse;
 import carousel.blocks.internal.host.HostedCoordinator;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.UUID;
@@ -26,6 +28,8 @@ import org.slf4j.LoggerFactory;
  * clock, so the clocks must be synchronised. A member that is being closed waits for its tasks to unlock, up to its
  * revocation timeout.
  *
+ * <p>The member removes expired locks from the map in the background, so an application can use any number of names.
+ *
  * <p>All operations block, and throw {@link LockException} if the cluster does not confirm them, for example without a
  * majority. An interrupt ends an attempt to lock or extend, but never an unlock.
  */
@@ -35,6 +39,10 @@ public final class CarouselLockProvider implements ExtensibleLockProvider {
 
     private static final Logger LOG = LoggerFactory.getLogger(CarouselLockProvider.class);
 
+    /** The time for which an expired lock stays in the map, so that a clock that is a little fast removes no lock early. */
+    private static final Duration REMOVAL_DELAY = Duration.ofSeconds(5);
+
+    private final String mapName;
     private final DistributedMap<JobLease> leases;
     private final HostedCoordinator member;
 
@@ -47,6 +55,12 @@ public final class CarouselLockProvider implements ExtensibleLockProvider {
     public CarouselLockProvider(Coordinator coordinator, String mapName) {
         leases = coordinator.map(mapName, JobLease.CODEC);
         member = HostedCoordinator.of(coordinator);
+        this.mapName = mapName;
+        member.sweeper()
+                .start(
+                        mapName,
+                        stored ->
+                                JobLease.isExpiredAt(stored, ClockProvider.now().minus(REMOVAL_DELAY)));
     }
 
     @Override
@@ -55,7 +69,7 @@ public final class CarouselLockProvider implements ExtensibleLockProvider {
         JobLease lease = new JobLease(
                 UUID.randomUUID(), configuration.getLockAtMostUntil().toEpochMilli());
         try {
-            return acquire(name, lease)
+            return acquireMakingSpace(name, lease)
                     ? Optional.of(new HeldLock(configuration, lease.owner(), member.awaitAtClose(name)))
                     : Optional.empty();
         } catch (OutcomeUnknownException e) {
@@ -63,6 +77,16 @@ public final class CarouselLockProvider implements ExtensibleLockProvider {
             throw failure("acquire", name, e);
         } catch (CorosyncException e) {
             throw failure("acquire", name, e);
+        }
+    }
+
+    private boolean acquireMakingSpace(String name, JobLease lease) {
+        try {
+            return acquire(name, lease);
+        } catch (LimitExceededException e) {
+            // The locks that fill the state may have expired since the last sweep.
+            member.sweeper().removeSome(mapName, stored -> JobLease.isExpiredAt(stored, ClockProvider.now()));
+            return acquire(name, lease);
         }
     }
 
@@ -138,7 +162,7 @@ public final class CarouselLockProvider implements ExtensibleLockProvider {
             Optional<JobLease> own = ownLease();
             if (own.isEmpty()) {
                 if (!mayBeReleased) {
-                    LOG.warn("The lock {} expired and was taken again before its task ended.", name);
+                    LOG.warn("The lock {} expired before its task ended. Raise its lockAtMostFor.", name);
                 }
                 return true;
             }

@@ -20,6 +20,11 @@ record JobLease(UUID owner, long untilMillis) {
         return untilMillis <= now.toEpochMilli();
     }
 
+    /** Returns whether a stored value is a lease that has expired. A value of another kind never has. */
+    static boolean isExpiredAt(byte[] stored, Instant now) {
+        return stored.length == BYTES && decode(stored).isExpiredAt(now);
+    }
+
     private byte[] encode() {
         return ByteBuffer.allocate(BYTES)
                 .putLong(owner.getMostSignificantBits())

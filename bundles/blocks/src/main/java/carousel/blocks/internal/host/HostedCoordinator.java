@@ -51,5 +51,7 @@ public abstract class HostedCoordinator {
      */
     public abstract LockUse awaitAtClose(String lock);
 
+    public abstract MapSweeper sweeper();
+
     public abstract MemberWatchdog watchdog();
 }
