@@ -17,6 +17,7 @@ import carousel.blocks.internal.host.MemberWatchdog;
 import carousel.blocks.internal.host.NodeList;
 import carousel.blocks.internal.jmx.BeanRegistration;
 import carousel.blocks.internal.replication.Environment;
+import carousel.blocks.internal.replication.MemoryLimits;
 import carousel.blocks.internal.replication.Replica;
 import carousel.blocks.internal.replication.ReplicaSettings;
 import carousel.blocks.internal.replication.SystemEnvironment;
@@ -195,7 +196,8 @@ public final class Coordinator implements AutoCloseable {
         /**
          * Sets the size beyond which this member's writes do not grow the state. The size is that of all keys and
          * values plus {@link Limits#ENTRY_OVERHEAD_BYTES} per entry. The default is 64 MiB. Every member needs a heap
-         * of four times the largest limit in the group.
+         * of four times the largest limit in the group. {@link #open} logs a warning if the heap is too small for this
+         * member's limit.
          *
          * @throws IllegalArgumentException if the size is less than 1
          */
@@ -213,6 +215,7 @@ public final class Coordinator implements AutoCloseable {
          * @throws carousel.api.CorosyncException if the group name is invalid or the cpg service has stopped
          */
         public Coordinator open() {
+            warnOfSmallHeap();
             ReplicaStore store =
                     dataDirectory == null ? null : DiskStore.in(dataDirectory, dataOwner + ", group \"" + group + "\"");
             Callbacks callbacks = Callbacks.create(executor);
@@ -220,6 +223,19 @@ public final class Coordinator implements AutoCloseable {
             coordinator.bean = BeanRegistration.start(coordinator.administration, callbacks::runOwn);
             coordinator.objects.watchdog().start();
             return coordinator;
+        }
+
+        private void warnOfSmallHeap() {
+            long heapBytes = Runtime.getRuntime().maxMemory();
+            if (!new MemoryLimits(heapBytes).holdsState(maxStateBytes)) {
+                LOG.warn(
+                        "The heap of {} MiB is too small for maxStateBytes of {} MiB, expected {} times that limit. A"
+                                + " state that outgrows the heap can keep this member from restarting. Raise -Xmx, or"
+                                + " lower maxStateBytes (carousel.max-state-size in Spring Boot) on all members.",
+                        heapBytes >> 20,
+                        maxStateBytes >> 20,
+                        MemoryLimits.HEAP_PER_STATE_BYTE);
+            }
         }
 
         Coordinator open(@Nullable ReplicaStore store, Environment environment, Callbacks callbacks) {
@@ -461,13 +477,13 @@ public final class Coordinator implements AutoCloseable {
         }
 
         @Override
-        public MemberWatchdog watchdog() {
-            return objects.watchdog();
+        public MapSweeper sweeper() {
+            return objects.sweeper();
         }
 
         @Override
-        public MapSweeper sweeper() {
-            return objects.sweeper();
+        public MemberWatchdog watchdog() {
+            return objects.watchdog();
         }
 
         @Override

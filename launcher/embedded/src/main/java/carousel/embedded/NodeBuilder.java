@@ -332,7 +332,8 @@ public final class NodeBuilder {
     }
 
     /**
-     * Sets the limit on the replicated state, which every member keeps in memory. The default is 64 MiB.
+     * Sets the limit on the replicated state, which every member keeps in memory. The default is 64 MiB. The start logs
+     * a warning if the heap is smaller than four times the limit.
      *
      * @throws IllegalArgumentException if the limit is not positive
      */
@@ -376,7 +377,8 @@ public final class NodeBuilder {
      * undone, so pass true only if the application uses nothing but locks and elections.
      *
      * <p>Locks stay exclusive only if the earlier processes of the restarted voters have stopped. If they still run
-     * in another partition, both sides grant locks, and only the fencing tokens tell them apart.
+     * in another partition, both sides grant locks, and only the fencing tokens tell them apart. Without a {@link
+     * #dataDirectory}, every restart loses the data, so the start logs a warning.
      */
     public NodeBuilder autoContinueAfterLoss(boolean continues) {
         continuesAfterLoss = continues;

@@ -42,6 +42,12 @@ final class NodeCoordination {
         home.members().ifPresent(members -> replica.restrict(members.restriction()));
         if (options.continuesAfterLoss()) {
             replica.enableAutoContinue();
+            if (home.dataDirectory().isEmpty()) {
+                LOG.warn("autoContinueAfterLoss is set, but the node has no data directory. If a majority of the voters"
+                        + " is replaced while it still runs in another partition, both sides grant the same locks. Give"
+                        + " each voter a data directory that outlives it (NodeBuilder.dataDirectory, or"
+                        + " carousel.data-directory in Spring Boot).");
+            }
         }
         return coordinator;
     }

@@ -20,10 +20,14 @@ import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 class ConfigurationTest {
     private static final String ADDRESS = "127.62." + ProcessHandle.current().pid() % 250 + ".9";
@@ -94,6 +98,21 @@ class ConfigurationTest {
                         }
                     }
                 });
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void warnsOfASmallHeapAndOfContinuingWithoutData(CapturedOutput log, @TempDir Path data) {
+        List<String> warnings = List.of("is too small for maxStateBytes", "autoContinueAfterLoss is set");
+        ApplicationContextRunner continuing = runner.withPropertyValues("carousel.auto-continue-after-loss=true");
+        continuing
+                .withPropertyValues("carousel.max-state-size=1MB", "carousel.data-directory=" + data)
+                .run(context -> assertThat(context).hasSingleBean(ClusterNode.class));
+        assertThat(log.getAll()).doesNotContain(warnings);
+        continuing
+                .withPropertyValues("carousel.max-state-size=" + Runtime.getRuntime().maxMemory() / 3)
+                .run(context -> assertThat(context).hasSingleBean(ClusterNode.class));
+        assertThat(log.getAll()).contains(warnings);
     }
 
     @Test

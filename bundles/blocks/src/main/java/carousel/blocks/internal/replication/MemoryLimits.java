@@ -2,6 +2,16 @@ package carousel.blocks.internal.replication;
 
 /** The memory limits of one replica, as fractions of the heap. */
 public record MemoryLimits(long heapBytes) {
+    /** The heap that a member needs for each byte of the state. */
+    public static final int HEAP_PER_STATE_BYTE = 4;
+
+    /** Returns whether the heap suffices for a state of this size. */
+    public boolean holdsState(long stateBytes) {
+        // The serial collector reports about 3 % less than -Xmx, because it leaves out one survivor space.
+        long usableBytes = heapBytes / HEAP_PER_STATE_BYTE;
+        return stateBytes <= usableBytes + usableBytes / 25;
+    }
+
     /** The commands that one member has in flight, and also the leader's uncommitted entries. */
     public long windowBytes() {
         return Math.min(heapBytes / 512, 512 << 10);
