@@ -76,7 +76,7 @@ final class Availability {
                 + (conflicts.isEmpty()
                                 && status.ring().members().size()
                                         < status.nodeNames().size()
-                        ? " Start more members, and check their addresses, port and key."
+                        ? " " + MissingMembers.advice(node)
                         : "")
                 + (conflicts.isEmpty() ? "" : " " + String.join(" ", conflicts));
     }

@@ -24,7 +24,7 @@ final class Majority {
                                     + " ms waiting for a majority of the members " + status.nodeNames()
                                     + ". The ring has the nodes "
                                     + status.ring().members()
-                                    + ". Start more members, and check their addresses, port and key.");
+                                    + ". " + MissingMembers.advice(node));
                 }
                 Thread.sleep(POLL_MILLIS);
             }

@@ -128,9 +128,10 @@ class ClusterNodeTest {
                     .sharedSecret(new byte[128])
                     .localAddress(two)
                     .timeout(Duration.ofSeconds(8));
-            try (ClusterNode other = wrongKey.awaitMajority(false).start()) {
-                assertThrows(IllegalStateException.class, () -> other.awaitMembers(2));
-            }
+            String error = String.valueOf(
+                    assertThrows(IllegalStateException.class, wrongKey::start).getMessage());
+            assertTrue(error.contains("the ring has the nodes [2]"), error);
+            assertTrue(error.contains("The nodes [1] use another cluster key"), error);
             try (ClusterNode second = builder.localAddress(two).start()) {
                 second.awaitMembers(2);
                 assertEquals("hello", take(join(second, "hello")));

@@ -82,8 +82,7 @@ public final class CryptoMismatch {
         if (host != null && record(host)) {
             logger.warn(
                     "rx: Cannot decrypt or authenticate packets from {} (host {}): it has a different key, cipher or"
-                            + " hash{}. Compare the key files (totem.keyfile or /etc/corosync/authkey), then reload or"
-                            + " restart the node that differs",
+                            + " hash{}. Compare the cluster keys, then reload or restart the node that differs",
                     Link.formatAddress(source),
                     host.id,
                     REMEDY);

@@ -20,8 +20,8 @@ final class RejectionLog {
         INVALID_GREETING("it is not a Carousel node, or uses an incompatible protocol version"),
         ONLY_PEER_HAS_TLS("it uses TLS; knet_transport must be the same on all nodes"),
         ONLY_THIS_END_HAS_TLS("it does not use TLS; knet_transport must be the same on all nodes"),
-        WRONG_KEY("it has a different cluster key; give all nodes the same key (totem.keyfile, totem.key or"
-                + " /etc/corosync/authkey) and reload or restart the node that has the wrong one"),
+        WRONG_KEY("it has a different cluster key; give all nodes the same key, and reload or restart the node that"
+                + " has the wrong one"),
         ACCEPT_FAILED("accepting it failed; check the limit on open files");
 
         private final String description;
