@@ -72,7 +72,9 @@ class ExpiredLocksTest {
         entries.put("foreign", new byte[1]);
         lock("running", HOUR, Duration.ZERO);
         lock("finished early", HOUR, HOUR).unlock();
-        lock("extended", MINUTE, Duration.ZERO).extend(HOUR, Duration.ZERO).orElseThrow();
+        assertTrue(lock("extended", MINUTE, Duration.ZERO)
+                .extend(HOUR, Duration.ZERO)
+                .isPresent());
         lock("held by a slower clock", MINUTE.plusSeconds(8), Duration.ZERO);
         lock("x: abandoned", MINUTE, Duration.ZERO);
         lock("y: finished", HOUR, MINUTE).unlock();
