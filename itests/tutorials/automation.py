@@ -147,6 +147,8 @@ def check_upgrades(machines: Machines, control: Shell) -> None:
 def check_serial_creation(machines: Machines, control: Shell) -> None:
     """Creates a cluster with a password, one host at a time. The witness is first, and the first server is last."""
     on_all(machines, "systemctl stop corosync; rm -rf /etc/corosync/* /var/lib/corosync/*")
+    output = control.run(f"{PLAY} cluster.yml --check")
+    expect(changed_hosts(output) == set(ADDRESSES), f"check mode hides the new cluster: {output}")
     control.run(SERIAL_FILES)
     output = control.run(f"{PLAY} cluster.yml -vvv --diff")
     readable = on_all(machines, "journalctl --all; runuser -u nobody -- grep -rs . /etc/corosync || true")

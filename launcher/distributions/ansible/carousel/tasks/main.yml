@@ -35,8 +35,9 @@
 - name: Set up the members
   ansible.builtin.import_tasks: members.yml
 
+# ansible-core 2.19 rejects an empty delegate_to even in a skipped task, so these tasks must not be imported.
 - name: Apply the configuration
-  ansible.builtin.import_tasks: apply.yml
+  ansible.builtin.include_tasks: apply.yml
   when: carousel_member | length > 0
 
 - name: Check the cluster
