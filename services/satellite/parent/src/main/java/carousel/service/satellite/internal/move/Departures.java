@@ -113,7 +113,10 @@ public final class Departures {
     private void start(Map<Integer, Integer> targets, boolean isDrain) {
         Map<Integer, List<Integer>> byTarget = new TreeMap<>();
         targets.forEach((id, target) -> {
-            pending.put(id, new Move(target, isDrain, nowSeconds));
+            // A repeated request keeps the start time. Otherwise a script that polls would postpone the move forever.
+            Move earlier = pending.get(id);
+            long startSeconds = earlier != null && earlier.target() == target ? earlier.startSeconds() : nowSeconds;
+            pending.put(id, new Move(target, isDrain, startSeconds));
             byTarget.computeIfAbsent(target, unused -> new ArrayList<>()).add(id);
         });
         byTarget.forEach((target, satellites) -> owner.send(new Notice.Prepare(target, satellites)));
