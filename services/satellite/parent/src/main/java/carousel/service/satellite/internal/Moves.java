@@ -133,7 +133,7 @@ final class Moves implements Rebalancer.Owner, Departures.Owner {
     @Override
     public boolean handOver(int satellite, int next) {
         SatelliteConnection connection = connections.get(satellite);
-        if (connection != null && connection.isMember() && next != nodeId) {
+        if (connection != null && connection.isMember() && next != nodeId && !connection.hasBacklog()) {
             nextParents.put(satellite, next);
             connection.closeNow(Reason.LEAVE, "it is moving to another parent");
             return true;

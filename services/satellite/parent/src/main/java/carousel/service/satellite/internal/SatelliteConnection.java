@@ -202,6 +202,11 @@ final class SatelliteConnection implements LinkChannel.Listener {
         return state == State.MEMBER;
     }
 
+    /** Returns whether closing would discard more than the few messages that wait for the parent's next turn. */
+    boolean hasBacklog() {
+        return outbox != null && outbox.hasBacklog();
+    }
+
     boolean acceptsChangeLists() {
         return acceptsChangeLists;
     }

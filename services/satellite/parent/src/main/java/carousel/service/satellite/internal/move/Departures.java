@@ -26,7 +26,7 @@ public final class Departures {
         /** Runs the release of one of many satellites later, unless its connection has ended by then. */
         void inTurn(int satellite, Runnable release);
 
-        /** Hands a satellite to another parent. Returns false if it is not connected to this one. */
+        /** Hands a satellite to another parent. Returns false if it is not connected to this one, or has a backlog. */
         boolean handOver(int satellite, int next);
     }
 
@@ -36,7 +36,8 @@ public final class Departures {
     /** Within this time, a parent that has just started shows whether it can respond at all. */
     private static final int REPORT_SECONDS = 2;
 
-    private record Move(int target, boolean isDrain, long startSeconds) {}
+    /** @param isPrepared whether the target is ready, so that the move only waits for the satellite's backlog */
+    private record Move(int target, boolean isDrain, long startSeconds, boolean isPrepared) {}
 
     private final Successors successors;
     private final Owner owner;
@@ -116,7 +117,7 @@ public final class Departures {
             // A repeated request keeps the start time. Otherwise a script that polls would postpone the move forever.
             Move earlier = pending.get(id);
             long startSeconds = earlier != null && earlier.target() == target ? earlier.startSeconds() : nowSeconds;
-            pending.put(id, new Move(target, isDrain, startSeconds));
+            pending.put(id, new Move(target, isDrain, startSeconds, false));
             byTarget.computeIfAbsent(target, unused -> new ArrayList<>()).add(id);
         });
         byTarget.forEach((target, satellites) -> owner.send(new Notice.Prepare(target, satellites)));
@@ -143,8 +144,9 @@ public final class Departures {
 
     private void releaseInTurn(int satellite, int target) {
         owner.inTurn(satellite, () -> {
-            if (isMoving(satellite, target) && successors.accepts(target)) {
-                owner.handOver(satellite, target);
+            if (isMoving(satellite, target) && successors.accepts(target) && !owner.handOver(satellite, target)) {
+                pending.computeIfPresent(
+                        satellite, (id, move) -> new Move(target, move.isDrain(), move.startSeconds(), true));
             }
         });
     }
@@ -177,10 +179,13 @@ public final class Departures {
                     nowSeconds - Math.max(move.startSeconds(), lastResponseSeconds.getOrDefault(target, 0L));
             if (!successors.accepts(target)) {
                 fail(id, target, "no longer accepts satellites");
-            } else if (!successors.testsConnections(target) && waitedSeconds >= REPORT_SECONDS) {
-                releaseInTurn(id, target);
             } else if (waitedSeconds > TIMEOUT_SECONDS) {
-                fail(id, target, "did not connect to it within " + TIMEOUT_SECONDS + " s");
+                String predicate = move.isPrepared()
+                        ? "is ready, but the satellite did not receive its queued messages"
+                        : "did not connect to it";
+                fail(id, target, predicate + " within " + TIMEOUT_SECONDS + " s");
+            } else if (move.isPrepared() || (!successors.testsConnections(target) && waitedSeconds >= REPORT_SECONDS)) {
+                releaseInTurn(id, target);
             }
         });
     }

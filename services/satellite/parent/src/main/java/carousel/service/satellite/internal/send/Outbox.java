@@ -16,6 +16,9 @@ public final class Outbox implements Pacer.Task {
     /** A connection also lags with this many buffers, because short messages to many satellites fill the budget. */
     static final int LAG_BUFFERS = 1000;
 
+    private static final int TURN_BYTES =
+            Pacer.MAX_RECORDS_PER_TURN / Pacer.MAX_TASKS_PER_TURN * LinkChannel.RECORD_BYTES;
+
     /** The state that all connections of a parent share. */
     public record Shared(Pacer pacer, Congestion congestion, SendBudget budget) {}
 
@@ -64,6 +67,11 @@ public final class Outbox implements Pacer.Task {
             channel.flush(1);
             update();
         }
+    }
+
+    /** Returns whether the socket is full, or more is queued than the next turn usually writes. */
+    public boolean hasBacklog() {
+        return channel.canFlush() ? channel.queuedBytes() > TURN_BYTES : !channel.isDrained();
     }
 
     /** Returns the heap that the backlog would take if no other satellite shared it. */
@@ -116,8 +124,8 @@ public final class Outbox implements Pacer.Task {
             isScheduled = true;
             pacer.add(this);
         }
-        boolean hasBacklog = channel.queuedBytes() > LAG_BYTES || channel.queuedBuffers() > LAG_BUFFERS;
-        if (isLagging != (canFlush && hasBacklog)) {
+        boolean isBehind = channel.queuedBytes() > LAG_BYTES || channel.queuedBuffers() > LAG_BUFFERS;
+        if (isLagging != (canFlush && isBehind)) {
             isLagging = !isLagging;
             congestion.lagging(isLagging);
         }
