@@ -8,10 +8,20 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
+import java.security.KeyFactory;
 import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.SignatureException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECKey;
+import java.security.interfaces.RSAKey;
+import java.security.spec.InvalidKeySpecException;
+import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -24,6 +34,7 @@ import javax.net.ssl.X509TrustManager;
 /** Reads the PEM files of certificates and authorities. */
 final class Certificates {
     private static final Pattern PEM_CERTIFICATE = Pattern.compile("-BEGIN [A-Z0-9 ]*CERTIFICATE-+([^-]+)-");
+    private static final Pattern PEM_KEY = Pattern.compile("-BEGIN [A-Z0-9 ]*PRIVATE KEY-+([^-]+)-");
     private static final int MAX_FILE_BYTES = 1 << 20;
 
     private Certificates() {}
@@ -41,6 +52,33 @@ final class Certificates {
             throw new CertificateException("found no certificate");
         }
         return certificates;
+    }
+
+    /**
+     * Returns whether a PEM file has the private key of a certificate. TLS would notice a wrong key only at the next
+     * handshake, when the previous credentials are gone.
+     */
+    static boolean isKeyOf(X509Certificate certificate, byte[] pem) throws GeneralSecurityException {
+        Matcher block = PEM_KEY.matcher(new String(pem, StandardCharsets.US_ASCII));
+        if (!block.find()) {
+            throw new CertificateException("found no private key");
+        }
+        PublicKey publicKey = certificate.getPublicKey();
+        PKCS8EncodedKeySpec encoded =
+                new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(block.group(1)));
+        try {
+            PrivateKey key = KeyFactory.getInstance(publicKey.getAlgorithm()).generatePrivate(encoded);
+            if (key instanceof RSAKey own && publicKey instanceof RSAKey certified) {
+                return own.getModulus().equals(certified.getModulus());
+            }
+            Signature signature = Signature.getInstance(key instanceof ECKey ? "SHA256withECDSA" : key.getAlgorithm());
+            signature.initSign(key);
+            byte[] signed = signature.sign();
+            signature.initVerify(publicKey);
+            return signature.verify(signed);
+        } catch (InvalidKeySpecException | InvalidKeyException | SignatureException e) {
+            return false; // The key has another algorithm or curve.
+        }
     }
 
     /** Returns the check for the certificates of one authority. */

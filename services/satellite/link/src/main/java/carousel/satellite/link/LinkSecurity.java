@@ -127,7 +127,12 @@ public final class LinkSecurity {
                 byte[] key = Certificates.read(keys, KEY);
                 identity = fingerprint(own, key);
                 engines = presenting(new ByteArrayInputStream(own), new ByteArrayInputStream(key));
-                expiries.addAll(0, expiriesOf(Certificates.parse(own), keys.get(OWN)));
+                List<X509Certificate> chain = Certificates.parse(own);
+                if (!Certificates.isKeyOf(chain.get(0), key)) {
+                    throw new IOException("The key in " + keys.get(KEY)
+                            + " does not belong to the first certificate in " + keys.get(OWN) + ".");
+                }
+                expiries.addAll(0, expiriesOf(chain, keys.get(OWN)));
             }
         } catch (IllegalArgumentException | CertificateException e) {
             String expected = hasCertificate

@@ -232,13 +232,16 @@ class LinkTest {
     /** What parent and satellite are told first, with these files. */
     private List<String> meet(Map<String, String> ofParent, Map<String, String> ofSatellite)
             throws IOException, GeneralSecurityException, InterruptedException {
+        return meet(
+                Authority.security(ofParent, LinkSecurity.Role.PARENT),
+                Authority.security(ofSatellite, LinkSecurity.Role.SATELLITE));
+    }
+
+    private List<String> meet(LinkSecurity ofParent, LinkSecurity ofSatellite)
+            throws IOException, GeneralSecurityException, InterruptedException {
         Notes parent = new Notes();
         Notes satellite = new Notes();
-        connect(
-                Authority.security(ofParent, LinkSecurity.Role.PARENT),
-                parent,
-                Authority.security(ofSatellite, LinkSecurity.Role.SATELLITE),
-                satellite);
+        connect(ofParent, parent, ofSatellite, satellite);
         return List.of(parent.next(), satellite.next());
     }
 
@@ -329,6 +332,30 @@ class LinkTest {
         assertEquals(LinkSecurity.Standing.WITHDRAWN, standingAfterReload(late, early, finished));
         assertEquals(LinkSecurity.Standing.CURRENT, standingAfterReload(late, late, finished));
         assertRejected("cluster key", meet(finished, early).get(0));
+    }
+
+    @Test
+    void clusterKeyIsAcceptedAsExtraSecretDuringTheChangeToAJoinSecret(@TempDir Path directory) throws Exception {
+        Path clusterKey = Files.write(directory.resolve("authkey"), key(1));
+        Path secret = Files.write(directory.resolve("secret"), key(2));
+        Map<String, String> early = with(Map.of(), "extra_secretfile", secret);
+        Map<String, String> late = with(with(Map.of(), "secretfile", secret), "extra_secretfile", clusterKey);
+        assertEquals(
+                List.of("proved", "proved"),
+                meet(
+                        Authority.security(late, LinkSecurity.Role.PARENT),
+                        new LinkSecurity(early, () -> key(1), LinkSecurity.Role.SATELLITE)));
+    }
+
+    @Test
+    void rejectsTheKeyOfAnotherCertificate(@TempDir Path directory) throws Exception {
+        Authority ours = new Authority(directory, "ours");
+        ours.issue("other", "serverAuth", "127.0.0.1");
+        Map<String, String> keys =
+                with(ours.issue("edge", "serverAuth", "127.0.0.1"), "keyfile", directory.resolve("other.key"));
+        IOException rejection =
+                assertThrows(IOException.class, () -> Authority.security(keys, LinkSecurity.Role.SATELLITE));
+        assertTrue(rejection.getMessage().contains("does not belong to the first certificate"), rejection::toString);
     }
 
     @Test
