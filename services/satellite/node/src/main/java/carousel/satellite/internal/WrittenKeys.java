@@ -59,6 +59,9 @@ final class WrittenKeys {
     /** In the order of the last write. */
     private final Map<String, Key> keys = new LinkedHashMap<>();
 
+    /** The values that clients have read on each parent since their last write, in the order of the last read. */
+    private final Map<String, Map<Integer, Optional<CmapValue>>> seen = new LinkedHashMap<>();
+
     private long lastNumber;
     private boolean hasAdopted;
 
@@ -70,12 +73,35 @@ final class WrittenKeys {
     /** Sends a client's request to the parent, and learns from the response. */
     CompletableFuture<Result> request(Call call) {
         if (call instanceof Call.Put put && isRemembered(put.map(), put.key())) {
-            return write(put.key(), put);
+            return writeForClient(put.key(), put);
         }
         if (call instanceof Call.Adjust adjust && isRemembered(adjust.map(), adjust.key())) {
-            return write(adjust.key(), adjust);
+            return writeForClient(adjust.key(), adjust);
         }
-        return call instanceof Call.Get get && get.map() == CmapMap.ICMAP ? read(get) : parent.request(call);
+        int parentId = parent.parentId();
+        boolean isGet = call instanceof Call.Get get && get.map() == CmapMap.ICMAP;
+        return (isGet ? read((Call.Get) call) : parent.request(call)).thenApply(result -> {
+            if (isGet && result instanceof Result.Value found) {
+                noteSeen(parentId, ((Call.Get) call).key(), found.value());
+            } else if (call instanceof Call.Entries query
+                    && query.map() == CmapMap.ICMAP
+                    && result instanceof Result.Keys found) {
+                found.entries().forEach((name, value) -> noteSeen(parentId, name, value));
+            }
+            return result;
+        });
+    }
+
+    /** Notes a value that a client has read. A later write replaces it, even if that goes to another parent. */
+    private void noteSeen(int parentId, String name, CmapValue value) {
+        if (isRemembered(CmapMap.ICMAP, name) && !name.startsWith(ownPrefix())) {
+            Map<Integer, Optional<CmapValue>> values = Objects.requireNonNullElseGet(seen.remove(name), HashMap::new);
+            values.put(parentId, Optional.of(value));
+            seen.put(name, values);
+            if (seen.size() > MAX_KEYS) {
+                seen.remove(seen.keySet().iterator().next());
+            }
+        }
     }
 
     private boolean isRemembered(CmapMap map, String name) {
@@ -98,6 +124,18 @@ final class WrittenKeys {
                 record(key, number, found.value());
             } else if (result instanceof Result.Failed failed && failed.status() == CorosyncStatus.NOT_EXIST) {
                 record(key, number, null);
+            }
+            return result;
+        });
+    }
+
+    private CompletableFuture<Result> writeForClient(String name, Call call) {
+        Map<Integer, Optional<CmapValue>> replaced = Objects.requireNonNullElseGet(seen.remove(name), HashMap::new);
+        replaced.remove(parent.parentId());
+        return write(name, call).thenApply(result -> {
+            Key key = keys.get(name);
+            if (key != null && result instanceof Result.Done) {
+                key.copies.putAll(replaced);
             }
             return result;
         });

@@ -295,6 +295,22 @@ class CmapLinkTest {
     }
 
     @Test
+    void sharedKeyDoesNotReturnToAValueThatAClientHasRead() {
+        one.set("shop.job", "1");
+        one.set("shop.newer", "1");
+        moveTo(one);
+        assertEquals(List.of("1", "1"), List.of(read("shop.job"), read("shop.newer")));
+        moveTo(two);
+        call(put("shop.job", "2"));
+        call(put("shop.newer", "2"));
+        one.set("shop.newer", "5");
+
+        moveTo(one);
+
+        assertEquals(List.of("2", "5"), List.of(read("shop.job"), read("shop.newer")));
+    }
+
+    @Test
     void manySharedKeysDoNotDisplaceAnOwnKey() {
         moveTo(one);
         call(put(OWN, "busy"));
