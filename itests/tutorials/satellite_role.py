@@ -66,7 +66,7 @@ def check_wrong_package(satellite: Shell) -> None:
     """Installs the package of ring members by mistake, and follows the advice of its warning."""
     satellite.run("apt-mark unhold carousel-satellite")
     satellite.run("touch /etc/carousel/own.txt; apt-get install carousel; systemctl start corosync")
-    for command in ("carousel check", "carousel cluster status --check", "journalctl -u corosync"):
+    for command in ("carousel check", "carousel status", "carousel cluster status --check", "journalctl -u corosync"):
         satellite.await_output(command, lambda text: "looks like a satellite's file" in text, "the warning")
     satellite.run("apt-get install carousel-satellite; apt-get purge carousel; test -e /etc/carousel/own.txt")
     satellite.run("systemctl enable --now corosync")

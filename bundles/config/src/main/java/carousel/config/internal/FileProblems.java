@@ -30,7 +30,11 @@ import org.osgi.service.component.annotations.ReferencePolicy;
  * Reports a corosync.conf that is meant for a satellite, or that the next start would read differently from what runs.
  * It reads the file on request.
  */
-@Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = ProblemSource.class, immediate = true)
+@Component(
+        configurationPolicy = ConfigurationPolicy.IGNORE,
+        service = ProblemSource.class,
+        property = "carousel.problems=file",
+        immediate = true)
 public final class FileProblems implements ProblemSource {
     private static final long DISK_TIMEOUT_MILLIS = 1000;
 

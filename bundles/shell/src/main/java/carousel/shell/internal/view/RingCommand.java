@@ -1,5 +1,6 @@
 package carousel.shell.internal.view;
 
+import carousel.api.diagnosis.ProblemSource;
 import carousel.api.internal.ParentStatus;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
@@ -7,6 +8,7 @@ import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.Usage;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
+import java.util.List;
 import org.apache.felix.service.command.Descriptor;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
@@ -27,6 +29,12 @@ public final class RingCommand {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     volatile ParentStatus.@Nullable Source satellite;
 
+    @Reference(
+            target = "(carousel.problems=file)",
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policyOption = ReferencePolicyOption.GREEDY)
+    volatile @Nullable ProblemSource fileProblems;
+
     @Descriptor(Usage.RING)
     public String ring(@Descriptor("options") String[] arguments) throws CommandFailure, InterruptedException {
         CommandLine options = CommandLine.parse(Usage.RING, arguments);
@@ -37,6 +45,21 @@ public final class RingCommand {
         ParentStatus parent = ParentView.of(satellite);
         return options.isJson()
                 ? ParentView.addTo(RingText.json(status), parent).text()
-                : RingText.of(status, parent);
+                : RingText.of(status, parent) + satelliteFileWarning(status);
+    }
+
+    /** A ring member with a satellite's file looks healthy. It is always alone, so other nodes skip the check. */
+    private String satelliteFileWarning(NodeStatus status) throws InterruptedException {
+        ProblemSource source = fileProblems;
+        if (source == null || status.ring().members().size() != 1) {
+            return "";
+        }
+        return Responses.optional(source.problems().toCompletableFuture(), Responses.TIMEOUT_SECONDS)
+                .orElse(List.of())
+                .stream()
+                .filter(problem -> problem.kind().equals("satellite_file"))
+                .map(problem -> "\nWarning: " + problem.message() + " " + problem.advice())
+                .findAny()
+                .orElse("");
     }
 }
