@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Follows docs/operating/upgrading.md with a managed, encrypted cluster that an earlier release has created. The nodes
  * have a history of changes, a backup, a cluster-wide bundle and setting, applications, maintenance modes, changed
  * backends, and locks, maps and transactions in data directories. From 0.5.0, they also have an entry that expires.
+ * The previous release also has satellites.
  */
 @Soak.Upgrades
 class ManagedUpgradeIT {
@@ -95,6 +96,7 @@ class ManagedUpgradeIT {
     private final AtomicLong entries = new AtomicLong();
     private final Map<Integer, Long> lockTokens = new TreeMap<>();
     private RollingCluster cluster;
+    private RollingSatellites satellites;
     private EarlierDistribution distribution;
     private List<String> joinCommands = List.of();
     private byte[] clusterKey = {};
@@ -109,10 +111,12 @@ class ManagedUpgradeIT {
     @BeforeEach
     void createCluster() {
         cluster = new RollingCluster(directory, (peer, seed, sizes) -> new LedgerTraffic(peer, entries));
+        satellites = new RollingSatellites(directory, cluster);
     }
 
     @AfterEach
     void stopNodes() throws InterruptedException {
+        satellites.close();
         cluster.close();
     }
 
@@ -120,20 +124,22 @@ class ManagedUpgradeIT {
     void keepsAllStateThroughAnUpgradeAndARollback() throws Exception {
         distribution = EarlierDistribution.PREVIOUS;
         startRelease();
+        satellites.start(configuration(1));
         createState();
         assertState();
 
         Path blocks = currentBlocks();
         for (int id : ALL) {
             checkWithNewRelease(id);
-            cluster.upgrade(id, home -> installBlocks(blocks, home));
+            satellites.replaceParent(id, () -> cluster.upgrade(id, home -> installBlocks(blocks, home)));
             assertReturned(id, false);
         }
+        satellites.upgradeOne();
 
         // The older release must read the files that the newer one writes.
         rotateKey(2);
         deployOrders(3);
-        cluster.rollBack(1, home -> installBlocks(releasedBlocks(), home));
+        satellites.replaceParent(1, () -> cluster.rollBack(1, home -> installBlocks(releasedBlocks(), home)));
         assertReturned(1, true);
         rotateKey(1);
         cluster.node(2).shell("ledger:remember brief 1");
@@ -141,6 +147,7 @@ class ManagedUpgradeIT {
         moveSingletonToNodeOne();
         assertState();
 
+        satellites.close();
         stopAll();
         restartFromDisk(List.of(1, 2));
         restoreBackupOfRelease();
