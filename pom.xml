@@ -22,6 +22,7 @@
     <module>bundles/shared/replacement</module>
     <module>bundles/shared/tls</module>
     <module>bundles/shared/logging</module>
+    <module>bundles/shared/bnd-host</module>
     <module>bundles/config</module>
     <module>bundles/loop</module>
     <module>bundles/native</module>

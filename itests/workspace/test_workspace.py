@@ -54,12 +54,14 @@ class MirrorTest(unittest.TestCase):
             ("", ""),
             (mirror("*", "a"), "a"),
             (mirror("other", "a") + mirror("other, central", "b") + mirror("*", "c"), "b"),
+            (mirror("*", "a") + mirror("central", "<![CDATA[b]]>"), "b"),
+            (mirror("*,!central-snapshots", "${env.SITE}/b"), "a/b"),
             (mirror("*,!central", "a") + mirror("external:http:*", "b"), ""),
             (f"<!-- {mirror('*', 'a')} -->{mirror('external:*', 'b')}<!-- x -->".replace("\n", "\r\n"), "b"),
         ]:
             with self.subTest(mirrors), tempfile.TemporaryDirectory() as home:
                 write_settings(Path(home), mirrors)
-                found = run(ROOT / "cnf/workspace/find-mirror", env={**os.environ, "HOME": home, "MAVEN_HOME": home})
+                found = run(ROOT / "cnf/workspace/find-mirror", env={**os.environ, "HOME": home, "MAVEN_HOME": home, "SITE": "a"})
                 self.assertEqual((0, expected), (found.returncode, found.stdout.strip()))
 
 
@@ -160,7 +162,7 @@ class WorkspaceTest(unittest.TestCase):
             command, stdin=subprocess.PIPE, text=True, bufsize=1, start_new_session=True, **options
         )
         self.enterContext(process)
-        self.addCleanup(os.killpg, process.pid, signal.SIGKILL)
+        self.addCleanup(lambda: process.poll() is None and os.killpg(process.pid, signal.SIGKILL))
         return process
 
     def test_node_joins_corosync_and_gets_a_rebuilt_transport(self):
@@ -217,3 +219,6 @@ class WorkspaceTest(unittest.TestCase):
             self.assertEqual(rings, re.findall("(?m)^R .*", events[0].read_text()))
             node.stdin.write("carousel:ring\n")
             wait("the shell responds", lambda: re.search(r"State +OPERATIONAL", log.read_text()))
+            node.stdin.write("carousel:shutdown\n")
+            wait("the node has exited", lambda: node.poll() is not None)
+            self.assertEqual(0, node.returncode, tail(log))
