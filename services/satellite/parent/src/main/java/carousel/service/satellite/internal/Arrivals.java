@@ -62,10 +62,13 @@ final class Arrivals {
 
     void prepare(List<Integer> satellites) {
         for (int id : satellites) {
+            if (isAt(id, Step.PROBING) || isAt(id, Step.CONNECTING) || isAt(id, Step.QUEUED)) {
+                continue; // a repeated request must not restart the wait for a satellite that never responds
+            }
             if (standbys.isOpen(id)) {
                 standbys.probe(id);
                 enter(id, Step.PROBING);
-            } else if (!isAt(id, Step.CONNECTING)) {
+            } else {
                 enter(id, Step.QUEUED);
             }
         }

@@ -114,6 +114,16 @@ class PlannedMoveTest {
     }
 
     @Test
+    void repeatedRequestsDoNotPostponeTheMoveOfASatelliteThatIgnoresProbes() {
+        cluster.respondsToProbes = false;
+        for (int second = 0; second < 10; second++) {
+            cluster.parent(1).submit(Kind.MOVE, 2, ParentCluster.FIRST);
+            cluster.runSeconds(1);
+        }
+        assertEquals(1, load(2));
+    }
+
+    @Test
     void resumeEndsADrain() {
         cluster.respondsToProbes = false;
         CompletableFuture<Void> drain = cluster.parent(1).follow(Kind.DRAIN, 1);
