@@ -3,8 +3,9 @@ package carousel.satellite.link;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.epoll.EpollTcpInfo;
 
-/** The reason why frames wait for a connection. It is meant for messages only. */
+/** The reason why frames wait for a connection. It is an estimate, on which no guarantee may rest. */
 public enum Bottleneck {
     /** The socket could take more, but this node has not written it yet. */
     SENDER,
@@ -14,6 +15,20 @@ public enum Bottleneck {
     RECEIVER,
     /** The socket is full, and the transport has no statistics. */
     UNKNOWN;
+
+    /** Returns whether TCP has more than this in flight, or as much as it may send. Without statistics, it has not. */
+    static boolean isSendingMoreThan(int bytes, Channel channel) {
+        try {
+            if (channel instanceof EpollSocketChannel socket) {
+                EpollTcpInfo info = socket.tcpInfo();
+                return info.unacked() * info.sndMss() > Math.max(bytes, 4 * info.sndMss())
+                        || info.unacked() >= info.sndCwnd();
+            }
+            return false;
+        } catch (ChannelException e) {
+            return false; // the socket has just been closed
+        }
+    }
 
     static Bottleneck ofFullSocket(Channel channel) {
         try {

@@ -243,6 +243,11 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         return queuedBytes() == 0 && !isSocketFull;
     }
 
+    /** Estimates whether more than this has yet to reach the peer, which closing could discard. It needs a system call. */
+    public boolean hasBacklog(int bytes) {
+        return isSocketFull || queuedBytes() > bytes || Bottleneck.isSendingMoreThan(bytes, channel);
+    }
+
     /** Returns why frames are queued. It needs a system call. */
     public Bottleneck bottleneck() {
         return isSocketFull ? Bottleneck.ofFullSocket(channel) : Bottleneck.SENDER;

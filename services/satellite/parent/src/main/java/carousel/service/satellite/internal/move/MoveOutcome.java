@@ -121,7 +121,7 @@ final class MoveOutcome {
         abort((failed.size() == 1 ? "1 satellite" : failed.size() + " satellites") + " could not move:" + lines
                 + (unnamed > 0 ? "\n  and " + unnamed + " more; \"carousel satellites\" lists their parents" : "")
                 + (isDrain && roster.isDraining(request.argument())
-                        ? "\nThe parent stays drained, and hands each satellite over when another parent can connect."
+                        ? "\nThe parent stays drained, and hands each satellite over as soon as it can."
                         : ""));
     }
 

@@ -69,9 +69,9 @@ public final class Outbox implements Pacer.Task {
         }
     }
 
-    /** Returns whether the socket is full, or more is queued than the next turn usually writes. */
+    /** Returns whether more has yet to reach the satellite than one turn usually writes. */
     public boolean hasBacklog() {
-        return channel.canFlush() ? channel.queuedBytes() > TURN_BYTES : !channel.isDrained();
+        return channel.hasBacklog(TURN_BYTES);
     }
 
     /** Returns the heap that the backlog would take if no other satellite shared it. */
