@@ -106,6 +106,7 @@ nav:
       - reference/cmap.md
       - reference/guarantee-details.md
       - reference/corosync-differences.md
+      - reference/tested-versions.md
       - reference/deprecated-names.md
       - reference/performance.md
   - Internals:
