@@ -355,7 +355,7 @@ class LinkTest {
                 with(ours.issue("edge", "serverAuth", "127.0.0.1"), "keyfile", directory.resolve("other.key"));
         IOException rejection =
                 assertThrows(IOException.class, () -> Authority.security(keys, LinkSecurity.Role.SATELLITE));
-        assertTrue(rejection.getMessage().contains("does not belong to the first certificate"), rejection::toString);
+        assertTrue(rejection.toString().contains("does not belong to the first certificate"), rejection::toString);
     }
 
     @Test
