@@ -63,7 +63,7 @@ class MaglevNatIT {
         SingleBalancer.run("b2", "ip route replace default via 10.77.0.1");
         node.shell("carousel:cmapctl -s maglev.pool.web.snat str no");
         awaitUpload(balancer, "10.9.1.5");
-        assertEquals("192.0.2.1", sourceOfOwnConnection());
+        assertEquals("10.77.0.1", sourceOfOwnConnection(), "a response must not pass another balancer");
 
         assertEquals(0, node.stop(), node::log);
         assertEquals("", tables());

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The nftables rules for the virtual addresses whose pools use NAT. The first packet of a flow selects a slot of the
@@ -55,6 +56,7 @@ final class Ruleset {
 
     private final ForwardingState state;
     private final int lastSourcePort;
+    private final Set<InetAddress> backendAddresses;
     private final String table;
     private final List<VirtualAddress> addresses;
     private final List<Statistic> statistics = new ArrayList<>();
@@ -66,6 +68,10 @@ final class Ruleset {
     Ruleset(ForwardingState state, Predicate<String> poolUsesSnat, int lastSourcePort) {
         this.state = state;
         this.lastSourcePort = lastSourcePort;
+        backendAddresses = state.pools().values().stream()
+                .flatMap(pool -> pool.backends().stream())
+                .map(Backend::address)
+                .collect(Collectors.toSet());
         table = "carousel_" + state.settings().device().replaceAll("\\W", "_");
         addresses = state.addresses().stream()
                 .filter(address -> state.poolOf(address).isTranslated())
@@ -203,7 +209,12 @@ final class Ruleset {
         String select = name("select", address.name());
         String observe = name("observe", address.name());
         String port = address.port() == 0 ? "" : " th dport " + address.port();
-        ruleForAllClients("select", destination(address.address()) + protocol(address) + port + " goto " + select);
+        String selection = destination(address.address()) + protocol(address) + port + " goto " + select;
+        rule("select", selection);
+        // A health check must reach its backend, also if that backend has the virtual address.
+        if (!backendAddresses.contains(address.address())) {
+            rule("select_own", selection);
+        }
         if (usesSnat && guard(address)) {
             rule(
                     "source",
@@ -216,6 +227,10 @@ final class Ruleset {
                 : List.of(protocol(address));
         for (String protocol : protocols) {
             ruleForAllClients("observe", "ct direction original " + translated(address, protocol) + " goto " + observe);
+            if (!usesSnat) {
+                // The responses to this host's own connections must not take the route through another balancer.
+                rule("source", translated(address, protocol) + " fib saddr type local masquerade");
+            }
             rule("source", translated(address, protocol) + (usesSnat ? " masquerade" : " accept"));
         }
         rule(select, counter("vip." + address.name() + ".", true));

@@ -20,6 +20,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.Reader;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -155,6 +156,7 @@ class NatPlaneTest {
         test.idleConnectionSurvivesAFailover();
         test.restoresRulesThatAnotherProgramChanged();
         test.affinityOutlastsAChangeOfThePool();
+        test.healthCheckReachesABackendThatHasAVirtualAddress();
         test.snatHidesTheClient();
         test.connectionsSurviveAFlushOfTheRuleset();
         test.hostSendsNoResetWhileNatIsOff();
@@ -319,6 +321,29 @@ class NatPlaneTest {
         assertEquals(
                 1, responsesOfNewFlows("tcp", States.VIP6, "2001:db8:1::11").size());
         affinity = null;
+    }
+
+    private void healthCheckReachesABackendThatHasAVirtualAddress() throws IOException {
+        VirtualAddress ofBackend = new VirtualAddress(
+                "web",
+                Packets.address(FIRST),
+                6,
+                8080,
+                "four",
+                VirtualAddress.FlowKey.FIVE_TUPLE,
+                true,
+                true,
+                VirtualAddress.Echo.FORWARD,
+                null);
+        Pool pool = pool("four", "10.77.2.1", Backend.State.DOWN, Backend.State.UP);
+        state = new ForwardingState(1, state.settings(), List.of(ofBackend), Map.of("four", pool), state.balancers());
+        plane.install(state);
+        plane.reconcile(state);
+        try (Socket check = new Socket(FIRST, 8080)) {
+            check.setSoTimeout(20_000);
+            check.getOutputStream().write('x');
+            assertEquals(FIRST, new String(check.getInputStream().readNBytes(FIRST.length()), StandardCharsets.UTF_8));
+        }
     }
 
     private void snatHidesTheClient() throws IOException {
