@@ -7,9 +7,9 @@ public record MemoryLimits(long heapBytes) {
 
     /** Returns whether the heap suffices for a state of this size. */
     public boolean holdsState(long stateBytes) {
-        // The serial collector reports about 3 % less than -Xmx, because it leaves out one survivor space.
+        // The parallel collector reports up to a ninth less than -Xmx, because it leaves out one survivor space.
         long usableBytes = heapBytes / HEAP_PER_STATE_BYTE;
-        return stateBytes <= usableBytes + usableBytes / 25;
+        return stateBytes <= usableBytes + usableBytes / 8;
     }
 
     /** The commands that one member has in flight, and also the leader's uncommitted entries. */
