@@ -61,7 +61,10 @@ class MirrorTest(unittest.TestCase):
         ]:
             with self.subTest(mirrors), tempfile.TemporaryDirectory() as home:
                 write_settings(Path(home), mirrors)
-                found = run(ROOT / "cnf/workspace/find-mirror", env={**os.environ, "HOME": home, "MAVEN_HOME": home, "SITE": "a"})
+                found = run(
+                    ROOT / "cnf/workspace/find-mirror",
+                    env={**os.environ, "HOME": home, "MAVEN_HOME": home, "SITE": "a"},
+                )
                 self.assertEqual((0, expected), (found.returncode, found.stdout.strip()))
 
 

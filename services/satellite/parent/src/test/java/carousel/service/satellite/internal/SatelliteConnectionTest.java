@@ -516,12 +516,13 @@ class SatelliteConnectionTest {
             loop.advanceMillis(1000);
             assertEquals("a", letters(wires.get(7)));
             assertEquals(List.of(), log);
-            assertTrue(connections.get(7).hasBacklog());
+            SatelliteConnection slow = Objects.requireNonNull(connections.get(7));
+            assertTrue(slow.hasBacklog());
 
             wires.get(7).pipeline().remove(fullSocket);
             unfinished.get(0).setSuccess();
             loop.advanceMillis(1000);
-            assertFalse(connections.get(7).hasBacklog());
+            assertFalse(slow.hasBacklog());
             assertTrue(letters(wires.get(7)).endsWith(text));
         }
 
