@@ -261,8 +261,10 @@ static int child_of_a_crowd(int count)
 		usleep(1000);
 	if (r != CS_OK)
 		return 100 + r;
-	dispatch_until(h, &members_now, count);
-	if (members_now != count)
+	/* A member list has at most CPG_MEMBERS_MAX entries. The shared counter shows when all have joined. */
+	int listed = count < CPG_MEMBERS_MAX ? count : CPG_MEMBERS_MAX;
+	dispatch_until(h, &members_now, listed);
+	if (members_now != listed)
 		return 3;
 	__sync_fetch_and_add(&shared->together, 1);
 	while (!*(volatile int *)&shared->go)
