@@ -134,7 +134,7 @@ class WorkspaceTest(unittest.TestCase):
         self.assertRegex(self.bnd("macro", "-p", "bundles", "maven.central"), r"^https://[^'\s]+/maven2/?\s*$")
 
     def test_comparison_names_another_version_of_a_library(self):
-        with self.changed("cnf/ext/libraries.bnd", r"org.tukaani:xz:\S+", "org.tukaani:xz:1.9"):
+        with self.changed("cnf/workspace/libraries.bnd", r"org.tukaani:xz:\S+", "org.tukaani:xz:1.9"):
             status, output = self.compare()
         self.assertEqual(1, status)
         self.assertIn("org.tukaani:xz:1.9", output)
