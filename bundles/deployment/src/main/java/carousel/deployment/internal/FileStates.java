@@ -13,7 +13,7 @@ import java.util.function.Predicate;
  * previous version is still {@link Start#PENDING}. Only the {@link Marker} survives a restart of the node.
  */
 final class FileStates {
-    /** What remains to be done with the file's present content. */
+    /** The progress of deploying the file's current content. */
     enum Jar {
         /** Nothing. The content is deployed, or only a change of the file can help. */
         SETTLED,
