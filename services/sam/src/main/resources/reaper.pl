@@ -17,6 +17,8 @@ if ($ARGV[0] ne 'wait') {
     defined $main or die "fork failed: $!\n";
     if ($main == 0) {
         $SIG{TERM} = 'DEFAULT';
+        # The supervisor may have sent its stop signal while this process still had the handler above.
+        kill 'TERM', $$ if $is_terminated;
         setpgrp 0, 0;
         open STDERR, '>&', STDOUT;
         $ENV{CAROUSEL_SAM_GUARD} = delete $ENV{CAROUSEL_SAM_REAPER};

@@ -120,6 +120,20 @@ class DescendantsTest {
         }
     }
 
+    /** On a busy machine, a stop can reach the main process while it still has the subreaper's signal handler. */
+    @Test
+    void mainProcessObeysAStopThatArrivesRightAfterTheFork() throws Exception {
+        Files.writeString(directory.resolve("EarlyStop.pm"), """
+                *CORE::GLOBAL::fork = sub { my $pid = CORE::fork; kill 'TERM', $$ if $pid == 0; $pid };
+                1;
+                """);
+        Path script = Path.of(DescendantsTest.class.getResource("/reaper.pl").toURI());
+        String prctl = System.getProperty("os.arch").equals("aarch64") ? "167" : "157";
+        Process reaper =
+                new ProcessBuilder("perl", "-I" + directory, "-MEarlyStop", script.toString(), prctl, "true").start();
+        assertEquals(128 + 15, reaper.waitFor());
+    }
+
     @Test
     void daemonDoesNotSurviveTheGuard() throws Exception {
         node.configure(command("exec sleep 600"));
