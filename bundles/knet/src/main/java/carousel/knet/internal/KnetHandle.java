@@ -66,8 +66,8 @@ public final class KnetHandle implements Knet {
     private final EventLoop loop;
     private final Consumer<KnetHandle> whenClosed;
     private final HandleCounters counters = new HandleCounters();
-    private final HostTable hosts = new HostTable();
-    private final ReassemblyPool pool = new ReassemblyPool();
+    final HostTable hosts = new HostTable();
+    final ReassemblyPool pool = new ReassemblyPool();
     private final CryptoSlots crypto;
     private final ProviderFailures failures;
     private final Compression compression;
@@ -500,15 +500,6 @@ public final class KnetHandle implements Knet {
     @Override
     public KnetStatistics statistics() {
         return counters.snapshot();
-    }
-
-    /** Returns the memory of all reassembly buffers, used or pooled. It is bounded for any input (knet-wire 3.5). */
-    public int reassemblyMemoryBytes() {
-        int sum = pool.memoryBytes();
-        for (PeerHost host : hosts.all()) {
-            sum += host.reassembly.memoryBytes();
-        }
-        return sum;
     }
 
     @Override

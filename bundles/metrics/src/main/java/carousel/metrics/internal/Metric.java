@@ -36,11 +36,6 @@ record Metric(MetricRule.Kind kind, String name, String help, List<String> label
                 .toList();
     }
 
-    /** Returns the name that queries use. */
-    String queryName() {
-        return kind == MetricRule.Kind.COUNTER ? name + "_total" : name;
-    }
-
     /** Returns the labels of one series. The values are in the order of {@link #labelNames}. */
     Labels labels(String... values) {
         return Labels.of(labelNames.toArray(String[]::new), values);

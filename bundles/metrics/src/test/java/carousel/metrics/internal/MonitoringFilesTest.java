@@ -49,16 +49,20 @@ class MonitoringFilesTest {
     void definitionsAreExactlyTheExportedMetrics() {
         Map<String, Set<String>> defined = new TreeMap<>();
         for (Metric metric : Metric.all()) {
-            assertNull(defined.put(metric.queryName(), Set.copyOf(metric.labelNames())), metric.name());
+            assertNull(defined.put(queryName(metric), Set.copyOf(metric.labelNames())), metric.name());
         }
         assertEquals(exportedLabels(), defined);
+    }
+
+    private static String queryName(Metric metric) {
+        return metric.kind() == MetricRule.Kind.COUNTER ? metric.name() + "_total" : metric.name();
     }
 
     /** Returns the label names of every metric that a node can export. */
     private static Map<String, Set<String>> exportedLabels() {
         Map<String, Set<String>> metrics = new TreeMap<>();
         for (MetricRule rule : MetricTable.ALL) {
-            metrics.put(rule.metric().queryName(), Set.copyOf(rule.labels()));
+            metrics.put(queryName(rule.metric()), Set.copyOf(rule.labels()));
         }
         for (MultiCollector collector : collectors()) {
             for (MetricSnapshot snapshot : collector.collect()) {

@@ -18,6 +18,7 @@ import carousel.itest.doubles.VirtualNetwork;
 import carousel.itest.verify.network.Providers;
 import carousel.knet.internal.KnetComponent;
 import carousel.knet.internal.KnetHandle;
+import carousel.knet.internal.ReassemblyMemory;
 import carousel.knet.internal.wire.Data;
 import carousel.knet.internal.wire.Header;
 import carousel.knet.internal.wire.Ping;
@@ -148,9 +149,9 @@ final class LinkManagerHarness implements KnetListener, AutoCloseable {
     /** What has to hold when an attack is over. */
     void check() {
         run(1);
+        int reassemblyBytes = ReassemblyMemory.bytes(knet);
         Violation.require(
-                knet.reassemblyMemoryBytes() <= MAX_REASSEMBLY_BYTES,
-                "incomplete messages hold " + knet.reassemblyMemoryBytes() + " bytes");
+                reassemblyBytes <= MAX_REASSEMBLY_BYTES, "incomplete messages hold " + reassemblyBytes + " bytes");
         for (NodeReport report : knet.connectivity().view().reports()) {
             Violation.require(report.peers().size() <= HOSTS, "reports on unknown nodes are kept");
         }

@@ -46,6 +46,7 @@ public final class MetricsPage {
 
     private static String row(Metric metric) {
         String labels = metric.labelNames().isEmpty() ? "" : "{" + String.join(",", metric.labelNames()) + "}";
-        return "| `" + metric.queryName() + labels + "` | " + metric.help() + " |\n";
+        String suffix = metric.kind() == MetricRule.Kind.COUNTER ? "_total" : "";
+        return "| `" + metric.name() + suffix + labels + "` | " + metric.help() + " |\n";
     }
 }

@@ -4,6 +4,8 @@ import carousel.api.maglev.DataPlane;
 import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.Verdict;
 import carousel.api.os.SystemCallException;
+import carousel.itest.doubles.FakeNextHop;
+import com.sun.jna.Memory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -35,9 +37,18 @@ public final class DetachedPlane implements DataPlane, AutoCloseable {
                 running.install(state);
             }
             running.releasePreviousState();
-            NextHops.markAllReachable(running);
+            markAllReachable(running);
         } catch (SystemCallException e) {
             throw XdpPlane.withRemedy(e);
+        }
+    }
+
+    private static void markAllReachable(KernelState state) throws IOException {
+        int bytes = LibBpf.libbpf_num_possible_cpus() * KernelState.NEXT_HOP_BYTES;
+        for (int row : state.members().keySet()) {
+            Memory nextHop = state.program().get("ways", row, bytes);
+            FakeNextHop.markReachable(nextHop.getByteBuffer(0, bytes), KernelState.NEXT_HOP_BYTES);
+            state.program().put("ways", row, nextHop);
         }
     }
 

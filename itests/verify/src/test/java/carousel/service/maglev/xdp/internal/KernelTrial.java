@@ -19,6 +19,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
@@ -76,9 +77,21 @@ final class KernelTrial {
                         + " of them through the forwarding program");
             }
             KernelState kernel = Objects.requireNonNull(planes.kernel().kernel());
-            System.out.println("instructions " + kernel.program().verifiedInstructions());
+            System.out.println("instructions "
+                    + Math.max(verifiedInstructions(kernel, "maglev"), verifiedInstructions(kernel, "trace")));
             forwardsBetweenInterfaces(kernel);
         }
+    }
+
+    private static int verifiedInstructions(KernelState kernel, String program) throws IOException {
+        String prefix = "verified_insns:";
+        return Files.readAllLines(
+                        Path.of("/proc/self/fdinfo/" + kernel.program().entry(program)))
+                .stream()
+                .filter(line -> line.startsWith(prefix))
+                .map(line -> Integer.valueOf(line.substring(prefix.length()).strip()))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** The vectors use the program {@code trace}, and accept a packet that it leaves to user space. */

@@ -28,6 +28,9 @@ final class KernelState implements AutoCloseable {
     /** An argument of {@link #attendUntil} that has already expired. */
     static final long UNATTENDED = 1;
 
+    /** The size of {@code struct way}, a row of the BPF map of next hops. */
+    static final int NEXT_HOP_BYTES = 56;
+
     private static final int COUNTERS_BYTES = 64;
 
     /** The minimum number of lookup table slots: enough for several pools with tables of the default size. */
@@ -174,8 +177,8 @@ final class KernelState implements AutoCloseable {
                 counters.of(state.addresses().stream().map(VirtualAddress::name).collect(Collectors.toSet()));
         for (int row : nextMembers.keySet()) {
             if (!backends.isUsed(row)) {
-                program.clear("ways", row, NextHops.ROW_BYTES);
-                program.put("last_ways", row, Structs.zeroed(NextHops.ROW_BYTES));
+                program.clear("ways", row, NEXT_HOP_BYTES);
+                program.put("last_ways", row, Structs.zeroed(NEXT_HOP_BYTES));
             }
         }
         int epoch = XdpProgram.prepareEpoch(memory -> {
@@ -227,7 +230,7 @@ final class KernelState implements AutoCloseable {
 
     /** Returns the packets, bytes and new flows of a backend. */
     long[] memberCounters(int row) throws IOException {
-        return program.sums("ways", row, NextHops.ROW_BYTES, 3);
+        return program.sums("ways", row, NEXT_HOP_BYTES, 3);
     }
 
     /** Returns the number of a backend's active flows. The count may be up to ten seconds old. */

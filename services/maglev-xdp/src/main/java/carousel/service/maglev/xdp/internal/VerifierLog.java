@@ -5,8 +5,6 @@ import com.sun.jna.Memory;
 import com.sun.jna.Pointer;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** The kernel verifier's report on one program. It must stay reachable until the program is loaded. */
 final class VerifierLog {
@@ -15,7 +13,6 @@ final class VerifierLog {
 
     private static final int BUFFER_BYTES = 64 << 10;
     private static final int MAX_REASON_LINES = 3;
-    private static final Pattern INSTRUCTIONS = Pattern.compile("processed ([0-9]{1,9}) insns");
     private static final String FIRST_STATISTIC = "verification time";
 
     private final Memory buffer = Structs.zeroed(BUFFER_BYTES);
@@ -35,11 +32,5 @@ final class VerifierLog {
                 ? Optional.empty()
                 : Optional.of(String.join(
                         "; ", errors.subList(Math.max(0, errors.size() - MAX_REASON_LINES), errors.size())));
-    }
-
-    /** Returns the number of instructions that the verifier has processed, or 0 if it has not run. */
-    int instructions() {
-        Matcher count = INSTRUCTIONS.matcher(buffer.getString(0));
-        return count.find() ? Integer.parseInt(count.group(1)) : 0;
     }
 }

@@ -106,11 +106,6 @@ final class XdpProgram implements AutoCloseable {
         }
     }
 
-    /** Returns the most instructions that the kernel's verifier has processed for one of the programs. */
-    int verifiedInstructions() {
-        return logs.stream().mapToInt(VerifierLog::instructions).max().orElse(0);
-    }
-
     /** Removes the pinned tables that do not fit a connection table of this size, because they cannot be reused. */
     static void unpinIfResized(Path pins, int buckets) throws IOException {
         unpinUnlessSized(pins.resolve(CONNECTIONS), buckets);

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.SharedFlows.Phase;
 import carousel.api.os.SystemCallException;
+import carousel.itest.doubles.FakeNextHop;
+import com.sun.jna.Memory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -67,7 +69,16 @@ final class Kernel {
     void install(ForwardingState next) throws IOException {
         assertTrue(state.install(next), "there is room");
         state.releasePreviousState();
-        NextHops.markAllReachable(state);
+        markAllReachable(state);
+    }
+
+    private static void markAllReachable(KernelState state) throws IOException {
+        int bytes = LibBpf.libbpf_num_possible_cpus() * KernelState.NEXT_HOP_BYTES;
+        for (int row : state.members().keySet()) {
+            Memory nextHop = state.program().get("ways", row, bytes);
+            FakeNextHop.markReachable(nextHop.getByteBuffer(0, bytes), KernelState.NEXT_HOP_BYTES);
+            state.program().put("ways", row, nextHop);
+        }
     }
 
     /** Clears the connections and counters of earlier tests. */
@@ -77,9 +88,9 @@ final class Kernel {
         assertEquals(0, affinities.sweep(row -> false, System.nanoTime()), "affinities that are left");
         state.setLocalBackends(address -> false);
         for (int row : state.members().keySet()) {
-            program.clear("ways", row, NextHops.ROW_BYTES);
+            program.clear("ways", row, KernelState.NEXT_HOP_BYTES);
         }
-        NextHops.markAllReachable(state);
+        markAllReachable(state);
         for (int row : state.addressNames().keySet()) {
             program.clear("service_counters", row, ADDRESS_BYTES);
         }

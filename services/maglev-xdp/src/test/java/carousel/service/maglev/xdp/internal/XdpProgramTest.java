@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class XdpProgramTest {
     @Test
     void rejectionNamesTheVerifiersReasonAndTheKernel() throws IOException {
-        assertTrue(Kernel.with(States.usual().build()).state.program().verifiedInstructions() > 0);
+        Kernel.with(States.usual().build()); // skips the test if this host cannot load the unchanged program
         // The verifier allows some helper functions only under a licence that is compatible with the GPL.
         byte[] object = new String(XdpProgram.read(), StandardCharsets.ISO_8859_1)
                 .replace("Dual BSD/GPL", "Not the same")
