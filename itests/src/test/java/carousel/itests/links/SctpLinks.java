@@ -11,6 +11,7 @@ import carousel.transport.sctp.internal.SctpTransportProvider;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -34,6 +35,48 @@ class SctpLinks extends TransportContract {
             assertEquals(ByteBuffer.wrap(packet), take(there).bytes());
         }
         assertEquals(0, run(link::lostPackets));
+    }
+
+    /** The kernel reports an abort only to the first call on the socket, which can be a send instead of a read. */
+    @Test
+    void noticesAbortThatOnlySendReports() throws Exception {
+        TransportEndpoint from = open("127.0.0.1", here);
+        TransportEndpoint to = open("127.0.0.2", there);
+        List<TransportLink> links =
+                run(() -> List.of(from.connect(to.localAddress()), to.connect(from.localAddress())));
+        TransportLink link = links.get(0);
+        TransportLink back = links.get(1);
+        await("both links are up", () -> link.isConnected() && back.isConnected());
+        send(link, new byte[1], 1);
+        take(there);
+        Thread reader = socketThread(from);
+        run(() -> {
+            // The socket thread stops reading while this task keeps the event loop from receiving its packets.
+            ByteBuffer packet = ByteBuffer.allocateDirect(50_000);
+            while (reader.getState() != Thread.State.TIMED_WAITING) {
+                back.send(packet, 50_000);
+            }
+            back.close();
+            while (link.lostPackets() == 0) {
+                link.send(packet, 50_000);
+            }
+            return null;
+        });
+        await("the lost association is reported", () -> !here.problems.isEmpty());
+        run(() -> to.connect(from.localAddress()));
+        there.packets.clear();
+        await("a packet arrives on a new association", () -> {
+            link.send(ByteBuffer.allocateDirect(1), 1);
+            return there.packets.stream().anyMatch(packet -> packet.bytes().remaining() == 1);
+        });
+    }
+
+    private static Thread socketThread(TransportEndpoint endpoint) {
+        String name = "carousel-sctp-" + endpoint.localAddress().getPort();
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().equals(name))
+                .findAny()
+                .orElseThrow();
     }
 
     /**

@@ -49,7 +49,9 @@ final class KernelAssociation implements Association {
         try {
             return channel.send(packet, outgoing) > 0;
         } catch (IOException e) {
-            return false; // the socket thread detects and reports the end of the association
+            // The kernel reports an abort only once, so the socket thread would never notice this one.
+            owner.fail(this, e);
+            return false;
         }
     }
 

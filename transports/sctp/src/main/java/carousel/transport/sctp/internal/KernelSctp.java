@@ -164,6 +164,15 @@ final class KernelSctp implements Sctp {
         selector.wakeup();
     }
 
+    // ---- Called on either thread
+
+    /** Closes an association after an error, and reports that in a later task of the event loop. */
+    void fail(KernelAssociation association, IOException cause) {
+        close(association.channel());
+        boolean isRefused = cause instanceof ConnectException;
+        loop.tryExecute(() -> association.ended(reason(cause), isRefused));
+    }
+
     // ---- Called on the socket thread
 
     private void run() {
@@ -202,9 +211,7 @@ final class KernelSctp implements Sctp {
                 read(association);
             }
         } catch (IOException e) {
-            close(association.channel());
-            boolean isRefused = e instanceof ConnectException;
-            loop.tryExecute(() -> association.ended(reason(e), isRefused));
+            fail(association, e);
         } catch (CancelledKeyException e) {
             // The event loop has just closed the association.
         }
