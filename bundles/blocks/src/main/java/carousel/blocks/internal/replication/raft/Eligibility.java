@@ -117,6 +117,7 @@ final class Eligibility {
                 || present + replaced.size() < latest.seats().size()) {
             return null;
         }
+        Report survivor = peers.newestHolder(latest);
         VoterConfiguration next = latest;
         for (int node : replaced) {
             List<Peer> successors = peers.matching(peer -> peer.node() == node
@@ -124,7 +125,12 @@ final class Eligibility {
             if (successors.isEmpty()) {
                 return null;
             }
-            next = next.withSeat(node, successors.get(0).identity());
+            Peer successor = successors.get(0);
+            // A successor can have entries from a leader that has since lost them, and then votes for no survivor.
+            if (survivor != null && successor.report().last().isAfter(survivor.last())) {
+                return null;
+            }
+            next = next.withSeat(node, successor.identity());
         }
         return next;
     }

@@ -16,7 +16,7 @@ class FaultSimulationTest {
     @Tag("long")
     void keepsInvariantsUnderCombinedFaults() {
         Map<String, Integer> counts = new TreeMap<>();
-        for (int seed : Seeds.range(1, 100, 1954204485, 1954204835, 1368064797, 1368068081)) {
+        for (int seed : Seeds.range(1, 100, 1954204485, 1954204835, 1368064797, 1368068081, 1781229072)) {
             FaultSimulation simulation = new FaultSimulation(seed);
             try {
                 simulation.run();

@@ -101,6 +101,17 @@ class LineageRulesTest {
         assertEquals(isPossible, campaigns(member.start(2)));
     }
 
+    @ParameterizedTest
+    @CsvSource({"2, JOINING", "3, STATE_LOST"})
+    void Z10_noTakeoverIfASuccessorHasANewerLogThanAllSurvivors(long successorIndex, State state) {
+        ScriptedMember member = survivor(4, 4);
+        member.peer(3).identity = 1103;
+        member.peer(3).last = new LogPosition(1, successorIndex);
+
+        assertEquals(state != State.STATE_LOST, campaigns(member.start(2, 3, 4)));
+        assertEquals(state, member.status().state());
+    }
+
     @Test
     void Z10_memberWithoutASeatTakesNothingOver() {
         ScriptedMember member = stored(1, 2, new RaftEntry(1, seats(3).withoutVoter(1)), entry(1));
