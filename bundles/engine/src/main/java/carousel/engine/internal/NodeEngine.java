@@ -280,7 +280,7 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
                 configuration.local().name(),
                 nodeNames,
                 totem.status(),
-                isSynchronised(),
+                isUpToDate(),
                 services.names(),
                 knet.links(),
                 knet.statistics(),

@@ -120,11 +120,13 @@ class NodeEngineTest {
         node.attach(three);
         assertTrue(node.isSynchronised(), "the ring has not been notified yet");
         assertFalse(node.isUpToDate());
+        assertFalse(node.status().synchronised());
         RingId next = new RingId(1, 12);
         totem.form(next, List.of(1), List.of(1));
         assertFalse(node.isUpToDate());
         totem.synchronise(next, 2, 3);
         assertTrue(node.isUpToDate());
+        assertTrue(node.status().synchronised());
     }
 
     @Test
