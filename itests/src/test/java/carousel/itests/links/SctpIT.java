@@ -26,7 +26,7 @@ class SctpIT {
 
     @Test
     void exchangesPackets() throws Exception {
-        assertTestsPass("class:" + SctpLinks.class.getName(), 10);
+        assertTestsPass("class:" + SctpLinks.class.getName(), 11);
     }
 
     /** Each scenario boots its own kernel, because together they would exceed the time limit of one. */

@@ -8,9 +8,14 @@ import carousel.api.transport.TransportLink;
 import carousel.itest.support.PacketRecorder;
 import carousel.itest.support.TransportContract;
 import carousel.transport.sctp.internal.SctpTransportProvider;
+import com.sun.nio.sctp.SctpChannel;
+import com.sun.nio.sctp.SctpStandardSocketOptions;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,21 +47,15 @@ class SctpLinks extends TransportContract {
     void noticesAbortThatOnlySendReports() throws Exception {
         TransportEndpoint from = open("127.0.0.1", here);
         TransportEndpoint to = open("127.0.0.2", there);
-        List<TransportLink> links =
-                run(() -> List.of(from.connect(to.localAddress()), to.connect(from.localAddress())));
+        List<TransportLink> links = connectBoth(from, to);
         TransportLink link = links.get(0);
         TransportLink back = links.get(1);
-        await("both links are up", () -> link.isConnected() && back.isConnected());
         send(link, new byte[1], 1);
         take(there);
-        Thread reader = socketThread(from);
         run(() -> {
-            // The socket thread stops reading while this task keeps the event loop from receiving its packets.
-            ByteBuffer packet = ByteBuffer.allocateDirect(50_000);
-            while (reader.getState() != Thread.State.TIMED_WAITING) {
-                back.send(packet, 50_000);
-            }
+            blockSocketThread(from, back);
             back.close();
+            ByteBuffer packet = ByteBuffer.allocateDirect(50_000);
             while (link.lostPackets() == 0) {
                 link.send(packet, 50_000);
             }
@@ -69,6 +68,58 @@ class SctpLinks extends TransportContract {
             link.send(ByteBuffer.allocateDirect(1), 1);
             return there.packets.stream().anyMatch(packet -> packet.bytes().remaining() == 1);
         });
+    }
+
+    @Test
+    void closesAssociationsThatEndBeforeTheyAreAccepted() throws Exception {
+        TransportEndpoint from = open("127.0.0.1", here);
+        TransportEndpoint to = open("127.0.0.2", there);
+        List<TransportLink> links = connectBoth(from, to);
+        send(links.get(0), new byte[1], 1);
+        send(links.get(1), new byte[1], 1);
+        take(there);
+        take(here);
+        long before = countSockets();
+        run(() -> {
+            blockSocketThread(to, links.get(0));
+            for (int i = 0; i < 5; i++) {
+                try (SctpChannel channel = SctpChannel.open(to.localAddress(), 0, 0)) {
+                    channel.setOption(SctpStandardSocketOptions.SO_LINGER, 0);
+                }
+            }
+            return null;
+        });
+        // The endpoint accepts in order, so a packet on a later association shows that it has handled those five.
+        TransportLink later = run(() -> from.connect(to.localAddress()));
+        await("a later association is accepted", () -> {
+            later.send(ByteBuffer.allocateDirect(1), 1);
+            return there.packets.stream().anyMatch(packet -> packet.bytes().remaining() == 1);
+        });
+        await("only its two sockets are new", () -> countSockets() <= before + 2);
+    }
+
+    private List<TransportLink> connectBoth(TransportEndpoint one, TransportEndpoint other) throws Exception {
+        List<TransportLink> links =
+                run(() -> List.of(one.connect(other.localAddress()), other.connect(one.localAddress())));
+        await("both links are up", () -> links.stream().allMatch(TransportLink::isConnected));
+        return links;
+    }
+
+    /** Sends packets until the receiver's socket thread waits for the event loop. Call this on the event loop. */
+    private static void blockSocketThread(TransportEndpoint receiver, TransportLink link) {
+        Thread reader = socketThread(receiver);
+        ByteBuffer packet = ByteBuffer.allocateDirect(50_000);
+        while (reader.getState() != Thread.State.TIMED_WAITING) {
+            link.send(packet, 50_000);
+        }
+    }
+
+    /** Counts the SCTP sockets of the kernel, which runs only this test. */
+    private static long countSockets() throws IOException {
+        return Files.readAllLines(Path.of("/proc/net/protocols")).stream()
+                .filter(line -> line.startsWith("SCTP"))
+                .mapToLong(line -> Long.parseLong(line.split(" +", 0)[2]))
+                .sum();
     }
 
     private static Thread socketThread(TransportEndpoint endpoint) {

@@ -218,8 +218,9 @@ final class KernelSctp implements Sctp {
     }
 
     private void accept() {
+        SctpChannel channel = null;
         try {
-            SctpChannel channel = server.accept();
+            channel = server.accept();
             if (channel != null) {
                 prepare(channel);
                 marker.apply(localAddress); // an accepted socket may not inherit the DSCP and priority
@@ -232,6 +233,9 @@ final class KernelSctp implements Sctp {
             }
         } catch (IOException | RuntimeException e) {
             LOG.debug("transport: An SCTP association closed before it was accepted: {}", e.getMessage());
+            if (channel != null) {
+                close(channel);
+            }
         }
     }
 
