@@ -8,11 +8,7 @@
   <version>0.8.0</version>
   <packaging>pom</packaging>
   <modules>
-    <module>../../cnf</module>
-    <module>../../bundles/api</module>
-    <module>../../itests/doubles</module>
-    <module>../../bundles/shared/common</module>
-    <module>../../bundles/engine</module>
+    <module>../..</module>
     <module>borders</module>
   </modules>
 </project>
