@@ -54,7 +54,8 @@ import org.slf4j.LoggerFactory;
 public final class ClusterComponent implements QuorumListener {
     public static final String NOT_MANAGED =
             "\"carousel cluster\" does not manage this node. Create a cluster with \"carousel"
-                    + " cluster init\", or take over the existing one with \"carousel cluster adopt\".";
+                    + " cluster init\", or take over the existing one with \"carousel cluster adopt\". If the other"
+                    + " nodes are managed, add the address and the token that \"carousel cluster token\" prints there.";
 
     private static final Logger LOG = LoggerFactory.getLogger("CFG");
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
