@@ -137,7 +137,12 @@ final class VotequorumService extends AbstractClusterService implements VoteCoun
         boolean isOwn = senderNodeId == running.ring.nodeId();
         byte[] extraBefore = extraInformationOf(running.count, senderNodeId);
         switch (function) {
-            case VoteMessages.NODEINFO -> nodeInfo(running.count, senderNodeId, message);
+            case VoteMessages.NODEINFO -> {
+                nodeInfo(running.count, senderNodeId, message);
+                if (isOwn) {
+                    correctOutdatedReport(running.count, message);
+                }
+            }
             case VoteMessages.RECONFIGURE -> reconfigured(running.count, message, senderNodeId);
             case VoteMessages.QDEVICE_REG ->
                 running.device.registrationReceived(
@@ -179,6 +184,19 @@ final class VotequorumService extends AbstractClusterService implements VoteCoun
                     "Dropped a message in which node {} reported the votes of another node, {}",
                     Integer.toUnsignedString(senderNodeId),
                     Integer.toUnsignedString(nodeId));
+        }
+    }
+
+    /**
+     * Sends the current expected votes if this node's own report was outdated when the ring delivered it. Members
+     * without quorum adopt the expected votes of a report with the quorate flag. If the value has risen in between,
+     * they would keep the old one, and a minority could remain quorate.
+     */
+    private void correctOutdatedReport(VoteCount count, ByteBuffer report) {
+        Voter own = count.own();
+        boolean claimsLostQuorum = (VoteMessages.flags(report) & VoterFlags.QUORATE) != 0 && !count.isQuorate();
+        if (claimsLostQuorum && VoteMessages.expectedVotes(report) < own.expectedVotes) {
+            send(VoteMessages.reconfigure(VoteMessages.PARAM_EXPECTED_VOTES, own.nodeId, own.expectedVotes));
         }
     }
 

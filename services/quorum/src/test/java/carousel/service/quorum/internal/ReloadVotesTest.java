@@ -155,4 +155,16 @@ class ReloadVotesTest {
         cluster.reload(settings);
         assertEquals("1- 2- 3- 4+ 5+ 6+ 7+", cluster.quorate());
     }
+
+    /** Node 2 reports itself as quorate with five expected votes, but node 1's new value is delivered first. */
+    @Test
+    void outdatedReportDoesNotRestoreLowerExpectedVotes() {
+        VoteCluster cluster = VoteCluster.allUp(VoteSettings.votes(2, 1, 1, 1));
+        cluster.split("1,2/3,4");
+        cluster.node(1).reload(VoteSettings.votes(2, 1, 3, 3));
+        cluster.node(2).votequorum.announce();
+        cluster.deliverAll();
+        assertEquals("1- 2- 3- 4-", cluster.quorate());
+        assertEquals("9 3 5", cluster.numbers(1));
+    }
 }

@@ -280,7 +280,8 @@ final class VoteCluster {
             return ring == null ? RingId.NONE : ring.id;
         }
 
-        private void reload(VoteSettings next) {
+        /** Reads other settings. The resulting messages are not delivered yet. */
+        void reload(VoteSettings next) {
             ClusterConfiguration before = configuration;
             configuration = next.configuration(id);
             votequorum.configurationReread(new ReloadPlan(
