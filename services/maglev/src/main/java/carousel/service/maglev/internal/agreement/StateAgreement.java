@@ -127,6 +127,9 @@ public final class StateAgreement {
     /** The lowest sequence that the current ring can have. */
     private long ringSequence;
 
+    /** The sequence of the node's newest ring, which this balancer also learns while it is outside the group. */
+    private long nodeRingSequence;
+
     /**
      * Creates the state of a node that has not joined the group yet.
      *
@@ -238,7 +241,19 @@ public final class StateAgreement {
 
     /** Records a new ring, which is reported after the membership change that it has caused. */
     public void ringChanged(long sequence) {
-        ringSequence = Math.min(Math.max(sequence, 0), MAX_RING_SEQUENCE);
+        ringSequence = bounded(sequence);
+    }
+
+    /**
+     * Records a new ring of the node, in any order with the group's events. Without it, balancers that rejoin would
+     * continue with the epochs of an old ring, and a merge would undo their later changes.
+     */
+    public void nodeEnteredRing(long sequence) {
+        nodeRingSequence = bounded(sequence);
+    }
+
+    private static long bounded(long sequence) {
+        return Math.min(Math.max(sequence, 0), MAX_RING_SEQUENCE);
     }
 
     /** Records that the next membership change belongs to a newer ring, because it lacks a failed node. */
@@ -272,7 +287,7 @@ public final class StateAgreement {
             return;
         }
         isStateInFlight = true;
-        long epoch = Math.max(agreed.epoch(), ringSequence * EPOCHS_PER_RING);
+        long epoch = Math.max(agreed.epoch(), Math.max(ringSequence, nodeRingSequence) * EPOCHS_PER_RING);
         group.accept(BalancerMessages.encode(
                 new State(view(), epoch, agreed.version(), ageMillis(), agreed.keys(), agreed.steps(), localVote)));
     }

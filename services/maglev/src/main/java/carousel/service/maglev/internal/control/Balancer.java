@@ -107,6 +107,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     private final LoopTimer stateForObservers;
     private final CmapTrack track;
     private final CmapTrack ownerTrack;
+    private final AutoCloseable ringTrack;
     private final RejoiningSession session;
     private @Nullable StateAgreement agreement;
     private SortedMap<String, String> written = new TreeMap<>();
@@ -162,6 +163,11 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
                 MapKeys.PREFIX, EnumSet.allOf(CmapEvent.Kind.class), loop, event -> proposal.start(BATCH_DELAY_NANOS));
         ownerTrack = map.trackAll(
                 SINGLETON_OWNERS, EnumSet.allOf(CmapEvent.Kind.class), loop, event -> installer.requestReconcile());
+        ringTrack = cpg.trackRing(loop, (ring, members) -> {
+            if (agreement != null) {
+                agreement.nodeEnteredRing(ring.sequence());
+            }
+        });
         if (!keys.read().isEmpty()) {
             join();
         }
@@ -524,5 +530,10 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
         pendingChanges.stop();
         fileAdoption.stop();
         session.close();
+        try {
+            ringTrack.close();
+        } catch (Exception e) {
+            LOG.debug("Cannot stop tracking the ring", e);
+        }
     }
 }

@@ -43,6 +43,12 @@ class RandomFaultsTest {
         }
     }
 
+    /** Two balancers apply a change while the other three are outside the group, and so miss several rings. */
+    @Test
+    void laterChangeOfRejoinedMajoritySurvivesMerge() {
+        new Run(0).rejoinAfterMissedRings();
+    }
+
     private static final class Run {
         private final Random random;
         private final TestCluster cluster;
@@ -76,6 +82,24 @@ class RandomFaultsTest {
                 cluster.nodes.keySet().forEach(this::assertAgreesWithItsRing);
                 assertChangeOfMajoritySurvivesMerge(300 + round);
             }
+        }
+
+        void rejoinAfterMissedRings() {
+            for (int id = 1; id <= TestCluster.MAX_NODES; id++) {
+                start(id);
+            }
+            pass(3_000);
+            List.of(1, 2, 3).forEach(id -> group.endSessions(id, "it fell behind"));
+            group.partition(Set.of(4));
+            group.heal();
+            settle();
+            propose(cluster.node(4), "mtu", 1400);
+            settle();
+            assertEquals(Set.of(4, 5), agreed(cluster.node(5)).nodes());
+            assertEquals("1400", agreed(cluster.node(5)).keys().get("mtu"));
+            group.partition(Set.of(4, 5));
+            pass(7_000);
+            assertChangeOfMajoritySurvivesMerge(300);
         }
 
         private void start(int id) {
@@ -138,9 +162,13 @@ class RandomFaultsTest {
         private void pass(int millis) {
             for (int passed = 0; passed <= millis; passed += 250) {
                 cluster.loop.advanceMillis(250);
-                for (int steps = 0; step(); steps++) {
-                    assertTrue(steps < 100_000, "the balancers do not stop sending");
-                }
+                settle();
+            }
+        }
+
+        private void settle() {
+            for (int steps = 0; step(); steps++) {
+                assertTrue(steps < 100_000, "the balancers do not stop sending");
             }
         }
 
