@@ -373,6 +373,18 @@ final class SimulatedCluster {
             publish(Set.of());
         }
 
+        /** As with the real supervisor, an unfit node always reports what it lacks. */
+        private Progress progressOf(String name, LocalState state) {
+            Progress reported = progress.getOrDefault(name, state.progress());
+            return new Progress(
+                    reported.phase(),
+                    reported.restartMillis(),
+                    reported.lastFailure(),
+                    reported.blocker(),
+                    (state.isUnfit() ? state.progress() : reported).pending(),
+                    reported.isStartRequested());
+        }
+
         private void publish(Set<Long> returnedTokens) {
             Map<String, LocalState> all = new TreeMap<>();
             states.forEach((name, state) -> all.put(
@@ -380,7 +392,7 @@ final class SimulatedCluster {
                     new LocalState(
                             state.availability(),
                             state.isCrashLooping(),
-                            progress.getOrDefault(name, state.progress()),
+                            progressOf(name, state),
                             state.ownedToken(),
                             state.isUnfit(),
                             state.cannotUnmount(),
