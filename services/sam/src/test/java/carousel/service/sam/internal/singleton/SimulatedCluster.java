@@ -373,15 +373,16 @@ final class SimulatedCluster {
             publish(Set.of());
         }
 
-        /** As with the real supervisor, an unfit node always reports what it lacks. */
+        /** As with the real supervisor, an unfit spare always reports what it lacks. */
         private Progress progressOf(String name, LocalState state) {
             Progress reported = progress.getOrDefault(name, state.progress());
+            boolean isUnfitSpare = state.isUnfit() && reported.phase() == Phase.DOWN;
             return new Progress(
                     reported.phase(),
                     reported.restartMillis(),
                     reported.lastFailure(),
                     reported.blocker(),
-                    (state.isUnfit() ? state.progress() : reported).pending(),
+                    (isUnfitSpare ? state.progress() : reported).pending(),
                     reported.isStartRequested());
         }
 
