@@ -111,7 +111,7 @@ public final class LoopbackGroup implements Cpg, CpgSession {
 
     @Override
     public AutoCloseable trackRing(Executor executor, RingListener listener) {
-        throw new UnsupportedOperationException();
+        return () -> {}; // The ring never changes.
     }
 
     @Override
