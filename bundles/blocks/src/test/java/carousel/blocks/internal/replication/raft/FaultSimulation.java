@@ -207,7 +207,7 @@ final class FaultSimulation {
         }
     }
 
-    /** Returns whether a fault has left the nodes that {@link #runWithInterruptions} wipes without any other copy. */
+    /** Returns whether a fault has left the nodes that {@link #runWithInterruptions} wipes without any other node. */
     private boolean interruptAndHeal() {
         Set<Integer> majority = Set.copyOf(List.of(1, 2, 3, 4, 5).subList(0, founders.majority()));
         boolean wasMajorityAlone = false;
@@ -226,21 +226,9 @@ final class FaultSimulation {
             }
             wasMajorityAlone |= Set.copyOf(cluster.running()).equals(majority);
             steps(40);
-            wasMajorityAlone |= cluster.running().containsAll(majority)
-                    && cluster.group.ring(1).containsAll(majority)
-                    && cluster.running().stream()
-                            .filter(other -> !majority.contains(other)
-                                    && cluster.group.ring(1).contains(other))
-                            .allMatch(this::hasDiscardedItsCopy);
             heal();
         }
         return wasMajorityAlone;
-    }
-
-    /** A survivor discards its state when it meets the next generation's leader, before it has that one's (Z-11). */
-    private boolean hasDiscardedItsCopy(int node) {
-        ReplicaStatus status = cluster.replica(node).status();
-        return status.term() > 0 && status.voters().isEmpty();
     }
 
     private int leader() {
