@@ -453,7 +453,9 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
                         null);
                 return;
             }
-            join(leader.lineage(), leader.term());
+            if (roles.lineages.mayDiscardStateFor(leader)) {
+                join(leader.lineage(), leader.term());
+            }
         } else if (roles.shouldStartOver()) {
             join(Lineage.NONE, 0);
         }
@@ -478,6 +480,9 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
         }
         if (conflict != null) {
             return new ReplicaDiagnosis(State.CONFLICT, conflict);
+        }
+        if (roles.lineages.leaderToJoin() != null) {
+            return ReplicaDiagnosis.CATCHING_UP;
         }
         if (roles.hasWorkingLeader() && restriction.delay() != null) {
             return new ReplicaDiagnosis(State.JOINING, restriction.delay());

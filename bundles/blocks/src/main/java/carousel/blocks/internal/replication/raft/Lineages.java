@@ -2,6 +2,7 @@ package carousel.blocks.internal.replication.raft;
 
 import carousel.blocks.internal.replication.log.Lineage;
 import carousel.blocks.internal.replication.log.RaftLedger;
+import carousel.blocks.internal.replication.log.VoterConfiguration;
 import carousel.blocks.internal.replication.message.ReportExtension;
 import carousel.blocks.internal.replication.raft.RaftPeers.Peer;
 import java.util.List;
@@ -36,6 +37,42 @@ final class Lineages {
             }
         }
         return best;
+    }
+
+    /**
+     * Returns whether this member may discard its state to join a leader (Z-11). Until a new generation has committed
+     * its configuration, the leader may be its only member with a state. If that leader failed after all other copies
+     * had been discarded, the voters would take the group for empty and found it again.
+     */
+    boolean mayDiscardStateFor(Peer leader) {
+        return !consensus.hasState() || hasCommittedConfiguration(leader.lineage()) || isNeededForCommit(leader);
+    }
+
+    private boolean hasCommittedConfiguration(Lineage lineage) {
+        return consensus.peers.all().stream()
+                .map(Peer::report)
+                .anyMatch(report ->
+                        report.configuration().lineage().equals(lineage) && report.isConfigurationCommitted());
+    }
+
+    /**
+     * Returns whether this member belongs to the majority of the seats that has the least to lose. All members sort the
+     * seats in the same order, so they never wait for each other.
+     */
+    private boolean isNeededForCommit(Peer leader) {
+        VoterConfiguration configuration = leader.report().configuration();
+        List<Peer> earlier = consensus.peers.matching(peer -> configuration.isSeated(peer.node(), peer.identity())
+                && !peer.address().equals(consensus.address)
+                && leader.lineage().admits(peer.lineage())
+                && (peer.lineage().equals(leader.lineage()) || hasLessToLose(peer)));
+        return configuration.lineage().equals(leader.lineage())
+                && consensus.isSeatedIn(configuration)
+                && earlier.size() < configuration.majority();
+    }
+
+    private boolean hasLessToLose(Peer peer) {
+        int order = peer.report().last().compareTo(consensus.log.last());
+        return order < 0 || (order == 0 && peer.address().compareTo(consensus.address) < 0);
     }
 
     /** All members must make the same choice: the newer generation of one origin, or the older of two origins. */
@@ -118,11 +155,15 @@ final class Lineages {
                 : List.of();
     }
 
-    /** Returns whether an unrelated lineage is serving, and this one must not or cannot. */
+    /**
+     * Returns whether this member must not serve. Either a newer generation has a leader, or an unrelated lineage is
+     * serving and this one must not or cannot.
+     */
     boolean mustYield() {
-        return unrelated().stream()
-                .anyMatch(peer -> peer.report().isLeader()
-                        && (peer.lineage().isOlderThan(consensus.lineage()) || !consensus.hasMajority()));
+        return leaderToJoin() != null
+                || unrelated().stream()
+                        .anyMatch(peer -> peer.report().isLeader()
+                                && (peer.lineage().isOlderThan(consensus.lineage()) || !consensus.hasMajority()));
     }
 
     /** Describes the diverged members and those of unrelated lineages, or returns null if there are none. */

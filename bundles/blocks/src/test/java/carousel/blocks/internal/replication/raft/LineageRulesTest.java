@@ -55,6 +55,14 @@ class LineageRulesTest {
         return member;
     }
 
+    /** Gives a peer the next generation's configuration with these seats. It has yet to report. */
+    private static ScriptedPeer inNextGeneration(ScriptedPeer peer, VoterConfiguration seated) {
+        peer.lineage = NEXT_GENERATION;
+        peer.configuration =
+                new VoterConfiguration(NEXT_GENERATION, STAMP_BASE, seated.voters(), seated.seats(), false, 0);
+        return peer;
+    }
+
     @Test
     void Z10_takeoverNeedsAllSurvivorsAndSuccessorsAndSeatsThem() {
         ScriptedMember member = survivor(4, 3, 4).start(2, 3, 4);
@@ -337,9 +345,8 @@ class LineageRulesTest {
     @Test
     void Z11_memberOfAnEarlierGenerationKeepsACopyAndStartsEmpty() {
         ScriptedMember member = stored(5, 2, first(3), entry(1)).start(2, 3);
-        member.peer(2).lineage = NEXT_GENERATION;
 
-        member.peer(2).lead(3);
+        inNextGeneration(member.peer(2), seats(3)).lead(3);
 
         assertEquals(List.of(NEXT_GENERATION, 5L, 0L), List.of(member.lineage(), member.term(), member.commitIndex()));
         assertEquals(List.of(), member.log());
@@ -348,11 +355,56 @@ class LineageRulesTest {
     }
 
     @Test
+    void Z11_memberKeepsItsStateButStopsServingUntilTheNextGenerationHasCommitted() {
+        ScriptedMember member = survivor(3).start(2, 3, 4).elect();
+        ScriptedPeer leader = inNextGeneration(member.peer(4), seats(4).withoutVoter(1));
+        leader.isConfigurationCommitted = false;
+
+        leader.lead(9);
+        assertFalse(member.isLeader() || campaigns(member));
+        assertEquals(
+                List.of(LINEAGE, 3, State.JOINING),
+                List.of(member.lineage(), member.log().size(), member.status().state()));
+
+        leader.isConfigurationCommitted = true;
+        leader.report();
+        assertEquals(List.of(NEXT_GENERATION, List.of()), List.of(member.lineage(), member.log()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "2, true", "3, true"})
+    void Z11_voterDiscardsItsStateBeforeTheCommitOnlyIfNoOtherHasLessToLose(long indexOfOtherVoter, boolean discards) {
+        ScriptedMember member = survivor(3);
+        member.peer(3).last = new LogPosition(1, indexOfOtherVoter);
+        ScriptedPeer leader = inNextGeneration(member.start(2, 3).peer(2), seats(3));
+        leader.last = new LogPosition(3, 4);
+        leader.isConfigurationCommitted = false;
+
+        leader.lead(3);
+
+        assertEquals(discards, member.log().isEmpty());
+    }
+
+    @Test
+    void Z11_voterDiscardsItsStateWhenTheVoterThatItWaitedForLeaves() {
+        ScriptedMember member = survivor(3);
+        member.peer(3).forgetLineage();
+        ScriptedPeer leader = inNextGeneration(member.start(2, 3).peer(2), seats(3));
+        leader.isConfigurationCommitted = false;
+        leader.lead(3);
+        assertEquals(LINEAGE, member.lineage());
+
+        member.setPeers(2);
+
+        assertEquals(NEXT_GENERATION, member.lineage());
+    }
+
+    @Test
     void Z11_stateMachineIsEmptiedBeforeItAppliesAnotherGeneration() {
         ScriptedMember member = survivor(3).start(2, 3);
         ScriptedPeer leader = member.peer(2).lead(1);
         member.admit();
-        leader.lineage = NEXT_GENERATION;
+        inNextGeneration(leader, seats(3));
 
         leader.lead(2);
         assertEquals(1, member.journal().events.size());

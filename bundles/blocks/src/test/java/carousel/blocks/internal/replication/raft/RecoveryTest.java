@@ -149,6 +149,40 @@ class RecoveryTest {
     }
 
     @Test
+    void stateSurvivesIfTheLeaderOfANewGenerationFailsAtAnyStep() {
+        for (Voters voters : List.of(voters(1, 2), THREE)) {
+            for (int steps = 0; steps < 200; steps += 4) {
+                failLeaderOfNewGeneration(new SimulatedCluster(steps, 4), voters, steps);
+            }
+        }
+    }
+
+    /** Node 4 has no vote and the newest log, so it leads. Node 3 has the only other copy. */
+    private static void failLeaderOfNewGeneration(SimulatedCluster cluster, Voters voters, int steps) {
+        cluster.start(voters, 1, 2, 3, 4);
+        cluster.expect(State.AVAILABLE, 1, 2, 3, 4);
+        long kept = cluster.write(3, 1);
+        cluster.isolate(3);
+        cluster.write(4, 1);
+        cluster.kill(1, 2);
+        cluster.isolate();
+        cluster.start(voters, 1, 2);
+        cluster.expect(State.STATE_LOST, 1, 2, 3, 4);
+
+        var unused = cluster.replica(4).continueAfterLoss();
+        while (cluster.replica(4).status().leader() != 4) {
+            assertTrue(cluster.group.step(), cluster::describe);
+        }
+        for (int i = 0; i < steps && cluster.group.step(); i++) {}
+        cluster.kill(4);
+        cluster.group.advance(20_000);
+        unused = cluster.replica(3).continueAfterLoss();
+
+        cluster.expect(State.AVAILABLE, 1, 2, 3);
+        assertTrue(cluster.commands(1).contains(kept), () -> voters + ", after " + steps + " steps");
+    }
+
+    @Test
     void fullRestartWithoutDisksBeginsEmptyWithHigherStamps() {
         forEachSeed(cluster -> {
             cluster.start(THREE, 1, 2, 3);
