@@ -337,6 +337,10 @@ final class Consensus {
 
     /** Discards the log, and continues as an empty member of another lineage. The term never goes back. */
     void join(Lineage newLineage, long leaderTerm) {
+        // This member may have acknowledged entries of the earlier generation, and no longer has them (Z-1).
+        if (lineage.supersedes(newLineage)) {
+            identity = environment.uniqueNumber();
+        }
         isMachineStale |= commitIndex() > 0;
         if (log.lastIndex() > 0) {
             disk.clear();

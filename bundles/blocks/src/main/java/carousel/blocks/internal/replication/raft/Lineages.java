@@ -6,17 +6,20 @@ import carousel.blocks.internal.replication.log.VoterConfiguration;
 import carousel.blocks.internal.replication.message.ReportExtension;
 import carousel.blocks.internal.replication.raft.RaftPeers.Peer;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which lineage this member belongs to, and detects unrelated (Z-12) and diverged members (Z-20). */
 final class Lineages {
     private final Consensus consensus;
     private final Eligibility candidacy;
+    private final BooleanSupplier isLeader;
     private List<Peer> diverged = List.of();
 
-    Lineages(Consensus consensus, Eligibility candidacy) {
+    Lineages(Consensus consensus, Eligibility candidacy, BooleanSupplier isLeader) {
         this.consensus = consensus;
         this.candidacy = candidacy;
+        this.isLeader = isLeader;
     }
 
     /** Returns the leader of another lineage that this member should join, or null. */
@@ -31,12 +34,29 @@ final class Lineages {
             // A founding that never got beyond its first entry holds nothing worth keeping.
             boolean isBetter = own.isNone()
                     || peer.lineage().supersedes(own)
+                    || (own.supersedes(peer.lineage()) && isReplacedBy(peer.lineage()))
                     || (peer.lineage().isUnrelatedTo(own) && peer.hasState() && isAbandoned());
             if (isBetter && (best == null || isPreferred(peer.lineage(), best.lineage()))) {
                 best = peer;
             }
         }
         return best;
+    }
+
+    /**
+     * Returns whether this member's generation was interrupted before its first commit, and an earlier generation works
+     * instead (Z-11). The voters then have a leader, and would never elect another. A member that does not know of that
+     * commit has none of its generation's commands, because they are appended later and carry the commit index.
+     */
+    private boolean isReplacedBy(Lineage earlier) {
+        Lineage own = consensus.lineage();
+        boolean hasLeader = isLeader.getAsBoolean()
+                || consensus.peers.all().stream()
+                        .anyMatch(peer ->
+                                peer.lineage().equals(own) && peer.report().isLeader());
+        boolean hasCommitted =
+                consensus.ledger().configuration().lineage().equals(own) || hasCommittedConfiguration(own);
+        return !hasLeader && !hasCommitted && hasCommittedConfiguration(earlier);
     }
 
     /**
@@ -49,7 +69,7 @@ final class Lineages {
     }
 
     private boolean hasCommittedConfiguration(Lineage lineage) {
-        return consensus.peers.all().stream()
+        return consensus.peers.matching(peer -> peer.lineage().equals(lineage)).stream()
                 .map(Peer::report)
                 .anyMatch(report ->
                         report.configuration().lineage().equals(lineage) && report.isConfigurationCommitted());
@@ -156,7 +176,7 @@ final class Lineages {
     }
 
     /**
-     * Returns whether this member must not serve. Either a newer generation has a leader, or an unrelated lineage is
+     * Returns whether this member must not serve. Either it waits to join a newer generation, or an unrelated lineage is
      * serving and this one must not or cannot.
      */
     boolean mustYield() {

@@ -59,7 +59,7 @@ final class Roles {
     Roles(Consensus consensus, Runnable onLeaseRenewal) {
         this.consensus = consensus;
         candidacy = new Eligibility(consensus);
-        lineages = new Lineages(consensus, candidacy);
+        lineages = new Lineages(consensus, candidacy, this::isLeader);
         follower = new RaftFollower(consensus);
         heartbeats = new Heartbeats(consensus, onLeaseRenewal);
         election = new RaftElection(consensus, candidacy, heartbeats);

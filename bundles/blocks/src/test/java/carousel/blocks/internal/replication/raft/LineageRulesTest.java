@@ -399,6 +399,30 @@ class LineageRulesTest {
         assertEquals(NEXT_GENERATION, member.lineage());
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, true, true", "false, false, false", "true, true, false"})
+    void Z11_interruptedGenerationReturnsToAWorkingEarlierOneWithANewIdentity(
+            boolean hasCommitted, boolean hasEarlierCommitted, boolean returns) {
+        ScriptedMember member = survivor(3, 2, 3).start(2, 3, 4);
+        member.peer(2).send(new Continue());
+        member.elect();
+        if (hasCommitted) {
+            member.commitAll();
+        }
+        long identity = member.lastReport().identity();
+        ScriptedPeer earlier = member.peer(4);
+        earlier.lineage = LINEAGE;
+        earlier.configuration = seats(3);
+        earlier.isConfigurationCommitted = hasEarlierCommitted;
+        earlier.lead(9);
+        assertTrue(member.isLeader());
+
+        member.setPeers(4);
+
+        assertEquals(returns, member.lineage().equals(LINEAGE));
+        assertEquals(returns, member.lastReport().identity() != identity);
+    }
+
     @Test
     void Z11_stateMachineIsEmptiedBeforeItAppliesAnotherGeneration() {
         ScriptedMember member = survivor(3).start(2, 3);
