@@ -65,7 +65,7 @@ final class Lineages {
      * had been discarded, the voters would take the group for empty and found it again.
      */
     boolean mayDiscardStateFor(Peer leader) {
-        return !consensus.hasState() || hasCommittedConfiguration(leader.lineage()) || isNeededForCommit(leader);
+        return !consensus.hasState() || hasCommittedConfiguration(leader.lineage()) || mustJoinBeforeCommit(leader);
     }
 
     private boolean hasCommittedConfiguration(Lineage lineage) {
@@ -76,18 +76,27 @@ final class Lineages {
     }
 
     /**
-     * Returns whether this member belongs to the majority of the seats that has the least to lose. All members sort the
-     * seats in the same order, so they never wait for each other.
+     * Returns whether the commit needs this member's seat, and it is this member's turn. The seats with the least to
+     * lose go first. All members sort them in the same order, so they never wait for each other.
      */
-    private boolean isNeededForCommit(Peer leader) {
+    private boolean mustJoinBeforeCommit(Peer leader) {
+        Lineage next = leader.lineage();
         VoterConfiguration configuration = leader.report().configuration();
         List<Peer> earlier = consensus.peers.matching(peer -> configuration.isSeated(peer.node(), peer.identity())
                 && !peer.address().equals(consensus.address)
-                && leader.lineage().admits(peer.lineage())
-                && (peer.lineage().equals(leader.lineage()) || hasLessToLose(peer)));
-        return configuration.lineage().equals(leader.lineage())
+                && next.admits(peer.lineage())
+                && (peer.lineage().equals(next) || hasLessToLose(peer)));
+        boolean isNeeded = configuration.lineage().equals(next)
                 && consensus.isSeatedIn(configuration)
                 && earlier.size() < configuration.majority();
+        // The configuration follows the old entries, so a follower that has it is a second copy of the whole state.
+        List<Peer> followers =
+                earlier.stream().filter(peer -> !peer.report().isLeader()).toList();
+        return isNeeded
+                && (followers.isEmpty()
+                        || followers.stream()
+                                .anyMatch(peer ->
+                                        peer.report().configuration().lineage().equals(next)));
     }
 
     private boolean hasLessToLose(Peer peer) {
@@ -176,8 +185,8 @@ final class Lineages {
     }
 
     /**
-     * Returns whether this member must not serve. Either it waits to join a newer generation, or an unrelated lineage is
-     * serving and this one must not or cannot.
+     * Returns whether this member must not serve. Either it waits to join a newer generation, or an unrelated lineage
+     * is serving and this one must not or cannot.
      */
     boolean mustYield() {
         return leaderToJoin() != null

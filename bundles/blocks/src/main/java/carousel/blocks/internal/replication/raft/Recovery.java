@@ -4,9 +4,11 @@ import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.ReplicationException;
 import carousel.blocks.internal.replication.ReplicationException.Kind;
 import carousel.blocks.internal.replication.Voters;
+import carousel.blocks.internal.replication.log.LogPosition;
 import carousel.blocks.internal.replication.message.RaftMessage.Continue;
 import carousel.blocks.internal.replication.raft.RaftPeers.Peer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +19,18 @@ final class Recovery {
 
     private static final long RETRY_MILLIS = 1000;
 
-    private record Request(PendingOperation<Void> operation, boolean isForced) {}
+    private static final class Request {
+        final PendingOperation<Void> operation;
+        final boolean isForced;
+
+        /** The end of the newest log that the group was asked to continue from. */
+        LogPosition newest = LogPosition.NONE;
+
+        Request(PendingOperation<Void> operation, boolean isForced) {
+            this.operation = operation;
+            this.isForced = isForced;
+        }
+    }
 
     private final Consensus consensus;
     private final Roles roles;
@@ -107,15 +120,26 @@ final class Recovery {
         return leasesEndMillis != null;
     }
 
-    /** Renews the decisions. They expire, so that a later loss is not accepted without the application. */
+    /**
+     * Renews the decisions. They expire, so that a later loss is not accepted without the application. For the same
+     * reason, a decision is not renewed while the newest copy that it has seen is unreachable.
+     */
     void repeat(ReplicaDiagnosis diagnosis) {
-        requests.removeIf(request -> request.operation().isDone());
+        requests.removeIf(request -> request.operation.isDone());
         if (requests.isEmpty() || !diagnosis.rejectsOperations()) {
             return;
         }
-        if (requests.stream().anyMatch(Request::isForced)) {
+        LogPosition reachable = consensus.peers.matching(Peer::hasState).stream()
+                .map(peer -> peer.report().last())
+                .max(Comparator.naturalOrder())
+                .orElse(LogPosition.NONE);
+        List<Request> valid = requests.stream()
+                .filter(request -> !request.newest.isAfter(reachable))
+                .toList();
+        valid.forEach(request -> request.newest = reachable);
+        if (valid.stream().anyMatch(request -> request.isForced)) {
             roles.forceRecovery();
-        } else {
+        } else if (!valid.isEmpty()) {
             consensus.outbox.multicast(consensus.envelope(new Continue()));
         }
     }

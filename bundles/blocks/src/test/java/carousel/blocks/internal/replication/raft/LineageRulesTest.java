@@ -267,6 +267,21 @@ class LineageRulesTest {
     }
 
     @Test
+    void Z11_callIsNotRepeatedWhileTheNewestCopyIsUnreachable() {
+        ScriptedMember member = survivor(3, 2, 3);
+        member.peer(4).last = new LogPosition(1, 3);
+        var unused = member.start(2, 3, 4).call(Replica::continueAfterLoss);
+        member.setPeers(2, 3);
+        member.peer(2).take(Continue.class);
+
+        member.advance(5000);
+        assertFalse(member.peer(2).hasReceived(Continue.class));
+        member.setPeers(2, 3, 4);
+        member.advance(1000);
+        assertTrue(member.peer(2).hasReceived(Continue.class));
+    }
+
+    @Test
     void Z11_lossThatIsAcceptedUnderALeaderHasNoEffect() {
         ScriptedMember member = survivor(3).start(2, 3);
         member.peer(2).lead(1).send(new Continue());

@@ -157,6 +157,15 @@ class RecoveryTest {
         }
     }
 
+    private static void killLeaderOfNewGeneration(SimulatedCluster cluster, int caller, int leader, int steps) {
+        var unused = cluster.replica(caller).continueAfterLoss();
+        while (cluster.replica(leader).status().leader() != leader) {
+            assertTrue(cluster.group.step(), cluster::describe);
+        }
+        for (int i = 0; i < steps && cluster.group.step(); i++) {}
+        cluster.kill(leader);
+    }
+
     /** Node 4 has no vote and the newest log, so it leads. Node 3 has the only other copy. */
     private static void failLeaderOfNewGeneration(SimulatedCluster cluster, Voters voters, int steps) {
         cluster.start(voters, 1, 2, 3, 4);
@@ -169,17 +178,63 @@ class RecoveryTest {
         cluster.start(voters, 1, 2);
         cluster.expect(State.STATE_LOST, 1, 2, 3, 4);
 
-        var unused = cluster.replica(4).continueAfterLoss();
-        while (cluster.replica(4).status().leader() != 4) {
-            assertTrue(cluster.group.step(), cluster::describe);
-        }
-        for (int i = 0; i < steps && cluster.group.step(); i++) {}
-        cluster.kill(4);
+        killLeaderOfNewGeneration(cluster, 4, 4, steps);
         cluster.group.advance(20_000);
-        unused = cluster.replica(3).continueAfterLoss();
+        var unused = cluster.replica(3).continueAfterLoss();
 
         cluster.expect(State.AVAILABLE, 1, 2, 3);
         assertTrue(cluster.commands(1).contains(kept), () -> voters + ", after " + steps + " steps");
+    }
+
+    @Test
+    void stateSurvivesIfTheLeaderOfABareMajorityIsLostAtAnyStep() {
+        Voters five = voters(1, 2, 3, 4, 5);
+        for (int steps = 0; steps < 200; steps += 4) {
+            SimulatedCluster cluster = new SimulatedCluster(steps, 5);
+            cluster.start(five, 1, 2, 3, 4, 5);
+            cluster.expect(State.AVAILABLE, 1, 2, 3, 4, 5);
+            cluster.write(1, 60);
+            cluster.kill(3, 4, 5);
+            cluster.start(five, 3);
+            cluster.expect(State.NO_MAJORITY, 1, 2, 3);
+
+            killLeaderOfNewGeneration(cluster, 3, 1, steps);
+            cluster.start(five, 1, 4, 5);
+            cluster.group.advance(60_000);
+            var unused = cluster.replica(3).continueAfterLoss();
+
+            cluster.expect(State.AVAILABLE, 1, 2, 3, 4, 5);
+            assertEquals(60, cluster.commands(1).size(), "After " + steps + " steps");
+        }
+    }
+
+    @Test
+    void callThatBeganWithACopyNeverBeginsAnEmptyState() {
+        forEachSeed(cluster -> {
+            cluster.newDisk(1);
+            cluster.start(THREE, 1, 2, 3);
+            cluster.expect(State.AVAILABLE, 1, 2, 3);
+            long kept = cluster.write(1, 1);
+            cluster.kill(2, 3);
+            cluster.start(THREE, 2, 3);
+            cluster.expect(State.STATE_LOST, 1, 2, 3);
+            CompletableFuture<Void> call = cluster.replica(2).continueAfterLoss();
+            while (cluster.replica(2).status().leader() != 1
+                    || cluster.replica(3).status().leader() != 1) {
+                assertTrue(cluster.group.step(), cluster::describe);
+            }
+
+            cluster.kill(1);
+            cluster.group.advance(60_000);
+            assertEquals("OUTCOME_UNKNOWN", cluster.outcome(call));
+            cluster.expect(State.STATE_LOST, 2, 3);
+
+            cluster.start(THREE, 1);
+            cluster.group.settle();
+            var unused = cluster.replica(2).continueAfterLoss();
+            cluster.expect(State.AVAILABLE, 1, 2, 3);
+            assertEquals(List.of(kept), cluster.commands(2));
+        });
     }
 
     @Test
