@@ -55,14 +55,6 @@ class LineageRulesTest {
         return member;
     }
 
-    /** Gives a peer the next generation's configuration with these seats. It has yet to report. */
-    private static ScriptedPeer inNextGeneration(ScriptedPeer peer, VoterConfiguration seated) {
-        peer.lineage = NEXT_GENERATION;
-        peer.configuration =
-                new VoterConfiguration(NEXT_GENERATION, STAMP_BASE, seated.voters(), seated.seats(), false, 0);
-        return peer;
-    }
-
     @Test
     void Z10_takeoverNeedsAllSurvivorsAndSuccessorsAndSeatsThem() {
         ScriptedMember member = survivor(4, 3, 4).start(2, 3, 4);
@@ -361,7 +353,7 @@ class LineageRulesTest {
     void Z11_memberOfAnEarlierGenerationKeepsACopyAndStartsEmpty() {
         ScriptedMember member = stored(5, 2, first(3), entry(1)).start(2, 3);
 
-        inNextGeneration(member.peer(2), seats(3)).lead(3);
+        member.peer(2).inGeneration(NEXT_GENERATION, seats(3)).lead(3);
 
         assertEquals(List.of(NEXT_GENERATION, 5L, 0L), List.of(member.lineage(), member.term(), member.commitIndex()));
         assertEquals(List.of(), member.log());
@@ -372,7 +364,7 @@ class LineageRulesTest {
     @Test
     void Z11_memberKeepsItsStateButStopsServingUntilTheNextGenerationHasCommitted() {
         ScriptedMember member = survivor(3).start(2, 3, 4).elect();
-        ScriptedPeer leader = inNextGeneration(member.peer(4), seats(4).withoutVoter(1));
+        ScriptedPeer leader = member.peer(4).inGeneration(NEXT_GENERATION, seats(4).withoutVoter(1));
         leader.isConfigurationCommitted = false;
 
         leader.lead(9);
@@ -391,7 +383,7 @@ class LineageRulesTest {
     void Z11_voterDiscardsItsStateBeforeTheCommitOnlyIfNoOtherHasLessToLose(long indexOfOtherVoter, boolean discards) {
         ScriptedMember member = survivor(3);
         member.peer(3).last = new LogPosition(1, indexOfOtherVoter);
-        ScriptedPeer leader = inNextGeneration(member.start(2, 3).peer(2), seats(3));
+        ScriptedPeer leader = member.start(2, 3).peer(2).inGeneration(NEXT_GENERATION, seats(3));
         leader.last = new LogPosition(3, 4);
         leader.isConfigurationCommitted = false;
 
@@ -404,7 +396,7 @@ class LineageRulesTest {
     void Z11_voterDiscardsItsStateWhenTheVoterThatItWaitedForLeaves() {
         ScriptedMember member = survivor(3);
         member.peer(3).forgetLineage();
-        ScriptedPeer leader = inNextGeneration(member.start(2, 3).peer(2), seats(3));
+        ScriptedPeer leader = member.start(2, 3).peer(2).inGeneration(NEXT_GENERATION, seats(3));
         leader.isConfigurationCommitted = false;
         leader.lead(3);
         assertEquals(LINEAGE, member.lineage());
@@ -443,7 +435,7 @@ class LineageRulesTest {
         ScriptedMember member = survivor(3).start(2, 3);
         ScriptedPeer leader = member.peer(2).lead(1);
         member.admit();
-        inNextGeneration(leader, seats(3));
+        leader.inGeneration(NEXT_GENERATION, seats(3));
 
         leader.lead(2);
         assertEquals(1, member.journal().events.size());

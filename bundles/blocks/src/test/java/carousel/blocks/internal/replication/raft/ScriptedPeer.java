@@ -121,6 +121,13 @@ final class ScriptedPeer {
         return this;
     }
 
+    /** Enters a generation whose configuration has these seats. It has yet to report. */
+    ScriptedPeer inGeneration(Lineage next, VoterConfiguration seated) {
+        lineage = next;
+        configuration = new VoterConfiguration(next, seated.stampBase(), seated.voters(), seated.seats(), false, 0);
+        return this;
+    }
+
     /** Grants the last request for a vote. */
     void vote() {
         VoteRequest request = takeLast(VoteRequest.class);

@@ -156,7 +156,7 @@ class SnapshotRulesTest {
     void joiningAnotherGenerationCancelsATransfer() {
         ScriptedMember member = receiver(first(3));
         send(member, 0, 1);
-        member.peer(2).lineage = new Lineage(LINEAGE.origin(), 2000);
+        member.peer(2).inGeneration(new Lineage(LINEAGE.origin(), 2000), seats(3));
         member.peer(3).lineage = member.peer(2).lineage;
         member.peer(2).lead(4);
 
@@ -261,7 +261,7 @@ class SnapshotRulesTest {
         ScriptedMember member = stored(2, 2, first(3), entry(1)).start(2, 3);
         member.stall("machine");
         member.peer(3).send(new Pull(5, member.process(), true, 2, 10_000));
-        member.peer(2).lineage = new Lineage(LINEAGE.origin(), 2000);
+        member.peer(2).inGeneration(new Lineage(LINEAGE.origin(), 2000), seats(3));
         member.peer(2).lead(3);
 
         member.resume();
@@ -336,7 +336,7 @@ class SnapshotRulesTest {
     @Test
     void compactionNeverBringsBackTheStateOfAnEarlierGeneration() {
         ScriptedMember member = compacting();
-        member.peer(2).lineage = new Lineage(LINEAGE.origin(), 2000);
+        member.peer(2).inGeneration(new Lineage(LINEAGE.origin(), 2000), seats(3));
         member.peer(2).lead(2);
 
         member.resume();
