@@ -135,7 +135,9 @@ record ReplicaDiagnosis(State state, String reason) {
         return candidacy.hasSeenState()
                 ? new ReplicaDiagnosis(
                         State.STATE_LOST,
-                        "The members that had the state are no longer reachable. Start all voters." + REMEDY)
+                        "The members that had the state are no longer reachable. Start all voters, and every other"
+                                + " member that has its data. To begin with an empty state without them, call"
+                                + " continueAfterLoss().")
                 : new ReplicaDiagnosis(
                         State.NO_MAJORITY,
                         "The members on the nodes " + agreeing + " have no state, and another of " + configured
