@@ -122,6 +122,13 @@ public class SimulatedGroup {
         }
     }
 
+    /** Returns the id of a node's ring, as the quorum service reports it. */
+    public final RingId ringId(int node) {
+        synchronized (lock) {
+            return node(node).ring.id();
+        }
+    }
+
     /** Returns a node's open sessions, for example to send a forged or replayed message in their name. */
     public final List<CpgSession> sessions(int node) {
         synchronized (lock) {

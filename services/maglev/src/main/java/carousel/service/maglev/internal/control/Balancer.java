@@ -114,6 +114,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     private long writtenVersion;
     private String problem = "";
     private long pollCount;
+    private long nodeRingSequence;
 
     /**
      * Creates a balancer, and joins the group if the map has keys.
@@ -163,19 +164,24 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
                 MapKeys.PREFIX, EnumSet.allOf(CmapEvent.Kind.class), loop, event -> proposal.start(BATCH_DELAY_NANOS));
         ownerTrack = map.trackAll(
                 SINGLETON_OWNERS, EnumSet.allOf(CmapEvent.Kind.class), loop, event -> installer.requestReconcile());
-        ringTrack = cpg.trackRing(loop, (ring, members) -> {
-            if (agreement != null) {
-                agreement.nodeEnteredRing(ring.sequence());
-            }
-        });
+        ringTrack = cpg.trackRing(loop, (ring, members) -> nodeEnteredRing(ring.sequence()));
         if (!keys.read().isEmpty()) {
             join();
+        }
+    }
+
+    /** Records a ring of the node. A new balancer needs the current ring, because the group reports only later ones. */
+    void nodeEnteredRing(long sequence) {
+        nodeRingSequence = sequence;
+        if (agreement != null) {
+            agreement.nodeEnteredRing(sequence);
         }
     }
 
     /** Joins the group for the first time. A rejoin keeps the agreed state and the health check results. */
     private void join() {
         agreement = createAgreement();
+        agreement.nodeEnteredRing(nodeRingSequence);
         fileAdoption.attach(agreement);
         session.join(listener -> cpg.join(JoinRequest.of(GROUP).onLoop(loop), listener));
         pollTimer.start(POLL_INTERVAL_NANOS);

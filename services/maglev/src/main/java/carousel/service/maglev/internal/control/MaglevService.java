@@ -237,6 +237,10 @@ public final class MaglevService extends AbstractClusterService implements Local
         keeper.setNodeId(node.nodeId());
         balancer = new Balancer(
                 node.nodeId(), node.loop(), keys, own, groups, this::isQuorate, hashKey, installer, prober, keeper);
+        Quorum votes = quorum;
+        if (votes != null) {
+            balancer.nodeEnteredRing(votes.state().ring().sequence());
+        }
         balancer.elector().abilityChanged(keeper.ability());
         drainStandbyNodes();
     }

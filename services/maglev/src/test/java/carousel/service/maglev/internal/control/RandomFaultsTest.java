@@ -49,6 +49,12 @@ class RandomFaultsTest {
         new Run(0).rejoinAfterMissedRings();
     }
 
+    /** The balancers of the majority restart during a partition, while their nodes stay in the ring. */
+    @Test
+    void laterChangeOfRestartedMajoritySurvivesMerge() {
+        new Run(0).restartInPartition();
+    }
+
     private static final class Run {
         private final Random random;
         private final TestCluster cluster;
@@ -98,6 +104,24 @@ class RandomFaultsTest {
             assertEquals(Set.of(4, 5), agreed(cluster.node(5)).nodes());
             assertEquals("1400", agreed(cluster.node(5)).keys().get("mtu"));
             group.partition(Set.of(4, 5));
+            pass(7_000);
+            assertChangeOfMajoritySurvivesMerge(300);
+        }
+
+        void restartInPartition() {
+            for (int id = 1; id <= TestCluster.MAX_NODES; id++) {
+                start(id);
+            }
+            group.partition(Set.of(4));
+            group.heal();
+            pass(3_000);
+            propose(cluster.node(4), "mtu", 1400);
+            settle();
+            group.partition(Set.of(4, 5));
+            pass(3_000);
+            List.of(1, 2, 3).forEach(id -> cluster.node(id).balancer.stop());
+            settle();
+            List.of(1, 2, 3).forEach(this::start);
             pass(7_000);
             assertChangeOfMajoritySurvivesMerge(300);
         }

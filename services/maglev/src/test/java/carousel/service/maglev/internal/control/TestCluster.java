@@ -101,6 +101,7 @@ public final class TestCluster {
                     installer,
                     this,
                     next -> assignment = next);
+            balancer.nodeEnteredRing(network.ringId(id).sequence());
         }
 
         @Override
