@@ -15,6 +15,7 @@ import sys
 import tempfile
 import threading
 import unittest
+import zipfile
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -148,6 +149,19 @@ class WorkspaceTest(unittest.TestCase):
         self.assertRegex(
             output, r"carousel.loop: only Maven has the header Export-Package: carousel.loop;.*version=\"1.1\""
         )
+
+    def test_provider_gets_a_new_package_that_uses_shared_code(self):
+        self.addCleanup(self.bnd, "build", "-p", "compression-providers")
+        package = self.workspace / "compression-providers/zlib/src/main/java/carousel/compression/zlib/added"
+        package.mkdir()
+        self.addCleanup(shutil.rmtree, package)
+        (package / "Added.java").write_text(
+            "package carousel.compression.zlib.added; class Added { carousel.text.value.Booleans shared; }"
+        )
+        self.bnd("build", "-p", "compression-providers")
+        with zipfile.ZipFile(self.workspace / "compression-providers/generated/carousel.compression.zlib.jar") as jar:
+            self.assertIn("carousel/compression/zlib/added/Added.class", jar.namelist())
+            self.assertIn("carousel/text/value/Booleans.class", jar.namelist())
 
     def test_resolves_a_file_of_the_user(self):
         file = self.workspace / "launcher/own.bndrun"
