@@ -102,6 +102,7 @@ public final class FrameTarget {
                 new Frame.Rejection("no"),
                 new Frame.Ring(members, members, ring),
                 new Frame.Delivered(3, ByteBuffer.allocate(8)),
+                new Frame.Messages(ByteBuffer.allocate(192).putShort(188, (short) 2)),
                 new Frame.Multicast(ByteBuffer.allocate(8)),
                 new Frame.Datagram(ByteBuffer.allocate(8)),
                 new Frame.Ping(),

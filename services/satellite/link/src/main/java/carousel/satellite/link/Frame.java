@@ -19,6 +19,7 @@ import java.util.List;
  * Ring, Delivered (members), RingDone -->  (once the ring knows those processes, and for each new ring)
  * Delivered, Quorum, Membership       -->
  * Changes                             -->  (if the satellite's greeting has at least CHANGES_VERSION)
+ * Messages                            -->  (if the satellite's greeting has at least MESSAGES_VERSION)
  *                                     <--  Multicast, Request
  * Response, MapChange                 -->
  * Datagram                            <->  Datagram (if both greetings have at least DATAGRAM_VERSION)
@@ -38,6 +39,9 @@ public sealed interface Frame {
 
     /** The version of a satellite that adds {@link Replacement} and {@link Switch}. */
     int SWITCH_VERSION = 5;
+
+    /** The version of a satellite that adds {@link Messages}. */
+    int MESSAGES_VERSION = 6;
 
     /**
      * The parent's greeting.
@@ -93,6 +97,9 @@ public sealed interface Frame {
 
     /** Joins and leaves in ring order; see {@link ChangeList}. The buffer is valid only while it is being handled. */
     record Changes(ByteBuffer list) implements Frame {}
+
+    /** Short messages in ring order; see {@link MessageList}. The buffer is valid only while it is being handled. */
+    record Messages(ByteBuffer list) implements Frame {}
 
     /** A CPG message from the satellite for the ring. The buffer is valid only while the frame is being handled. */
     record Multicast(ByteBuffer message) implements Frame {}

@@ -36,6 +36,7 @@ public final class FrameCodec {
     static final int CHANGES = 18;
     private static final int REPLACEMENT = 19;
     private static final int SWITCH = 20;
+    static final int MESSAGES = 21;
 
     // These kinds follow the kind PING. Release 0.7.0 ignores the rest of a keepalive, but rejects an unknown kind.
     private static final int PING_IDLE_TIMEOUT = 1;
@@ -82,6 +83,8 @@ public final class FrameCodec {
                     .writeBytes(delivered.message().duplicate());
         } else if (frame instanceof Frame.Changes changes) {
             out.writeByte(CHANGES).writeBytes(changes.list().duplicate());
+        } else if (frame instanceof Frame.Messages messages) {
+            out.writeByte(MESSAGES).writeBytes(messages.list().duplicate());
         } else if (frame instanceof Frame.Multicast multicast) {
             out.writeByte(MULTICAST).writeBytes(multicast.message().duplicate());
         } else if (frame instanceof Frame.Datagram datagram) {
@@ -166,6 +169,7 @@ public final class FrameCodec {
         return switch (kind) {
             case DELIVERED -> new Frame.Delivered(in.readInt(), message(in));
             case CHANGES -> new Frame.Changes(ChangeList.validated(in));
+            case MESSAGES -> new Frame.Messages(MessageList.validated(in));
             case MULTICAST -> new Frame.Multicast(message(in));
             case DATAGRAM -> new Frame.Datagram(message(in));
             case PARENT_HELLO ->

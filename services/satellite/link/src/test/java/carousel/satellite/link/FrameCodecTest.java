@@ -72,6 +72,7 @@ class FrameCodecTest {
                                 new Frame.RingDone(),
                                 new Frame.Delivered(3, ByteBuffer.wrap(new byte[] {1, 2, 3})),
                                 new Frame.Changes(ByteBuffer.wrap(new byte[] {1, 'g', 0, 1, 0, 0, 0, 3, 0, 0, 0, 7})),
+                                new Frame.Messages(ByteBuffer.allocate(190)),
                                 new Frame.Multicast(ByteBuffer.wrap(new byte[0])),
                                 new Frame.ResendState(),
                                 new Frame.Ping(),

@@ -252,7 +252,7 @@ final class ParentAcceptor implements LinkChannel.Listener {
             if (rejection == null) {
                 pending.remove(channel);
                 channel.send(new Frame.SatelliteHello(
-                        Frame.SWITCH_VERSION,
+                        Frame.MESSAGES_VERSION,
                         identity.cluster(),
                         identity.nodeId(),
                         identity.name(),

@@ -9,6 +9,7 @@ import carousel.satellite.link.Call;
 import carousel.satellite.link.ChangeList;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.LinkChannel;
+import carousel.satellite.link.MessageList;
 import carousel.satellite.link.Result;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -207,6 +208,8 @@ final class ParentLink {
             }
         } else if (frame instanceof Frame.Changes changes) {
             ChangeList.forEach(changes, this::received);
+        } else if (frame instanceof Frame.Messages messages) {
+            MessageList.forEach(messages, this::received);
         } else if (frame instanceof Frame.Response response) {
             CompletableFuture<Result> pending = requests.remove(response.number());
             if (pending != null) {

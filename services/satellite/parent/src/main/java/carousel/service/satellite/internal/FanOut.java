@@ -7,6 +7,7 @@ import carousel.satellite.link.ChangeList;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.FrameCodec;
 import carousel.satellite.link.LinkChannel;
+import carousel.satellite.link.MessageList;
 import carousel.service.satellite.internal.send.SendBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -36,6 +37,10 @@ final class FanOut implements RelayListener {
         @Nullable
         ChangeList changes;
 
+        /** Null if a receiver needs each message in a frame of its own. */
+        @Nullable
+        MessageList messages;
+
         boolean isOpen = true;
 
         Batch(List<Integer> satellites, ByteBuf frames) {
@@ -43,16 +48,22 @@ final class FanOut implements RelayListener {
             this.frames = frames;
             receivers = new ArrayList<>(satellites.size());
             changes = new ChangeList(frames);
+            messages = new MessageList(frames);
         }
 
         void addReceiver(SatelliteConnection connection) {
             receivers.add(connection);
-            changes = connection.acceptsChangeLists() ? changes : null;
+            changes = connection.hasVersion(Frame.CHANGES_VERSION) ? changes : null;
+            messages = connection.hasVersion(Frame.MESSAGES_VERSION) ? messages : null;
         }
 
         void add(Frame frame) {
             if (changes != null && frame instanceof Frame.Delivered change && ChangeList.canHold(change.message())) {
                 changes.add(change.senderNodeId(), change.message());
+            } else if (messages != null
+                    && frame instanceof Frame.Delivered sent
+                    && MessageList.canHold(sent.message())) {
+                messages.add(sent.senderNodeId(), sent.message());
             } else {
                 FrameCodec.append(frames, frame);
             }

@@ -117,10 +117,8 @@ final class SatelliteConnection implements LinkChannel.Listener {
 
     private long sendQueueBytes;
     private String release = "";
-    private boolean acceptsDatagrams;
-    private boolean acceptsChangeLists;
+    private int version;
     private boolean hasSentDatagram;
-    private boolean acceptsSwitch;
 
     SatelliteConnection(Satellite satellite, GroupRelay relay, Outbox.Shared shared, Owner owner) {
         this.satellite = satellite;
@@ -164,7 +162,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
 
     /** Returns whether the satellite can continue on a standby connection, with the rights that it has now. */
     boolean canSwitchTo(SatelliteConnection standby) {
-        return acceptsSwitch && hasClusterKey() == standby.hasClusterKey();
+        return hasVersion(Frame.SWITCH_VERSION) && hasClusterKey() == standby.hasClusterKey();
     }
 
     /** Starts to move to the socket of a standby connection, which receives the old socket. */
@@ -207,8 +205,9 @@ final class SatelliteConnection implements LinkChannel.Listener {
         return outbox != null && outbox.hasBacklog();
     }
 
-    boolean acceptsChangeLists() {
-        return acceptsChangeLists;
+    /** Returns whether the satellite's greeting had at least this version of the protocol. */
+    boolean hasVersion(int minVersion) {
+        return version >= minVersion;
     }
 
     /** Returns whether the connection has ended for another reason than a move or a reload. */
@@ -320,7 +319,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
 
     /** Sends a datagram immediately, or drops it if the satellite is slow or does not know datagrams. */
     void sendDatagram(ByteBuffer datagram) {
-        if (outbox != null && state == State.MEMBER && acceptsDatagrams) {
+        if (outbox != null && state == State.MEMBER && hasVersion(Frame.DATAGRAM_VERSION)) {
             outbox.sendDatagram(datagram);
         }
     }
@@ -386,7 +385,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
                     joins.add(copy(message.message()));
                 }
             } else if (frame instanceof Frame.Ready && state == State.RECEIVING_JOINS) {
-                relay.admit(satellite.nodeId(), joins, acceptsChangeLists);
+                relay.admit(satellite.nodeId(), joins, hasVersion(Frame.CHANGES_VERSION));
                 joins.clear();
                 state = State.MEMBER;
                 requestHandler = owner.requestHandler(this);
@@ -418,9 +417,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
         } else {
             state = State.RECEIVING_JOINS;
             release = PeerText.printable(hello.release());
-            acceptsSwitch = hello.version() >= Frame.SWITCH_VERSION;
-            acceptsDatagrams = hello.version() >= Frame.DATAGRAM_VERSION;
-            acceptsChangeLists = hello.version() >= Frame.CHANGES_VERSION;
+            version = hello.version();
         }
     }
 

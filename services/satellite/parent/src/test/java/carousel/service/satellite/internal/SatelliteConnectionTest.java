@@ -446,6 +446,22 @@ class SatelliteConnectionTest {
                 fanOut.delivered(
                         satellites, node, RequestHeader.message(CpgWireFormat.SERVICE_ID, CpgWireFormat.PROCJOIN, 168));
             }
+            return bytesOfFirst(satellites);
+        }
+
+        /** Returns the number of bytes that the first of these satellites receives for 50 messages of 64 bytes. */
+        private int bytesOfMessages(List<Integer> satellites) {
+            for (int i = 0; i < 50; i++) {
+                fanOut.delivered(
+                        satellites,
+                        1,
+                        RequestHeader.message(CpgWireFormat.SERVICE_ID, 3, 184 + 64)
+                                .putInt(152, 64));
+            }
+            return bytesOfFirst(satellites);
+        }
+
+        private int bytesOfFirst(List<Integer> satellites) {
             loop.advanceMillis(30);
             int bytes = wires.get(satellites.get(0)).outboundMessages().stream()
                     .mapToInt(record -> ((ByteBuf) record).readableBytes())
@@ -461,6 +477,15 @@ class SatelliteConnectionTest {
             greetWith(3, Frame.DATAGRAM_VERSION);
             assertEquals(6 + 50 * 10, bytesOfJoins(List.of(1, 2)));
             assertEquals(50 * 177, bytesOfJoins(List.of(3, 1, 2)));
+        }
+
+        @Test
+        void shortMessagesShareTheirHeaderOnlyIfAllReceiversKnowThat() {
+            greetWith(1, Frame.MESSAGES_VERSION);
+            greetWith(2, Frame.MESSAGES_VERSION);
+            greetWith(3, Frame.SWITCH_VERSION);
+            assertEquals(193 + 50 * (2 + 64), bytesOfMessages(List.of(1, 2)));
+            assertEquals(50 * (193 + 64), bytesOfMessages(List.of(3, 1, 2)));
         }
 
         @Test
