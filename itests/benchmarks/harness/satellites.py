@@ -1,6 +1,7 @@
 """A ring of three parents, one process with all their satellites, and a NATS server with as many subscribers."""
 
 import contextlib
+import ipaddress
 import json
 import os
 import re
@@ -83,6 +84,22 @@ class Parents(Cluster):
         """Returns the node's log lines about new rings."""
         return [line for line in self.log(node).splitlines() if "A new membership" in line]
 
+    @contextlib.contextmanager
+    def slow_link(self, node: int, megabits_per_second: int) -> Iterator[None]:
+        """Limits the rate from a parent to its last satellite during the block."""
+        listed = self.shells[node].ask("carousel:satellites")
+        satellite_id = int(re.findall(rf"^(\d+) \S+ parent {node}\b", listed, re.MULTILINE)[-1])
+        address = ipaddress.ip_address(FIRST_ADDRESS) + satellite_id - FIRST_ID
+
+        def tc(arguments: str) -> None:
+            processes.run(self.command(node, "tc", *arguments.split()))
+
+        tc("qdisc add dev l0 root handle 1: htb")
+        tc(f"class add dev l0 parent 1: classid 1:1 htb rate {megabits_per_second}mbit")
+        tc(f"filter add dev l0 parent 1: protocol ip u32 match ip dst {address} flowid 1:1")
+        yield
+        tc("qdisc del dev l0 root")
+
     def _configuration(self, node: int) -> Path:
         return self.namespaces.node_directory(node) / "etc/corosync.conf"
 
@@ -143,6 +160,18 @@ class Swarm(Receivers):
     def await_members(self, members: int) -> None:
         self.await_condition(f"all members see {members} members", lambda: self.ask("members") == [members, members])
 
+    def await_bytes(self, total_bytes: int, members: int) -> None:
+        """Waits until each member has received this much. Fails as soon as the group has lost a member."""
+
+        def has_arrived() -> bool:
+            if self.ask("members") != [members, members]:
+                logs = "".join(map(self._parents.log, self._parents.running)).splitlines()
+                causes = [line for line in logs if "disconnected" in line]
+                raise Failure("\n".join(["a satellite has left the group", *causes]))
+            return self.ask("bytes") == [total_bytes, total_bytes]
+
+        self.await_condition(f"all members have received {total_bytes} bytes", has_arrived)
+
     def await_condition(
         self, description: str, condition: Callable[[], bool], poll_seconds: float = POLL_SECONDS
     ) -> None:
@@ -167,6 +196,10 @@ class GroupClient:
         events = self._log.read_text()
         return events.count(" +") - events.count(" -")
 
+    def send(self, messages: int, message_bytes: int) -> None:
+        """Starts sending as fast as the node accepts the messages."""
+        print("send", messages, 1, f"={message_bytes}", file=self._process.stdin, flush=True)
+
     def await_members(self, members: int) -> None:
         await_true(f"the C client has counted {members} members", lambda: self.members() == members)
 
@@ -179,7 +212,8 @@ def group_client(parents: Parents, group: str) -> Iterator[GroupClient]:
         log.touch()
         source = builds.ROOT / "itests/native/cpgpeer.c"
         processes.run(["cc", "-O2", "-o", program, source, "-lcpg", "-lcorosync_common"])
-        with processes.spawn(parents.command(1, program, group, log), stdin=subprocess.PIPE) as process:
+        command = parents.command(1, program, group, log)
+        with processes.spawn(command, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL) as process:
             client = GroupClient(process, log)
             client.await_members(1)
             yield client

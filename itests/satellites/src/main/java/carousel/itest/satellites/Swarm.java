@@ -14,11 +14,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.IntSummaryStatistics;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -29,6 +30,7 @@ import java.util.stream.IntStream;
  * join GROUP COUNT     so many join, evenly chosen from all satellites; responds with COUNT
  * groups SIZE          all join groups of this size, except for a remainder; responds with the number that join
  * members              fewest and most members that one of those sees, in the groups of the last command
+ * bytes                fewest and most bytes that one of those has received
  * flood ..., late ...  see {@link FlowCommands}; the first member of each of those groups sends
  * </pre>
  */
@@ -97,7 +99,8 @@ public final class Swarm {
             case "parents" -> onLoop(this::parents);
             case "join" -> onLoop(() -> join(List.of(arguments[1]), Integer.parseInt(arguments[2])));
             case "groups" -> onLoop(() -> joinSmallGroups(Integer.parseInt(arguments[1])));
-            case "members" -> onLoop(this::memberCounts);
+            case "members" -> onLoop(() -> range(SwarmMember::members));
+            case "bytes" -> onLoop(() -> range(SwarmMember::receivedBytes));
             default -> flows.run(arguments);
         };
     }
@@ -133,9 +136,8 @@ public final class Swarm {
         return true;
     }
 
-    private String memberCounts() {
-        IntSummaryStatistics counts =
-                joined.stream().mapToInt(SwarmMember::members).summaryStatistics();
+    private String range(ToLongFunction<SwarmMember> count) {
+        LongSummaryStatistics counts = joined.stream().mapToLong(count).summaryStatistics();
         return joined.isEmpty() ? "0 0" : counts.getMin() + " " + counts.getMax();
     }
 

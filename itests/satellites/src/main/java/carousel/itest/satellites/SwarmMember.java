@@ -19,6 +19,7 @@ final class SwarmMember implements GroupListener {
     private final Runnable onSendQueueAvailable;
     private @Nullable CpgSession session;
     private int members;
+    private long receivedBytes;
 
     /**
      * Creates a member that has not joined yet.
@@ -48,8 +49,13 @@ final class SwarmMember implements GroupListener {
         return members;
     }
 
+    long receivedBytes() {
+        return receivedBytes;
+    }
+
     @Override
     public void delivered(GroupMember sender, ByteBuffer message) {
+        receivedBytes += message.remaining();
         arrivals.accept(message.duplicate().getLong());
     }
 
