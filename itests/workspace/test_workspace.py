@@ -163,6 +163,15 @@ class WorkspaceTest(unittest.TestCase):
             self.assertIn("carousel/compression/zlib/added/Added.class", jar.namelist())
             self.assertIn("carousel/text/value/Booleans.class", jar.namelist())
 
+    def test_compile_error_keeps_the_last_good_classes_in_the_jars(self):
+        self.addCleanup(self.bnd, "build", "-p", "compression-providers")
+        source = "compression-providers/zlib/src/main/java/carousel/compression/zlib/internal/ZlibProvider.java"
+        with self.changed(source, r"\Z", "class Broken { int x = y; }"):
+            done = run(*self.command, "build", "-p", "compression-providers", cwd=self.workspace)
+        self.assertNotEqual(0, done.returncode)
+        self.assertIn("cannot find symbol", done.stdout)
+        self.assertEqual((0, "Both builds give the same jars.\n"), self.compare())
+
     def test_resolves_a_file_of_the_user(self):
         file = self.workspace / "launcher/own.bndrun"
         file.write_text(
