@@ -8,7 +8,7 @@ UNKNOWN=1 ABSENT=2 IN_USE=3 UNREADABLE=4 SHUT_DOWN=5 INACTIVE_VOLUME=6
 # Overrides the settings of lvm.conf that change a report's text, and have no option that turns them off. Its choice of
 # devices still applies, because it also applies to the volume's activation.
 PLAIN_REPORT='report { prefixes=0 columns_as_rows=0 compact_output=0 compact_output_cols="" buffered=1 }'
-PLAIN_LOG='log { report_command_log=0 prefix="" command_names=0 silent=0 }'
+PLAIN_LOG='log { report_command_log=0 prefix="" command_names=0 silent=0 level=0 }'
 
 # Prints the free blocks, the blocks, their size, the free inodes and the inodes. For a minute after a failure of the
 # singleton, this repeats what unit.sh has recorded.
@@ -35,6 +35,7 @@ probe_volume() {
     fi
     [ -n "$(find "$lock.volume" -mmin -2)" ] || { echo 'the command pvs has failed' && return $UNKNOWN; }
     while read -r size expected name; do
+        case $size$expected in *[!0-9]*) continue ;; esac # log/file can name the standard output
         dd if="$name" of=/dev/null bs=4096 count=1 iflag=direct || size=0 name=- # LVM may call it "unknown device"
         printf '%s ' "$size" "$expected" "$name"
     done < "$lock.volume"

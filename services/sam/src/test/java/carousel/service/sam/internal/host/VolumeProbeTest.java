@@ -46,6 +46,7 @@ class VolumeProbeTest {
             "log/command_names=1",
             "log/verbose=1",
             "log/silent=1",
+            "log/file=\"/dev/stdout\" log/level=7",
             "global/units=\"H\" global/suffix=1");
 
     @TempDir
