@@ -4,6 +4,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.epoll.EpollTcpInfo;
+import io.netty.channel.unix.RawUnixChannelOption;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 
 /** The reason why frames wait for a connection. It is an estimate, on which no guarantee may rest. */
 public enum Bottleneck {
@@ -16,13 +19,19 @@ public enum Bottleneck {
     /** The socket is full, and the transport has no statistics. */
     UNKNOWN;
 
-    /** Returns whether TCP has more than this in flight, or as much as it may send. Without statistics, it has not. */
+    // Netty's EpollTcpInfo ends before the field tcpi_notsent_bytes, which is the last one that is needed here.
+    private static final int UNSENT_BYTES_OFFSET = 144;
+    private static final RawUnixChannelOption TCP_INFO =
+            new RawUnixChannelOption("TCP_INFO", 6, 11, UNSENT_BYTES_OFFSET + Integer.BYTES);
+
+    /** Returns whether TCP has more than this in flight, or data that it cannot send yet. Without statistics, it has not. */
     static boolean isSendingMoreThan(int bytes, Channel channel) {
         try {
             if (channel instanceof EpollSocketChannel socket) {
                 EpollTcpInfo info = socket.tcpInfo();
+                ByteBuffer fields = socket.config().getOption(TCP_INFO).order(ByteOrder.nativeOrder());
                 return info.unacked() * info.sndMss() > Math.max(bytes, 4 * info.sndMss())
-                        || info.unacked() >= info.sndCwnd();
+                        || fields.getInt(UNSENT_BYTES_OFFSET) != 0;
             }
             return false;
         } catch (ChannelException e) {

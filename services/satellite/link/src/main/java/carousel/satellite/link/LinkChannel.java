@@ -12,7 +12,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.handler.timeout.IdleStateEvent;
@@ -140,8 +139,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         ChannelPipeline pipeline = channel.pipeline();
         pipeline.addLast(link.idleHandler); // before TLS, because a slow link can need long for a whole record
         pipeline.addLast(security);
-        pipeline.addLast(new LengthFieldBasedFrameDecoder(
-                MAX_FRAME_BYTES, 0, FrameCodec.LENGTH_BYTES, 0, FrameCodec.LENGTH_BYTES));
+        pipeline.addLast(new Decoders.Frames(MAX_FRAME_BYTES));
         pipeline.addLast(link);
         if (channel.isOpen()) {
             link.keepalive.start(PING_INTERVAL_MILLIS);
@@ -246,6 +244,11 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     /** Estimates whether more than this has yet to reach the peer, which closing could discard. It needs a system call. */
     public boolean hasBacklog(int bytes) {
         return isSocketFull || queuedBytes() > bytes || Bottleneck.isSendingMoreThan(bytes, channel);
+    }
+
+    /** Returns whether the peer has begun to send a frame that has not arrived completely. */
+    public boolean isReceiving() {
+        return Decoders.hasPartialFrame(channel);
     }
 
     /** Returns why frames are queued. It needs a system call. */

@@ -200,9 +200,14 @@ final class SatelliteConnection implements LinkChannel.Listener {
         return state == State.MEMBER;
     }
 
-    /** Returns whether closing would discard more than the few messages that wait for the parent's next turn. */
+    /**
+     * Returns whether closing would discard messages from the satellite, or more for it than the few that wait for the
+     * parent's next turn.
+     */
     boolean hasBacklog() {
-        return outbox != null && outbox.hasBacklog();
+        return !sendQueue.isEmpty()
+                || (channel != null && channel.isReceiving())
+                || (outbox != null && outbox.hasBacklog());
     }
 
     /** Returns whether the satellite's greeting had at least this version of the protocol. */

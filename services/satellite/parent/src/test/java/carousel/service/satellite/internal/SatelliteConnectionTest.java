@@ -15,6 +15,7 @@ import carousel.api.service.RequestHeader;
 import carousel.api.totem.RingId;
 import carousel.itest.doubles.ManualLoop;
 import carousel.satellite.link.Frame;
+import carousel.satellite.link.FrameCodec;
 import carousel.satellite.link.LinkChannel;
 import carousel.satellite.link.Result;
 import carousel.service.satellite.internal.config.Satellite;
@@ -256,6 +257,21 @@ class SatelliteConnectionTest {
         connection.sendQueued();
         assertEquals(List.of("message 1", "message 2"), log);
         assertTrue(wire.config().isAutoRead());
+    }
+
+    @Test
+    void messagesFromTheSatelliteAreABacklogUntilTheRingHasThem() {
+        begin();
+        ByteBuf frame = FrameCodec.encode(wire.alloc(), message(1, 2, 3));
+        wire.writeInbound(frame.readRetainedSlice(6));
+        assertTrue(connection.hasBacklog(), "a part of the message has arrived");
+        ringIsFull = true;
+        wire.writeInbound(frame);
+        assertTrue(connection.hasBacklog(), "the message waits for the ring");
+        ringIsFull = false;
+        connection.sendQueued();
+        assertEquals(List.of("message 1"), log);
+        assertFalse(connection.hasBacklog());
     }
 
     @Test

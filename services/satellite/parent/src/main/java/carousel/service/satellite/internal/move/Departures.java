@@ -181,7 +181,7 @@ public final class Departures {
                 fail(id, target, "no longer accepts satellites");
             } else if (waitedSeconds > TIMEOUT_SECONDS) {
                 String predicate = move.isPrepared()
-                        ? "is ready, but the satellite did not receive its queued messages"
+                        ? "is ready, but the satellite did not receive and send its queued messages"
                         : "did not connect to it";
                 fail(id, target, predicate + " within " + TIMEOUT_SECONDS + " s");
             } else if (move.isPrepared() || (!successors.testsConnections(target) && waitedSeconds >= REPORT_SECONDS)) {

@@ -51,7 +51,8 @@ class DeparturesTest implements Departures.Owner {
     void moveFailsIfTheBacklogRemains() {
         moveWithBacklog(Departures.TIMEOUT_SECONDS + 1);
         assertEquals(Map.of(), handedOver);
-        assertTrue(reasons.get(0).endsWith("did not receive its queued messages within 20 s"), reasons::toString);
+        assertTrue(
+                reasons.get(0).endsWith("did not receive and send its queued messages within 20 s"), reasons::toString);
     }
 
     @Test
