@@ -132,7 +132,7 @@ class NamedNodesIT {
         new Thread(starting).start();
         Path log = home(0, 1).resolve("out.log");
         try {
-            Await.until("the node waits", () -> Files.readString(log).contains("waits until its own host name"));
+            Await.until("the node waits", () -> Files.readString(log).contains("waits for its own address"));
         } finally {
             network.publish(0, 1);
             starting.get();

@@ -120,6 +120,12 @@ class SatelliteFileTest {
     }
 
     @Test
+    void waitsForItsAddressAlthoughItHasAnother() throws Exception {
+        Files.writeString(fixture.file(), SHARED.replace("[001-900]", "[001-064]"));
+        assertTrue(rejection(new FakeHost("any").local("172.17.0.1")).isAwaitingHostName());
+    }
+
+    @Test
     void waitsForASilentNameServerWithoutQueryingEveryName() {
         AtomicInteger queries = new AtomicInteger();
         HostNames silent = new HostNames() {

@@ -215,7 +215,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
     private void awaitHostName(Path file, ConfigurationException problem) {
         if (hostNameLog.tryAcquire(System.nanoTime())) {
             LOG.warn(
-                    "The node waits until its own host name has an address: {}",
+                    "The node waits for its own address: {}",
                     String.valueOf(problem.getMessage()).replace("\n", "; "));
         }
         CompletableFuture.delayedExecutor(

@@ -164,8 +164,11 @@ final class LocalSatelliteFinder {
         if (hasUnansweredName) {
             problems.note("no name server responds for the host names of the satellites");
         }
-        // At boot, the service can start before the network has an address or a name server.
-        if (addresses.isEmpty() || hasUnansweredName) {
+        // At boot, the service can start before the network has the right address or a name server. A waiting node
+        // repeats its search every second, which must not flood a working name server.
+        boolean hasFewNames =
+                filter(entries, entry -> entry.address().isUnresolved()).size() <= MAX_CONCURRENT_LOOKUPS;
+        if (addresses.isEmpty() || hasUnansweredName || hasFewNames) {
             problems.awaitingHostName(report);
         } else {
             report.run();
