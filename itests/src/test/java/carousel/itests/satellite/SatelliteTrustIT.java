@@ -195,6 +195,18 @@ class SatelliteTrustIT {
         }
     }
 
+    /** The previous secret stays valid, so its withdrawal must not look successful. */
+    @Test
+    void bothEndsWarnIfAReloadCannotReplaceTheirSecret() throws Exception {
+        Pair pair = new Pair(secret("a"));
+        for (NodeProcess node : List.of(pair.parent, pair.satellite)) {
+            configure(node.equals(pair.parent) ? 1 : 1001, "secretfile: " + directory.resolve("absent"));
+            node.shell("carousel:cfgtool -R");
+            node.awaitProblem("It still uses the previous ones");
+        }
+        pair.assertNeverDisconnected();
+    }
+
     @Test
     void rotationsOfTheManualKeepTheSatelliteConnected() throws Exception {
         String commands = commandsOfTheManual();

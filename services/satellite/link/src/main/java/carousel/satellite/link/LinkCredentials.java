@@ -1,12 +1,14 @@
 package carousel.satellite.link;
 
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.diagnosis.Problem;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.process.ThreadPools;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,6 +46,7 @@ public final class LinkCredentials {
 
     private boolean isReading;
     private boolean isClosed;
+    private volatile boolean isOutdated;
 
     /** Creates an instance that has no credentials until {@link #load} has finished. */
     public LinkCredentials(EventLoop loop, LinkSecurity.Role role, Listener listener) {
@@ -61,6 +64,20 @@ public final class LinkCredentials {
     /** Returns the credentials in use, or null if none have been loaded. */
     public @Nullable LinkSecurity current() {
         return current;
+    }
+
+    /** Returns a warning while a reload has failed to replace the credentials. Thread-safe. */
+    public List<Problem> problems() {
+        if (!isOutdated) {
+            return List.of();
+        }
+        return List.of(new Problem(
+                Problem.Severity.WARNING,
+                "satellite_credentials",
+                "",
+                "The node could not load its key, join secret or certificates for satellite connections. It still uses"
+                        + " the previous ones, and accepts the peers that they admit.",
+                "The node's log names the file. Correct it, and reload the configuration."));
     }
 
     /** Starts to read the credentials that the configuration names. If that fails, the current ones stay in use. */
@@ -100,6 +117,7 @@ public final class LinkCredentials {
     }
 
     private void loaded(LinkSecurity security) {
+        isOutdated = false;
         LinkSecurity before = current;
         if (before == null || !before.hasSameCredentials(security)) {
             if (before != null) {
@@ -121,6 +139,7 @@ public final class LinkCredentials {
                     problem);
             listener.missing();
         } else {
+            isOutdated = true;
             LOG.error(
                     "Satellite connections still use the previous key or certificates: {} Correct this and reload the"
                             + " configuration.",

@@ -107,6 +107,16 @@ class LinkCredentialsTest {
     }
 
     @Test
+    void warnsUntilAReloadHasReplacedThePreviousCredentials() {
+        load(clusterKey("a"));
+        assertEquals(List.of(), credentials.problems());
+        load(configuration(Map.of("satellites.secretfile", directory + "/absent")));
+        assertEquals("satellite_credentials", credentials.problems().get(0).kind());
+        load(clusterKey("a"));
+        assertEquals(List.of(), credentials.problems());
+    }
+
+    @Test
     void stalledReadStartsNoOtherAndTheNewestConfigurationWins() throws IOException {
         credentials.load(clusterKey("a"));
         credentials.load(clusterKey("b"));

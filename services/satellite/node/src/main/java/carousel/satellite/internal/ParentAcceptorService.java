@@ -4,6 +4,8 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.InterfaceConfiguration;
 import carousel.api.config.NodeConfiguration;
 import carousel.api.config.ReloadPlan;
+import carousel.api.diagnosis.Problem;
+import carousel.api.diagnosis.ProblemSource;
 import carousel.api.service.AbstractClusterService;
 import carousel.api.service.ClusterService;
 import carousel.api.service.LocalService;
@@ -17,6 +19,7 @@ import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,11 +40,11 @@ import org.osgi.service.component.annotations.Reference;
 @Component(
         name = "carousel.satellite.internal.Door",
         configurationPolicy = ConfigurationPolicy.IGNORE,
-        service = {ClusterService.class, Supplier.class},
+        service = {ClusterService.class, Supplier.class, ProblemSource.class},
         property = "carousel.certificates=Replace it, and reload the configuration.",
         immediate = true)
 public final class ParentAcceptorService extends AbstractClusterService
-        implements LocalService, Supplier<CompletionStage<Map<String, Instant>>> {
+        implements LocalService, ProblemSource, Supplier<CompletionStage<Map<String, Instant>>> {
     /** Reuses cmap's service id, which is free: a satellite does not run cmap, and third parties cannot use it. */
     private static final int SERVICE_ID = 0;
 
@@ -49,7 +52,7 @@ public final class ParentAcceptorService extends AbstractClusterService
     private final ParentLink parent;
     private final String release;
 
-    private @Nullable LinkCredentials credentials;
+    private volatile @Nullable LinkCredentials credentials;
     private @Nullable ParentAcceptor acceptor;
     private volatile Map<String, Instant> expiries = Map.of();
 
@@ -92,6 +95,13 @@ public final class ParentAcceptorService extends AbstractClusterService
     @Override
     public CompletionStage<Map<String, Instant>> get() {
         return CompletableFuture.completedFuture(expiries);
+    }
+
+    /** Returns the warnings about this satellite's credentials. Thread-safe. */
+    @Override
+    public CompletionStage<List<Problem>> problems() {
+        LinkCredentials present = credentials;
+        return CompletableFuture.completedFuture(present == null ? List.of() : present.problems());
     }
 
     private void use(LinkSecurity security, ClusterConfiguration configuration) {

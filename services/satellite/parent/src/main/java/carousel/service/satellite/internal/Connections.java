@@ -537,7 +537,8 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
     }
 
     ServiceReport report(boolean isWitness) {
-        return new ParentHealth(node.nodeId(), roster, successors, spareResults).report(dialler.isReady(), isWitness);
+        return new ParentHealth(node.nodeId(), roster, successors, spareResults)
+                .report(dialler.isReady(), dialler.problems(), isWitness);
     }
 
     SatelliteOverview overview() {

@@ -1,6 +1,7 @@
 package carousel.service.satellite.internal;
 
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.diagnosis.Problem;
 import carousel.api.loop.EventLoop;
 import carousel.satellite.link.CertificateExpiry;
 import carousel.satellite.link.LinkCredentials;
@@ -30,6 +31,11 @@ interface Dialler {
     /** Returns whether credentials have been loaded. */
     default boolean isReady() {
         return true;
+    }
+
+    /** Returns the warnings about the credentials. */
+    default List<Problem> problems() {
+        return List.of();
     }
 
     /** Judges a connection by the current credentials. */

@@ -1,6 +1,7 @@
 package carousel.service.satellite.internal;
 
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.diagnosis.Problem;
 import carousel.api.loop.EventLoop;
 import carousel.common.log.Futures;
 import carousel.loop.NettyEventLoop;
@@ -53,6 +54,11 @@ record NettyDialler(NettyEventLoop loop, LinkCredentials credentials, NameLookup
     @Override
     public boolean isReady() {
         return credentials.current() != null;
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return credentials.problems();
     }
 
     @Override

@@ -9,6 +9,7 @@ import carousel.api.internal.ServiceOffer;
 import carousel.api.internal.ServiceReport;
 import carousel.service.satellite.internal.config.Satellite;
 import carousel.service.satellite.internal.roster.Roster;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -53,21 +54,26 @@ public final class ParentHealth {
      * Returns the report of a parent. A witness is not installed to serve satellites, so its failures cause no warning.
      *
      * @param hasCredentials false while the node is still reading them
+     * @param warnings those about the credentials
      */
-    public ServiceReport report(boolean hasCredentials, boolean isWitness) {
+    public ServiceReport report(boolean hasCredentials, List<Problem> warnings, boolean isWitness) {
         if (roster.satellites().isEmpty()) {
             return ServiceReport.NONE;
         }
         if (roster.isDraining(nodeId)) {
-            return new ServiceReport(List.of(), lost(), List.of(offerDuringDrain()));
+            return new ServiceReport(warnings, lost(), List.of(offerDuringDrain()));
         }
         if (!hasCredentials || !successors.accepts(nodeId)) {
             ServiceOffer offer =
                     ServiceOffer.unusable(ServiceId.SATELLITES, 0, NEEDS_QUORUM, "It is not a parent yet.");
-            return new ServiceReport(List.of(), lost(), List.of(offer));
+            return new ServiceReport(warnings, lost(), List.of(offer));
         }
         List<Satellite> missing = successors.unconfirmed();
-        return new ServiceReport(isWitness ? List.of() : unreachable(missing), lost(), List.of(offer(missing)));
+        List<Problem> own = new ArrayList<>(warnings);
+        if (!isWitness) {
+            own.addAll(unreachable(missing));
+        }
+        return new ServiceReport(own, lost(), List.of(offer(missing)));
     }
 
     /**
