@@ -4,147 +4,27 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.CorosyncException;
-import carousel.api.CorosyncStatus;
 import carousel.api.cmap.CmapValue;
-import carousel.api.cpg.CpgWireFormat;
 import carousel.api.cpg.GroupChange.Reason;
-import carousel.api.cpg.GroupRelay;
-import carousel.api.cpg.RelayListener;
-import carousel.api.service.RequestHeader;
-import carousel.api.totem.RingId;
-import carousel.itest.doubles.ManualLoop;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.FrameCodec;
 import carousel.satellite.link.LinkChannel;
 import carousel.satellite.link.Result;
-import carousel.service.satellite.internal.config.Satellite;
-import carousel.service.satellite.internal.send.Congestion;
-import carousel.service.satellite.internal.send.Outbox;
-import carousel.service.satellite.internal.send.Pacer;
-import carousel.service.satellite.internal.send.SendBudget;
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOutboundHandlerAdapter;
-import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Random;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 /** A parent's end, with a satellite that says what the test wants. */
-class SatelliteConnectionTest {
+class SatelliteConnectionTest extends ConnectionFixture {
     private static final int ID = 1001;
 
-    /** What the ring and the parent were told. */
-    private final List<String> log = new ArrayList<>();
-
-    private boolean ringIsFull;
-    private final ManualLoop loop = new ManualLoop();
-    private final SendBudget budget = new SendBudget(16 << 20);
-    private final Outbox.Shared shared = new Outbox.Shared(new Pacer(loop), new Congestion(new Relay()), budget);
     private final SatelliteConnection connection = newConnection(ID);
     private final EmbeddedChannel wire = new EmbeddedChannel();
     private final LinkChannel channel = LinkChannel.of(wire, new ChannelInboundHandlerAdapter(), 1000, connection);
-
-    private final class Relay implements GroupRelay {
-        @Override
-        public void setListener(RelayListener carrier) {}
-
-        @Override
-        public void removeListener() {}
-
-        @Override
-        public void admit(int nodeId, List<ByteBuffer> joins) {
-            if (joins.stream().anyMatch(join -> !join.hasRemaining())) {
-                throw new CorosyncException(CorosyncStatus.MESSAGE_ERROR, "A message of a satellite is empty.");
-            }
-            log.add("admit " + nodeId + " with " + joins.size());
-        }
-
-        @Override
-        public void resendState(int nodeId) {
-            log.add("tell again");
-        }
-
-        @Override
-        public boolean multicast(int nodeId, ByteBuffer message) {
-            if (!message.hasRemaining()) {
-                throw new CorosyncException(CorosyncStatus.MESSAGE_ERROR, "A message of a satellite is empty.");
-            }
-            if (!ringIsFull) {
-                log.add("message " + message.get(message.position()));
-            }
-            return !ringIsFull;
-        }
-
-        @Override
-        public void setCongested(boolean isCongested) {
-            log.add("congested " + isCongested);
-        }
-
-        @Override
-        public void routeDatagram(int nodeId, ByteBuffer datagram) {
-            log.add("datagram from " + nodeId);
-        }
-
-        @Override
-        public void handOver(int nodeId) {
-            log.add("hand over " + nodeId);
-        }
-
-        @Override
-        public void dismiss(int nodeId, Reason reason) {
-            log.add("dismiss " + nodeId + " " + reason);
-        }
-    }
-
-    private final class Parent implements SatelliteConnection.Owner {
-        @Override
-        public Frame.ParentHello hello(int satelliteId) {
-            return new Frame.ParentHello(1, "cluster", 2, satelliteId, true, RingId.NONE, List.of(2));
-        }
-
-        @Override
-        public SatelliteConnection.StandbyListener standbyListener() {
-            return standby -> {};
-        }
-
-        @Override
-        public void joined(SatelliteConnection joined) {
-            log.add("joined");
-        }
-
-        @Override
-        public SatelliteRequestHandler requestHandler(SatelliteConnection asking) {
-            return new SatelliteRequestHandler(
-                    new ManualLoop(),
-                    new SatelliteRequestHandler.Services() {},
-                    new SatelliteRights(asking.satellite(), false),
-                    asking::send,
-                    (id, key) -> {});
-        }
-
-        @Override
-        public void lost(SatelliteConnection lost, boolean wasMember, String reason) {
-            log.add((wasMember ? "lost: " : "failed: ") + reason);
-        }
-    }
-
-    private SatelliteConnection newConnection(int id) {
-        Satellite satellite = new Satellite(id, "edge", new InetSocketAddress(0), List.of());
-        return new SatelliteConnection(satellite, new Relay(), shared, new Parent());
-    }
 
     private void greet(int version, String cluster, int nodeId) {
         connection.opened(channel);
@@ -170,16 +50,6 @@ class SatelliteConnectionTest {
             message.put((byte) value);
         }
         return new Frame.Multicast(message.flip());
-    }
-
-    /** All that went to the satellite, frames among each other. */
-    private static String sent(EmbeddedChannel wire) {
-        StringBuilder text = new StringBuilder();
-        for (ByteBuf bytes = wire.readOutbound(); bytes != null; bytes = wire.readOutbound()) {
-            text.append(bytes.toString(StandardCharsets.UTF_8));
-            bytes.release();
-        }
-        return text.toString();
     }
 
     @Test
@@ -313,16 +183,6 @@ class SatelliteConnectionTest {
         assertTrue(connection.isMember());
     }
 
-    /** Makes a socket take one more write, which never completes. */
-    private static void fill(EmbeddedChannel socket) {
-        socket.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
-            @Override
-            public void write(ChannelHandlerContext context, Object bytes, ChannelPromise promise) {
-                ((ByteBuf) bytes).release();
-            }
-        });
-    }
-
     @Test
     void disconnectsSatelliteThatDoesNotReadResponses() {
         begin();
@@ -385,253 +245,6 @@ class SatelliteConnectionTest {
         ringIsFull = false;
         connection.sendQueued();
         assertEquals(List.of("message 1", "dismiss 1001 NODEDOWN", "lost: A message of a satellite is empty."), log);
-    }
-
-    /** Many satellites behind one {@link FanOut}. */
-    @Nested
-    final class Many {
-        private static final int COUNT = 300;
-
-        private final Map<Integer, SatelliteConnection> connections = new HashMap<>();
-        private final List<Integer> all = IntStream.range(0, COUNT).boxed().toList();
-        private final List<EmbeddedChannel> wires =
-                all.stream().map(this::connect).toList();
-        private final FanOut fanOut = new FanOut(loop, connections, budget);
-
-        private EmbeddedChannel connect(int id) {
-            EmbeddedChannel own = new EmbeddedChannel();
-            own.freezeTime();
-            SatelliteConnection made = newConnection(id);
-            made.opened(LinkChannel.of(own, new ChannelInboundHandlerAdapter(), 8 << 20, made));
-            connections.put(id, made);
-            return own;
-        }
-
-        private void deliver(List<Integer> satellites, String text) {
-            fanOut.delivered(satellites, 1, StandardCharsets.UTF_8.encode(text));
-        }
-
-        private long reached() {
-            return wires.stream()
-                    .filter(own -> !own.outboundMessages().isEmpty())
-                    .count();
-        }
-
-        private static String letters(EmbeddedChannel own) {
-            return sent(own).replaceAll("[^a-z]", "");
-        }
-
-        @Test
-        void eachGetsItsOwnMessagesInOrder() {
-            deliver(all, "a");
-            deliver(all, "b");
-            deliver(List.of(7), "c");
-            deliver(all, "d");
-            loop.run();
-            loop.advanceMillis(30);
-            all.forEach(id -> assertEquals(id == 7 ? "abcd" : "abd", letters(wires.get(id))));
-            assertEquals(0, loop.runningTimers());
-        }
-
-        @Test
-        void keepsTheOrderOfEachSatelliteAmongOverlappingRecipients() {
-            Random random = new Random(1);
-            List<List<Integer>> groups = List.of(List.of(1, 2), List.of(3, 4), List.of(2, 3), List.of(1), List.of(5));
-            Map<Integer, String> expected = new HashMap<>();
-            for (int i = 0; i < 500; i++) {
-                List<Integer> satellites = groups.get(random.nextInt(groups.size()));
-                String letter = Character.toString('a' + i % 26);
-                deliver(satellites, letter);
-                satellites.forEach(id -> expected.merge(id, letter, String::concat));
-            }
-            loop.advanceMillis(30);
-            expected.forEach((id, text) -> assertEquals(text, letters(wires.get(id))));
-        }
-
-        private void greetWith(int id, int version) {
-            LinkChannel link = wires.get(id).pipeline().get(LinkChannel.class);
-            SatelliteConnection greeted = Objects.requireNonNull(connections.get(id));
-            greeted.authenticated(link);
-            greeted.received(link, new Frame.SatelliteHello(version, "cluster", id, "edge"));
-            wires.get(id).releaseOutbound();
-        }
-
-        /** Returns the number of bytes that the first of these satellites receives for 50 joins. */
-        private int bytesOfJoins(List<Integer> satellites) {
-            for (int node = 1; node <= 50; node++) {
-                fanOut.delivered(
-                        satellites, node, RequestHeader.message(CpgWireFormat.SERVICE_ID, CpgWireFormat.PROCJOIN, 168));
-            }
-            return bytesOfFirst(satellites);
-        }
-
-        /** Returns the number of bytes that the first of these satellites receives for 50 messages of 64 bytes. */
-        private int bytesOfMessages(List<Integer> satellites) {
-            for (int i = 0; i < 50; i++) {
-                fanOut.delivered(
-                        satellites,
-                        1,
-                        RequestHeader.message(CpgWireFormat.SERVICE_ID, 3, 184 + 64)
-                                .putInt(152, 64));
-            }
-            return bytesOfFirst(satellites);
-        }
-
-        private int bytesOfFirst(List<Integer> satellites) {
-            loop.advanceMillis(30);
-            int bytes = wires.get(satellites.get(0)).outboundMessages().stream()
-                    .mapToInt(record -> ((ByteBuf) record).readableBytes())
-                    .sum();
-            wires.forEach(EmbeddedChannel::releaseOutbound);
-            return bytes;
-        }
-
-        @Test
-        void sendsListsOfChangesOnlyIfAllReceiversKnowThem() {
-            greetWith(1, Frame.CHANGES_VERSION);
-            greetWith(2, Frame.CHANGES_VERSION);
-            greetWith(3, Frame.DATAGRAM_VERSION);
-            assertEquals(6 + 50 * 10, bytesOfJoins(List.of(1, 2)));
-            assertEquals(50 * 177, bytesOfJoins(List.of(3, 1, 2)));
-        }
-
-        @Test
-        void shortMessagesShareTheirHeaderOnlyIfAllReceiversKnowThat() {
-            greetWith(1, Frame.MESSAGES_VERSION);
-            greetWith(2, Frame.MESSAGES_VERSION);
-            greetWith(3, Frame.SWITCH_VERSION);
-            assertEquals(193 + 50 * (2 + 64), bytesOfMessages(List.of(1, 2)));
-            assertEquals(50 * (193 + 64), bytesOfMessages(List.of(3, 1, 2)));
-        }
-
-        @Test
-        void steadyTrickleReachesAllInTurns() {
-            deliver(all, "a");
-            loop.run();
-            assertEquals(48, reached());
-            for (int millis = 0; millis < 25; millis++) {
-                deliver(all, "b");
-                loop.run();
-                loop.advanceMillis(1);
-            }
-            assertEquals(COUNT, reached());
-        }
-
-        @Test
-        void longMessageIsWrittenInTurnsOfALimitedSize() {
-            String text = "a".repeat(10 * LinkChannel.RECORD_BYTES);
-            deliver(all, text);
-            loop.run();
-            int records = wires.stream()
-                    .mapToInt(own -> own.outboundMessages().size())
-                    .sum();
-            assertTrue(records > 0 && records <= Pacer.MAX_RECORDS_PER_TURN, records + " records");
-            loop.advanceMillis(1000);
-            wires.forEach(own -> assertTrue(letters(own).endsWith(text)));
-        }
-
-        @Test
-        void pausesSendersUntilTheParentHasCaughtUp() {
-            deliver(List.of(7, 8), "a".repeat(2 * Outbox.LAG_BYTES + (1 << 20)));
-            loop.run();
-            assertEquals(List.of("congested true"), log);
-            loop.advanceMillis(1000);
-            assertEquals(List.of("congested true", "congested false"), log);
-        }
-
-        @Test
-        void satelliteWithAFullSocketPausesNoSenderAndContinuesLater() {
-            List<ChannelPromise> unfinished = new ArrayList<>();
-            ChannelOutboundHandlerAdapter fullSocket = new ChannelOutboundHandlerAdapter() {
-                @Override
-                public void write(ChannelHandlerContext context, Object bytes, ChannelPromise promise) {
-                    unfinished.add(promise);
-                    var unused = context.write(bytes);
-                }
-            };
-            wires.get(7).pipeline().addFirst(fullSocket);
-            deliver(List.of(7), "a");
-            loop.advanceMillis(1000);
-            String text = "b".repeat(2 * Outbox.LAG_BYTES);
-            deliver(List.of(7), text);
-            loop.advanceMillis(1000);
-            assertEquals("a", letters(wires.get(7)));
-            assertEquals(List.of(), log);
-            SatelliteConnection slow = Objects.requireNonNull(connections.get(7));
-            assertTrue(slow.hasBacklog());
-
-            wires.get(7).pipeline().remove(fullSocket);
-            unfinished.get(0).setSuccess();
-            loop.advanceMillis(1000);
-            assertFalse(slow.hasBacklog());
-            assertTrue(letters(wires.get(7)).endsWith(text));
-        }
-
-        /** Returns the bytes that the satellites' sockets have taken meanwhile. */
-        private long deliverMebibytes(List<Integer> satellites, int count) {
-            long sentBytes = 0;
-            for (int i = 0; i < count; i++) {
-                fanOut.delivered(satellites, 1, ByteBuffer.allocate(1 << 20));
-                loop.advanceMillis(100);
-                sentBytes += wires.stream().mapToLong(own -> sent(own).length()).sum();
-            }
-            return sentBytes;
-        }
-
-        private List<Integer> closed() {
-            return all.stream().filter(id -> !wires.get(id).isOpen()).toList();
-        }
-
-        @Test
-        void burstCountsOnceForAllItsReceivers() {
-            wires.forEach(SatelliteConnectionTest::fill);
-            deliverMebibytes(all, 15);
-            assertEquals(List.of(), closed());
-            assertEquals(15, budget.usedBytes() >> 20);
-            wires.forEach(EmbeddedChannel::finishAndReleaseAll);
-            assertEquals(0, budget.usedBytes());
-        }
-
-        @Test
-        void exceededBudgetCostsOnlyTheLargestBacklog() {
-            List.of(7, 8).forEach(id -> fill(wires.get(id)));
-            deliverMebibytes(List.of(8), 9);
-            assertEquals(15, deliverMebibytes(List.of(7, 9), 15) >> 20);
-            assertEquals(List.of(8), closed());
-            assertEquals(5, deliverMebibytes(List.of(7, 9), 5) >> 20);
-            assertEquals(List.of(7, 8), closed());
-            assertEquals(0, budget.usedBytes());
-        }
-
-        @Test
-        void referencesToShortMessagesCountToo() {
-            wires.forEach(SatelliteConnectionTest::fill);
-            for (int i = 0; i < 10_000; i++) {
-                deliver(all, "a");
-                loop.advanceMillis(1);
-                assertTrue(budget.usedBytes() <= budget.maxBytes());
-            }
-            assertFalse(closed().isEmpty());
-        }
-
-        @Test
-        void closedConnectionPausesNoSender() {
-            deliver(List.of(7), "a".repeat(3 * Outbox.LAG_BYTES + (1 << 20)));
-            loop.run();
-            assertEquals(List.of("congested true"), log);
-            var unused = wires.get(7).close();
-            assertEquals(List.of("congested true", "congested false", "failed: the connection was closed"), log);
-        }
-
-        @Test
-        void nextConnectionGetsNothingThatWasForTheOneBefore() {
-            deliver(List.of(7), "old");
-            EmbeddedChannel next = connect(7);
-            fanOut.ringChanging(List.of(7), List.of(), List.of(1), RingId.NONE);
-            deliver(List.of(7), "new");
-            loop.run();
-            assertEquals("new", letters(next));
-        }
     }
 
     @Test
