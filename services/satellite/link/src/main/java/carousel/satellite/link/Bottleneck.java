@@ -24,7 +24,10 @@ public enum Bottleneck {
     private static final RawUnixChannelOption TCP_INFO =
             new RawUnixChannelOption("TCP_INFO", 6, 11, UNSENT_BYTES_OFFSET + Integer.BYTES);
 
-    /** Returns whether TCP has more than this in flight, or data that it cannot send yet. Without statistics, it has not. */
+    /**
+     * Returns whether TCP has more than {@code bytes} in flight, or data that it cannot send yet. Returns false if the
+     * transport has no statistics.
+     */
     static boolean isSendingMoreThan(int bytes, Channel channel) {
         try {
             if (channel instanceof EpollSocketChannel socket) {

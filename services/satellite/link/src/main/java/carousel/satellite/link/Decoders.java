@@ -30,8 +30,8 @@ final class Decoders {
     private Decoders() {}
 
     /**
-     * Returns whether only a part of a frame has arrived. That is almost always so while the peer has a backlog, because
-     * TCP then fills each packet, regardless of where a frame ends.
+     * Returns whether only a part of a frame has arrived. That is almost always so while the peer has a backlog,
+     * because TCP then fills each packet, regardless of where a frame ends.
      */
     static boolean hasPartialFrame(Channel channel) {
         Records records = channel.pipeline().get(Records.class);

@@ -25,7 +25,7 @@ public final class MessageList {
 
     private static final int PREFIX_BYTES = Integer.BYTES + HEADER_BYTES;
 
-    /** A longer message would gain less than a twentieth. */
+    /** Sharing the header of a longer message would save less than 5 % of its size. */
     static final int MAX_DATA_BYTES = 4096;
 
     private final ByteBuf frames;

@@ -54,7 +54,7 @@ public final class ParentHealth {
      * Returns the report of a parent. A witness is not installed to serve satellites, so its failures cause no warning.
      *
      * @param hasCredentials false while the node is still reading them
-     * @param warnings those about the credentials
+     * @param warnings the warnings about the credentials, which every report includes
      */
     public ServiceReport report(boolean hasCredentials, List<Problem> warnings, boolean isWitness) {
         if (roster.satellites().isEmpty()) {
