@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>carousel</groupId>
   <artifactId>carousel</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
   <packaging>pom</packaging>
   <name>Carousel</name>
   <description>A Corosync-compatible cluster engine made of OSGi bundles</description>

@@ -5,7 +5,7 @@
   <!-- A reactor of its own, for the script check-borders: the product's build does not know of it. -->
   <groupId>carousel</groupId>
   <artifactId>carousel.checks</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
   <packaging>pom</packaging>
   <modules>
     <module>../..</module>

@@ -3,7 +3,7 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <!-- The class path of PIT, for the script "run". This is not a module of the product's build. -->
-  <parent><groupId>carousel</groupId><artifactId>carousel</artifactId><version>0.8.0</version><relativePath>../..</relativePath></parent>
+  <parent><groupId>carousel</groupId><artifactId>carousel</artifactId><version>0.9.0</version><relativePath>../..</relativePath></parent>
   <artifactId>carousel.mutations</artifactId>
   <packaging>pom</packaging>
   <dependencies>

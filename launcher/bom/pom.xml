@@ -5,7 +5,7 @@
   <!-- Imported by programs that use Carousel: its artifacts in one version. No parent, whose other versions are nobody's matter. -->
   <groupId>carousel</groupId>
   <artifactId>carousel.bom</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
   <packaging>pom</packaging>
   <name>Carousel BOM</name>
   <description>Versions of Carousel's artifacts that belong together</description>

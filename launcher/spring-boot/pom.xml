@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>carousel</groupId><artifactId>carousel</artifactId><version>0.8.0</version><relativePath>../..</relativePath></parent>
+  <parent><groupId>carousel</groupId><artifactId>carousel</artifactId><version>0.9.0</version><relativePath>../..</relativePath></parent>
   <!-- One jar for Spring Boot 3 and 4, compiled against the older. itests/spring-boot tests it with both. -->
   <artifactId>carousel-spring-boot-starter</artifactId>
   <name>Carousel Spring Boot Starter</name>

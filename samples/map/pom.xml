@@ -5,10 +5,10 @@
   <!-- A standalone workspace, like those of "./carousel new-provider". It depends only on carousel.api. -->
   <groupId>carousel.sample</groupId>
   <artifactId>carousel.sample.map</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
 
   <properties>
-    <carousel.version>0.8.0</carousel.version>
+    <carousel.version>0.9.0</carousel.version>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>

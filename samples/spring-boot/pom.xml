@@ -6,10 +6,10 @@
   <parent><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-parent</artifactId><version>4.2.0</version><relativePath/></parent>
   <groupId>carousel.sample</groupId>
   <artifactId>carousel.sample.boot</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
 
   <properties>
-    <carousel.version>0.8.0</carousel.version>
+    <carousel.version>0.9.0</carousel.version>
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
   </properties>
 

@@ -6,7 +6,7 @@
   <parent><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-parent</artifactId><version>3.5.16</version><relativePath/></parent>
   <groupId>carousel</groupId>
   <artifactId>carousel.itest.boot3</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
   <properties>
     <netty.version>4.2.22.Final</netty.version>
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>

@@ -6,7 +6,7 @@
   <parent><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-parent</artifactId><version>4.2.0</version><relativePath/></parent>
   <groupId>carousel</groupId>
   <artifactId>carousel.itest.boot4</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
   <properties>
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
     <!-- tests only: there is no jar to install -->
