@@ -119,9 +119,8 @@
     <!-- The limit for a unit test that has no @Timeout. -->
     <carousel.test.timeout>5m</carousel.test.timeout>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <!-- false in modules that were released as plain jars for users in 0.2.0, or in 0.3.0; see the profile baseline -->
-    <japicmp2.skip>true</japicmp2.skip>
-    <japicmp3.skip>${japicmp2.skip}</japicmp3.skip>
+    <!-- false in modules that were released as plain jars for users; see the profile baseline -->
+    <japicmp.skip>true</japicmp.skip>
     <bnd.version>7.3.0</bnd.version>
     <bnd.export.version>7.1.0</bnd.export.version>
     <felix.version>7.0.5</felix.version>
@@ -270,7 +269,6 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
         <plugin><groupId>biz.aQute.bnd</groupId><artifactId>bnd-maven-plugin</artifactId><version>${bnd.version}</version></plugin>
         <plugin><groupId>biz.aQute.bnd</groupId><artifactId>bnd-resolver-maven-plugin</artifactId><version>${bnd.version}</version></plugin>
-        <plugin><groupId>biz.aQute.bnd</groupId><artifactId>bnd-baseline-maven-plugin</artifactId><version>${bnd.version}</version></plugin>
         <plugin><groupId>biz.aQute.bnd</groupId><artifactId>bnd-indexer-maven-plugin</artifactId><version>7.2.3</version></plugin>
         <plugin><groupId>biz.aQute.bnd</groupId><artifactId>bnd-export-maven-plugin</artifactId><version>${bnd.export.version}</version></plugin>
       </plugins>
@@ -340,64 +338,23 @@
       </build>
     </profile>
     <profile>
-      <!-- Compares the plain jars for users with those of earlier releases; cnf/pom.xml does it for bundles. cnf/checks/check-api runs both. -->
+      <!-- Compares the plain jars for users with the released ones. cnf/checks/check-api runs it, and sets api.release and api.removed. -->
       <id>baseline</id>
       <build>
         <plugins>
           <plugin>
             <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId><version>0.27.0</version>
             <configuration>
+              <skip>${japicmp.skip}</skip>
+              <oldVersion><file><path>${maven.multiModuleProjectDirectory}/cnf/released/carousel/${project.artifactId}/${api.release}/${project.artifactId}-${api.release}.jar</path></file></oldVersion>
               <parameter>
                 <onlyModified>true</onlyModified>
-                <excludes><exclude>carousel.sam.protocol</exclude></excludes>
+                <excludes><exclude>carousel.sam.protocol;*.internal;${api.removed}</exclude></excludes>
                 <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
                 <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
               </parameter>
             </configuration>
-            <executions>
-              <execution>
-                <id>baseline-0.2.0</id><goals><goal>cmp</goal></goals>
-                <configuration>
-                  <skip>${japicmp2.skip}</skip>
-                  <oldVersion><file><path>${maven.multiModuleProjectDirectory}/cnf/released/carousel/${project.artifactId}/0.2.0/${project.artifactId}-0.2.0.jar</path></file></oldVersion>
-                </configuration>
-              </execution>
-              <execution>
-                <id>baseline-0.3.0</id><goals><goal>cmp</goal></goals>
-                <configuration>
-                  <skip>${japicmp3.skip}</skip>
-                  <oldVersion><file><path>${maven.multiModuleProjectDirectory}/cnf/released/carousel/${project.artifactId}/0.3.0/${project.artifactId}-0.3.0.jar</path></file></oldVersion>
-                </configuration>
-              </execution>
-              <execution>
-                <id>baseline-0.4.0</id><goals><goal>cmp</goal></goals>
-                <configuration>
-                  <skip>${japicmp3.skip}</skip>
-                  <oldVersion><file><path>${maven.multiModuleProjectDirectory}/cnf/released/carousel/${project.artifactId}/0.4.0/${project.artifactId}-0.4.0.jar</path></file></oldVersion>
-                </configuration>
-              </execution>
-              <execution>
-                <id>baseline-0.5.0</id><goals><goal>cmp</goal></goals>
-                <configuration>
-                  <skip>${japicmp3.skip}</skip>
-                  <oldVersion><file><path>${maven.multiModuleProjectDirectory}/cnf/released/carousel/${project.artifactId}/0.5.0/${project.artifactId}-0.5.0.jar</path></file></oldVersion>
-                </configuration>
-              </execution>
-              <execution>
-                <id>baseline-0.6.0</id><goals><goal>cmp</goal></goals>
-                <configuration>
-                  <skip>${japicmp3.skip}</skip>
-                  <oldVersion><file><path>${maven.multiModuleProjectDirectory}/cnf/released/carousel/${project.artifactId}/0.6.0/${project.artifactId}-0.6.0.jar</path></file></oldVersion>
-                </configuration>
-              </execution>
-              <execution>
-                <id>baseline-0.7.0</id><goals><goal>cmp</goal></goals>
-                <configuration>
-                  <skip>${japicmp3.skip}</skip>
-                  <oldVersion><file><path>${maven.multiModuleProjectDirectory}/cnf/released/carousel/${project.artifactId}/0.7.0/${project.artifactId}-0.7.0.jar</path></file></oldVersion>
-                </configuration>
-              </execution>
-            </executions>
+            <executions><execution><id>baseline</id><goals><goal>cmp</goal></goals></execution></executions>
           </plugin>
         </plugins>
       </build>

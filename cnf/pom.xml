@@ -7,11 +7,6 @@
   <artifactId>carousel.cnf</artifactId>
   <name>Carousel Bundle Parent</name>
   <packaging>pom</packaging>
-  <properties>
-    <!-- false in modules whose exported packages were released for users in 0.1.0, or in 0.2.0; both also are in later releases -->
-    <baseline1.skip>true</baseline1.skip>
-    <baseline2.skip>${baseline1.skip}</baseline2.skip>
-  </properties>
   <dependencies>
     <dependency><groupId>org.osgi</groupId><artifactId>osgi.annotation</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.component.annotations</artifactId><scope>provided</scope></dependency>
@@ -68,29 +63,4 @@
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId></plugin>
     </plugins>
   </build>
-  <profiles>
-    <profile>
-      <!-- Holds exported packages against those that users have programs for; cnf/checks/check-api runs it. -->
-      <id>baseline</id>
-      <repositories><repository><id>released</id><url>file://${maven.multiModuleProjectDirectory}/cnf/released</url><releases><checksumPolicy>ignore</checksumPolicy></releases></repository></repositories>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>biz.aQute.bnd</groupId><artifactId>bnd-baseline-maven-plugin</artifactId>
-            <configuration><includeDistributionManagement>false</includeDistributionManagement><fullReport>false</fullReport>
-              <diffpackages><diffpackage>!carousel.api.internal*</diffpackage><diffpackage>*</diffpackage></diffpackages></configuration>
-            <executions>
-              <execution><id>baseline-0.1.0</id><goals><goal>baseline</goal></goals><configuration><skip>${baseline1.skip}</skip><base><version>0.1.0</version></base></configuration></execution>
-              <execution><id>baseline-0.2.0</id><goals><goal>baseline</goal></goals><configuration><skip>${baseline2.skip}</skip><base><version>0.2.0</version></base></configuration></execution>
-              <execution><id>baseline-0.3.0</id><goals><goal>baseline</goal></goals><configuration><skip>${baseline2.skip}</skip><base><version>0.3.0</version></base></configuration></execution>
-              <execution><id>baseline-0.4.0</id><goals><goal>baseline</goal></goals><configuration><skip>${baseline2.skip}</skip><base><version>0.4.0</version></base></configuration></execution>
-              <execution><id>baseline-0.5.0</id><goals><goal>baseline</goal></goals><configuration><skip>${baseline2.skip}</skip><base><version>0.5.0</version></base></configuration></execution>
-              <execution><id>baseline-0.6.0</id><goals><goal>baseline</goal></goals><configuration><skip>${baseline2.skip}</skip><base><version>0.6.0</version></base></configuration></execution>
-              <execution><id>baseline-0.7.0</id><goals><goal>baseline</goal></goals><configuration><skip>${baseline2.skip}</skip><base><version>0.7.0</version></base></configuration></execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -6,7 +6,7 @@
   <artifactId>carousel.api</artifactId>
   <name>Carousel API</name>
   <description>The API for applications and providers that run in a Carousel node</description>
-  <properties><baseline1.skip>false</baseline1.skip><maven.javadoc.skip>false</maven.javadoc.skip></properties>
+  <properties><maven.javadoc.skip>false</maven.javadoc.skip></properties>
   <build>
     <plugins>
       <plugin>

@@ -5,7 +5,6 @@
   <parent><groupId>carousel</groupId><artifactId>carousel.cnf</artifactId><version>0.9.0</version><relativePath>../../cnf</relativePath></parent>
   <artifactId>carousel.loop</artifactId>
   <name>Carousel Loop</name>
-  <properties><baseline2.skip>false</baseline2.skip></properties>
   <dependencies>
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId></dependency>

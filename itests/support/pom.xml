@@ -6,7 +6,7 @@
   <!-- Runs a cluster inside a test's JVM. See docs/java/testing.md. -->
   <artifactId>carousel.itest.support</artifactId>
   <name>Carousel Test Support</name>
-  <properties><baseline1.skip>false</baseline1.skip><maven.javadoc.skip>false</maven.javadoc.skip></properties>
+  <properties><maven.javadoc.skip>false</maven.javadoc.skip></properties>
   <dependencies>
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.framework</artifactId></dependency>

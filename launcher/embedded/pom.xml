@@ -6,7 +6,7 @@
   <artifactId>carousel.embedded</artifactId>
   <name>Carousel Embedded</name>
   <description>Runs a cluster node inside a Java application</description>
-  <properties><japicmp2.skip>false</japicmp2.skip><maven.javadoc.skip>false</maven.javadoc.skip></properties>
+  <properties><japicmp.skip>false</japicmp.skip><maven.javadoc.skip>false</maven.javadoc.skip></properties>
   <dependencies>
     <dependency><groupId>carousel</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.blocks</artifactId><version>${project.version}</version></dependency>

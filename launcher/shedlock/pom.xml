@@ -8,7 +8,7 @@
   <description>Stores ShedLock's locks in a Carousel cluster</description>
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>
-    <japicmp3.skip>false</japicmp3.skip>
+    <japicmp.skip>false</japicmp.skip>
     <!-- the last version whose test suite is published; itests/spring-boot also tests ShedLock 7 -->
     <shedlock.version>6.6.1</shedlock.version>
   </properties>

@@ -9,7 +9,7 @@
   <description>Runs a cluster node as a Spring bean, with health checks, metrics, a ShedLock provider and a LockRegistry</description>
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>
-    <japicmp3.skip>false</japicmp3.skip>
+    <japicmp.skip>false</japicmp.skip>
     <spring-boot3.version>3.5.16</spring-boot3.version>
     <spring-boot4.version>4.2.0</spring-boot4.version>
     <shedlock.version>6.6.1</shedlock.version>

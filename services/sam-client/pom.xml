@@ -6,7 +6,7 @@
   <!-- A plain jar without dependencies, for the class path of supervised applications. -->
   <artifactId>carousel-sam-client</artifactId>
   <name>Carousel SAM Client</name>
-  <properties><japicmp2.skip>false</japicmp2.skip><maven.javadoc.skip>false</maven.javadoc.skip></properties>
+  <properties><japicmp.skip>false</japicmp.skip><maven.javadoc.skip>false</maven.javadoc.skip></properties>
   <dependencies>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>

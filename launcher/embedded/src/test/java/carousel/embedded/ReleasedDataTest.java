@@ -33,7 +33,7 @@ class ReleasedDataTest {
     private final Map<Integer, UpgradeInstance> instances = new ConcurrentHashMap<>();
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
+    @ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
     void opensEverything(String release) throws Exception {
         try (ReleasedJars jars = new ReleasedJars(release);
                 addresses) {

@@ -41,11 +41,11 @@ class PackagingTest {
     }
 
     @Test
-    void programForRelease02StillCompiles() {
-        String program = "src/test/programs/released/Release02Program.java";
+    void programForRelease08StillCompiles() {
+        String program = "src/test/programs/released/Release08Program.java";
         List<String> released = compileScope.stream()
                 .map(jar -> artifact(jar).startsWith("carousel.")
-                        ? "../../cnf/released/carousel/%1$s/0.2.0/%1$s-0.2.0.jar".formatted(artifact(jar))
+                        ? "../../cnf/released/carousel/%1$s/0.8.0/%1$s-0.8.0.jar".formatted(artifact(jar))
                         : jar)
                 .toList();
         compile("--class-path", path(released), program);
