@@ -101,12 +101,12 @@ public final class Limits {
         }
     }
 
-    static LimitExceededException stateFull(String limit, long maximum) {
+    static LimitExceededException stateFull(long maximum) {
         return new LimitExceededException(
                 CorosyncStatus.BUSY,
-                limit,
+                "maxStateBytes",
                 maximum,
-                "The state is full: it would exceed " + maximum + " bytes (" + limit + "). Remove entries first.");
+                "The state is full: it would exceed " + maximum + " bytes (maxStateBytes). Remove entries first.");
     }
 
     static LimitExceededException tooManyOperations() {

@@ -48,7 +48,7 @@ public final class LockHandle implements AutoCloseable {
      * <p>Each call returns a new future, which is kept until the lock ends. In a loop, call {@link #isHeld} instead.
      */
     public CompletableFuture<Void> lost() {
-        return request.lost(true);
+        return request.lost();
     }
 
     /**

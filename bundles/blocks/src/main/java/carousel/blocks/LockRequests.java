@@ -63,7 +63,10 @@ final class LockRequests {
     private final Callbacks callbacks;
     private final Executor serial;
     private final GrantGate gate;
-    private final AtomicLong lastNumber;
+
+    /** The member's incarnation makes the tickets of different processes distinct. */
+    private final AtomicLong lastNumber = new AtomicLong();
+
     private final AtomicInteger open = new AtomicInteger();
     private final AtomicInteger held = new AtomicInteger();
     private final AtomicLong acquired = new AtomicLong();
@@ -77,11 +80,9 @@ final class LockRequests {
     /** This member, or null while it is not available. */
     private @Nullable ReplicaMember self;
 
-    /** @param lastNumber a number above those that an earlier process with the same member identity has used */
-    LockRequests(Queues queues, Callbacks callbacks, long lastNumber) {
+    LockRequests(Queues queues, Callbacks callbacks) {
         this.queues = queues;
         this.callbacks = callbacks;
-        this.lastNumber = new AtomicLong(lastNumber);
         serial = callbacks.newOwnQueue();
         gate = new GrantGate(callbacks, serial, this::advanceAll);
     }
@@ -175,8 +176,8 @@ final class LockRequests {
         }
 
         /** Returns a future for the application that follows {@link #loss}; see {@link HolderCall#relay}. */
-        CompletableFuture<Void> lost(boolean cancelsOnRelease) {
-            return expectCall("callback for the loss of a lock").relay(loss, cancelsOnRelease);
+        CompletableFuture<Void> lost() {
+            return expectCall("callback for the loss of a lock").relay(loss);
         }
 
         /**

@@ -3,14 +3,12 @@ package carousel.blocks;
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.cpg.Cpg;
-import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.machines.StateMachineAdapter;
 import carousel.blocks.internal.replication.CallbackExecutor;
 import carousel.blocks.internal.replication.ContextLoaders;
 import carousel.blocks.internal.replication.Environment;
 import carousel.blocks.internal.replication.Replica;
 import carousel.blocks.internal.replication.ReplicaSettings;
-import carousel.blocks.internal.replication.ReplicaStatus;
 import carousel.blocks.internal.replication.SystemEnvironment;
 import carousel.blocks.internal.replication.Voters;
 import carousel.blocks.internal.replication.raft.GroupReplica;
@@ -18,7 +16,6 @@ import carousel.common.log.Futures;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 
 /**
  * One member's replica of a {@link StateMachine} that is shared by a process group. All members of the group must be
@@ -64,13 +61,6 @@ public final class ReplicatedState implements AutoCloseable {
                 machine,
                 ContextLoaders.withCurrent(CallbackExecutor.SHARED),
                 SystemEnvironment.INSTANCE);
-    }
-
-    /** Joins like {@link #join}, but a majority of the nodes can begin a new state. */
-    static ReplicatedState joinWithMajority(Cpg cpg, String group, int size, StateMachine machine) {
-        ReplicatedState state = join(cpg, group, size, machine);
-        state.replica.allowFoundingByMajority();
-        return state;
     }
 
     ReplicatedState(
@@ -149,24 +139,6 @@ public final class ReplicatedState implements AutoCloseable {
         // The engine forgets a call of ready() that its caller has given up.
         Futures.ignore(result.whenComplete((value, failure) -> internal.cancel(false)));
         return result;
-    }
-
-    /** Returns this member's identity in the group. */
-    GroupMember self() {
-        return replica.address();
-    }
-
-    /** See {@link Replica#availability}. */
-    BooleanSupplier availability() {
-        return replica.availability();
-    }
-
-    /** Returns a future that completes with the reason when this member has left its group permanently. */
-    CompletableFuture<CorosyncException> ended() {
-        return replica.closed().thenApply(closed -> {
-            ReplicaStatus status = replica.status();
-            return new NotAppliedException(Failures.status(status.state(), CorosyncStatus.LIBRARY), status.reason());
-        });
     }
 
     /** Leaves the group. Pending futures fail with BAD_HANDLE. */

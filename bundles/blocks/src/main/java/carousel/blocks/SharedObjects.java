@@ -69,7 +69,7 @@ final class SharedObjects {
         operations = new DeferredOperation.Context(callbacks);
         holds = new ThreadHolds(LockHandle::use, callbacks.lostTasks());
         availability = new AvailabilityEvents(callbacks);
-        locks = new LockRequests(new Queues(), callbacks, 0); // The incarnation makes the tickets of a process unique.
+        locks = new LockRequests(new Queues(), callbacks);
         expiryTimer = new ExpiryTimer(this::openedReplica, environment, callbacks);
         synchronized (this) { // The replica's threads start here, and can call the observer before the assignment.
             replica = opener.apply(machine);
@@ -198,7 +198,7 @@ final class SharedObjects {
             @Override
             @Nullable
             Throwable rejection(@Nullable Object response) {
-                return ObjectCommands.isFull(bytes(response)) ? Limits.stateFull("maxStateBytes", maxStateBytes) : null;
+                return ObjectCommands.isFull(bytes(response)) ? Limits.stateFull(maxStateBytes) : null;
             }
 
             @Override

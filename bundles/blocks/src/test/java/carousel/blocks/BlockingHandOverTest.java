@@ -325,24 +325,4 @@ class BlockingHandOverTest {
         Futures.ignore(test.lead("a", leadership -> {}, leadership -> System.exit(EXIT_STATUS))
                 .releaseAsync());
     }
-
-    @Test
-    @SuppressWarnings("deprecation")
-    void clusterLockPassesOnAfterTheCallbackOfLost() {
-        try (ClusterLock next = ClusterLock.join(group.cpg(1), "lock", 1)) {
-            next.acquire().join().close();
-            ClusterLock lock = ClusterLock.join(group.cpg(2), "lock", 1);
-            ClusterLock.Holding held = lock.acquire().join();
-            CompletableFuture<ClusterLock.Holding> waiting = next.acquire();
-            CompletableFuture<Boolean> overlapped = held.lost().thenApply(lost -> {
-                for (int i = 0; i < 20; i++) { // These round trips leave time for a premature grant.
-                    rival.counter("stops").incrementAndGet();
-                }
-                return waiting.isDone();
-            });
-            lock.close();
-            assertFalse(overlapped.getNow(true));
-            assertTrue(waiting.join().isHeld());
-        }
-    }
 }

@@ -3,9 +3,6 @@ package carousel.blocks;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.cpg.GroupMember;
-import carousel.blocks.internal.callbacks.Callbacks;
-import carousel.blocks.internal.machines.LockTable;
-import carousel.blocks.internal.machines.MapTable;
 import carousel.blocks.internal.objects.LockQueue.Ticket;
 import carousel.blocks.internal.objects.ObjectCommands;
 import carousel.blocks.internal.objects.ObjectCommands.LockAction;
@@ -48,29 +45,7 @@ class ReleasedStateBytesTest {
             00000008
             """;
 
-    private static final String MAP = """
-            0000000002c3a4ffffffff0000000161
-
-            ffffffff
-
-            0100000002c3a400000001610000000162
-
-            0000000161
-
-            000000000466756c6cffffffff0000000163
-
-            fffffffe
-
-            00000002c3a40000000162
-            """;
-
-    private static final String LOCK = """
-            000000000000000007
-
-            000000000000000800000001000000020000000000000007
-            """;
-
-    private static final class Ignoring implements ObjectMachine.Observer, LockTable.Watcher {
+    private static final class Ignoring implements ObjectMachine.Observer {
         @Override
         public void entriesChanged(String table, Collection<String> keys) {}
 
@@ -81,9 +56,6 @@ class ReleasedStateBytesTest {
         public void lockGranted(String name, Ticket holder) {}
 
         @Override
-        public void granted(Ticket holder) {}
-
-        @Override
         public void replaced() {}
 
         @Override
@@ -91,9 +63,6 @@ class ReleasedStateBytesTest {
 
         @Override
         public void unavailable() {}
-
-        @Override
-        public void availabilityChanged(boolean available) {}
     }
 
     private static Stream<ByteBuffer> objects() {
@@ -123,31 +92,6 @@ class ReleasedStateBytesTest {
         return ByteBuffer.wrap(Objects.requireNonNull(machine.snapshot().nextChunk()));
     }
 
-    private static MapTable newMap() {
-        return new MapTable("map", null, 4, Callbacks.create(null));
-    }
-
-    private static Stream<ByteBuffer> map() {
-        MapTable table = newMap();
-        List<ByteBuffer> encoded = new ArrayList<>();
-        for (ByteBuffer command : List.of(
-                MapTable.command(MapTable.PUT, "ä", null, "a"),
-                MapTable.command(MapTable.REPLACE, "ä", "a", "b"),
-                MapTable.command(MapTable.PUT, "full", null, "c"))) {
-            encoded.add(command);
-            encoded.add(ByteBuffer.wrap(table.apply(SENDER.address(), 6, command.duplicate())));
-        }
-        encoded.add(ByteBuffer.wrap(table.save()));
-        return encoded.stream();
-    }
-
-    private static Stream<ByteBuffer> lock() {
-        LockTable table = new LockTable(new Ignoring());
-        ByteBuffer command = LockTable.command(LockTable.ENQUEUE, 7);
-        table.apply(SENDER.address(), 8, command.duplicate());
-        return Stream.of(command, ByteBuffer.wrap(table.save()));
-    }
-
     /** Returns the released snapshot. */
     private static ByteBuffer check(String released, Stream<ByteBuffer> encoded) {
         List<ByteBuffer> expected = Stream.of(released.split("\n\n", -1))
@@ -171,20 +115,5 @@ class ReleasedStateBytesTest {
         restore.addChunk(array(released));
         restore.finish();
         assertEquals(released, snapshot(restored));
-    }
-
-    @Test
-    void keepsTheEncodingOfAReplicatedMap() {
-        MapTable restored = newMap();
-        restored.load(array(check(MAP, map())));
-        assertEquals("b", restored.get("ä"));
-    }
-
-    @Test
-    void keepsTheEncodingOfAClusterLock() {
-        ByteBuffer released = check(LOCK, lock());
-        LockTable restored = new LockTable(new Ignoring());
-        restored.load(array(released));
-        assertEquals(released, ByteBuffer.wrap(restored.save()));
     }
 }

@@ -78,9 +78,8 @@ public final class HolderCall {
      * Returns a future whose dependent actions are the code. It completes on a thread of the library.
      *
      * @param loss completes when the lock is lost, and is cancelled when it is released
-     * @param cancelsOnRelease false to leave the result pending when the lock is released
      */
-    public CompletableFuture<Void> relay(CompletableFuture<Void> loss, boolean cancelsOnRelease) {
+    public CompletableFuture<Void> relay(CompletableFuture<Void> loss) {
         CompletableFuture<Void> result = new CompletableFuture<>();
         // The result has no dependent actions yet, so an outcome that is known already can be set on this thread.
         Executor completer = loss.isDone() ? Runnable::run : callbacks::runOwn;
@@ -89,7 +88,7 @@ public final class HolderCall {
                 (done, released) -> completer.execute(() -> {
                     if (released == null) {
                         run(() -> result.complete(null));
-                    } else if (cancelsOnRelease) {
+                    } else {
                         run(() -> result.cancel(false));
                     }
                     finish();

@@ -2,7 +2,6 @@ package carousel.blocks.internal.machines;
 
 import carousel.blocks.ReplicatedState;
 import carousel.blocks.StateMachine;
-import carousel.blocks.internal.replication.ChunkedSnapshots;
 import carousel.blocks.internal.replication.Machine;
 import carousel.blocks.internal.replication.ReplicaMember;
 import java.nio.ByteBuffer;
@@ -28,7 +27,7 @@ public final class StateMachineAdapter implements Machine {
 
     /** Returns the state machine, after saving its initial state if this is the first change. */
     private StateMachine changing() {
-        if (!isUsed && !(machine instanceof ChunkedSnapshots)) {
+        if (!isUsed) {
             try {
                 initialState = machine.save();
             } catch (RuntimeException e) {
@@ -62,9 +61,6 @@ public final class StateMachineAdapter implements Machine {
 
     @Override
     public Snapshot snapshot() {
-        if (machine instanceof ChunkedSnapshots streaming) {
-            return streaming.snapshot();
-        }
         ByteBuffer saved = ByteBuffer.wrap(machine.save());
         return new Snapshot() {
             /** Even an empty array needs a chunk, because a snapshot without chunks means the initial state. */
@@ -85,9 +81,6 @@ public final class StateMachineAdapter implements Machine {
 
     @Override
     public Restore restore() {
-        if (machine instanceof ChunkedSnapshots streaming) {
-            return streaming.restore();
-        }
         Deque<byte[]> chunks = new ArrayDeque<>();
         return new Restore() {
             @Override

@@ -1,4 +1,4 @@
-/** The state machines behind ReplicatedState, ReplicatedMap and ClusterLock. */
+/** Connects the application's state machine of a ReplicatedState to the replication. */
 @NullMarked
 package carousel.blocks.internal.machines;
 

@@ -11,8 +11,8 @@ public final class ObjectNames {
 
     private ObjectNames() {}
 
-    /** Returns the name that the application has chosen. The only lock of a {@code ClusterLock} has none. */
+    /** Returns the name that the application has chosen. */
     public static String withoutPrefix(String name) {
-        return name.isEmpty() ? name : name.substring(1);
+        return name.substring(1);
     }
 }

@@ -42,9 +42,6 @@ final class Eligibility {
     /** Whether the members and the ring have been unchanged for so long that every running member has reported. */
     boolean isGroupSettled;
 
-    /** Whether a majority may found the group, which the deprecated map and counter have always promised. */
-    boolean isMajorityEnough;
-
     Eligibility(Consensus consensus) {
         this.consensus = consensus;
         peers = consensus.peers;
@@ -157,9 +154,6 @@ final class Eligibility {
         }
         if (hasSeenState) {
             return true;
-        }
-        if (isMajorityEnough && isGroupSettled) {
-            return false;
         }
         // A state that is only in memory cannot be on a ring node that runs no member, such as a Corosync daemon.
         return !(consensus.settings.store() == null

@@ -205,11 +205,6 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
         consensus.requestReview();
     }
 
-    void allowFoundingByMajority() {
-        roles.candidacy.isMajorityEnough = true;
-        consensus.requestReview();
-    }
-
     void enableAutoContinue() {
         recovery.isAutomatic = true;
         consensus.requestReview();

@@ -215,11 +215,6 @@ public final class GroupReplica implements Replica {
         post(() -> engine.restrict(restriction));
     }
 
-    /** Lets a majority found the group, although an absent voter may have a state (Z-9). */
-    public void allowFoundingByMajority() {
-        post(engine::allowFoundingByMajority);
-    }
-
     @Override
     public void enableAutoContinue() {
         post(engine::enableAutoContinue);

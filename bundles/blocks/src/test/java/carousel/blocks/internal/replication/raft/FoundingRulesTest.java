@@ -126,23 +126,6 @@ class FoundingRulesTest {
         assertEquals(isFounded, campaigns(member));
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void Z9_majorityFoundsOnlyIfItHasNeverMetAState(boolean hasMetState) {
-        ScriptedMember member = empty(seats(3).voters());
-        member.peer(3).last = new LogPosition(1, hasMetState ? 2 : 1);
-        member.start(2, 3).replica().allowFoundingByMajority();
-        member.setPeers(2);
-        assertFalse(campaigns(member));
-        assertEquals(
-                hasMetState ? State.STATE_LOST : State.NO_MAJORITY,
-                member.status().state());
-
-        member.advance(5200);
-
-        assertEquals(!hasMetState, campaigns(member));
-    }
-
     @Test
     void Z9_nothingFollowsTheFoundingEntryBeforeItsCommit() {
         ScriptedMember member = empty(seats(3).voters()).start(2, 3).elect();
