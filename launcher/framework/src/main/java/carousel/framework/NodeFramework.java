@@ -52,9 +52,11 @@ public final class NodeFramework {
      * @param name the node's name in its configuration, or null to find it by host name or address, as Corosync does
      * @param configuration the path of its {@code corosync.conf}
      * @param state the node's state directory, which outlives the framework
+     * @param isStateTemporary whether the application has chosen to keep its data in memory instead of in that directory
      * @param shared the packages that bundles import from the class path, in {@code Export-Package} syntax
      */
-    public record Identity(@Nullable String name, Path configuration, Path state, String shared) {
+    public record Identity(
+            @Nullable String name, Path configuration, Path state, boolean isStateTemporary, String shared) {
         @Override
         public String toString() {
             return name == null ? "the node of " + configuration : name;
@@ -117,6 +119,7 @@ public final class NodeFramework {
             properties.put("carousel.node", identity.name());
         }
         properties.put("carousel.state", identity.state().toString());
+        properties.put("carousel.state.temporary", Boolean.toString(identity.isStateTemporary()));
         properties.put("carousel.home", identity.state().toString());
         properties.put(
                 Constants.FRAMEWORK_STORAGE, identity.state().resolve("cache").toString());

@@ -1,7 +1,9 @@
 package carousel.api.cpg;
 
 import carousel.api.totem.RingId;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -109,5 +111,15 @@ public interface Cpg {
      */
     default Set<Integer> nodesWithoutSupervisorState(RingId ring) {
         return Set.of();
+    }
+
+    /**
+     * Returns the directory in which this node keeps the data that outlives it, such as the replicated states of its
+     * groups. It is empty if the application has chosen to keep all data in memory.
+     *
+     * @throws IllegalStateException if the framework that runs the node has no property {@code carousel.state}
+     */
+    default Optional<Path> dataDirectory() {
+        return Optional.empty();
     }
 }

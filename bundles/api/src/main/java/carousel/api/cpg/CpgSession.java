@@ -145,6 +145,14 @@ public interface CpgSession extends AutoCloseable {
         return false;
     }
 
+    /**
+     * Returns the name of this node's cluster, or the empty string if it has none. The result is valid from the moment
+     * that the listener is notified of the session's own join. The ring admits nodes with other names.
+     */
+    default String clusterName() {
+        return "";
+    }
+
     /** The maximum size of a datagram. */
     int MAX_DATAGRAM_BYTES = 32 << 10;
 

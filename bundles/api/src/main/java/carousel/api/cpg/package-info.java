@@ -1,7 +1,7 @@
 /** Closed process groups: ordered messages within named groups. */
 @Export
 @NullMarked
-@Version("1.6.0")
+@Version("1.7.0")
 package carousel.api.cpg;
 
 import org.jspecify.annotations.NullMarked;

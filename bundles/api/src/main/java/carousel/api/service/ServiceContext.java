@@ -6,8 +6,9 @@ import java.util.Set;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Gives an attached service access to the node. {@link #nodeId}, {@link #loop}, {@link #toleratedPauseMillis} and
- * {@link #hasSatellites} may be called from any thread, and the other methods only on the event loop. No method blocks.
+ * Gives an attached service access to the node. {@link #nodeId}, {@link #loop}, {@link #toleratedPauseMillis}, {@link
+ * #hasSatellites} and {@link #clusterName} may be called from any thread, and the other methods only on the event loop.
+ * No method blocks.
  */
 @ProviderType
 public interface ServiceContext {
@@ -64,6 +65,11 @@ public interface ServiceContext {
     /** Returns whether the running configuration has the section {@code satellites}. */
     default boolean hasSatellites() {
         return false;
+    }
+
+    /** Returns {@code totem.cluster_name}, or the empty string if the cluster has no name. */
+    default String clusterName() {
+        return "";
     }
 
     /** Returns the interface for inspecting, reconfiguring and stopping the node. */

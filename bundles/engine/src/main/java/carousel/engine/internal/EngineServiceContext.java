@@ -89,6 +89,11 @@ final class EngineServiceContext implements ServiceContext, NodeControl {
     }
 
     @Override
+    public String clusterName() {
+        return live.get().clusterName();
+    }
+
+    @Override
     public NodeControl control() {
         return this;
     }

@@ -210,7 +210,8 @@ public final class TestCluster implements AutoCloseable {
         try {
             AtomicBoolean killed = new AtomicBoolean();
             NodeFramework started = NodeFramework.start(
-                    new NodeFramework.Identity(node.name(), node.configuration(), node.state(), plan.sharedPackages()),
+                    new NodeFramework.Identity(
+                            node.name(), node.configuration(), node.state(), false, plan.sharedPackages()),
                     bundles.parts(),
                     null,
                     context -> HiddenServices.hide(

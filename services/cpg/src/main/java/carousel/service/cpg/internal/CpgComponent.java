@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -53,6 +54,11 @@ public final class CpgComponent implements Cpg {
 
     private final ServiceRegistration<ClusterService> registration;
 
+    /** The framework property {@code carousel.state}, or null. */
+    private final @Nullable String state;
+
+    private final boolean isStateTemporary;
+
     /** The sessions of listeners registered as OSGi services, by OSGi service id. Guarded by itself. */
     private final Map<Object, Session> whiteboard = new HashMap<>();
 
@@ -61,7 +67,8 @@ public final class CpgComponent implements Cpg {
 
     @Activate
     public CpgComponent(BundleContext bundle) {
-        String state = bundle.getProperty("carousel.state");
+        state = bundle.getProperty("carousel.state");
+        isStateTemporary = Boolean.parseBoolean(bundle.getProperty("carousel.state.temporary"));
         if (state != null) {
             service.findSupervisorState(Path.of(state));
         }
@@ -121,6 +128,15 @@ public final class CpgComponent implements Cpg {
     @Override
     public Set<Integer> nodesWithoutSupervisorState(RingId ring) {
         return service.nodesWithoutSupervisorState(ring);
+    }
+
+    @Override
+    public Optional<Path> dataDirectory() {
+        if (state == null) {
+            throw new IllegalStateException(
+                    "This node has no data directory. Set the framework property carousel.state to one.");
+        }
+        return isStateTemporary ? Optional.empty() : Optional.of(Path.of(state));
     }
 
     @Reference(policy = ReferencePolicy.DYNAMIC, cardinality = ReferenceCardinality.OPTIONAL)

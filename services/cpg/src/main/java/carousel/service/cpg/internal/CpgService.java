@@ -61,6 +61,8 @@ final class CpgService implements ClusterService {
     /** Set on the event loop, read by any thread. */
     private volatile @Nullable ServiceContext context;
 
+    private volatile String clusterName = "";
+
     private volatile int nodeId;
     private volatile boolean mayHaveSupervisorState;
 
@@ -308,7 +310,13 @@ final class CpgService implements ClusterService {
         memory.attach(newContext.loop());
         datagrams.attach(newContext);
         pumpScheduled.set(false); // the restarted node may have a different event loop
+        clusterName = newContext.clusterName();
         context = newContext;
+    }
+
+    /** Returns the name of the cluster. It stays while the node restarts, because listeners still handle earlier events. */
+    String clusterName() {
+        return clusterName;
     }
 
     @Override

@@ -371,6 +371,11 @@ final class Session implements CpgSession {
         return node != null && node.hasSatellites();
     }
 
+    @Override
+    public String clusterName() {
+        return service.clusterName();
+    }
+
     /** Returns whether messages are queued. Call only on the event loop. */
     boolean isPending() {
         return first() != null;
