@@ -5,7 +5,7 @@
   <parent><groupId>carousel</groupId><artifactId>carousel.cnf</artifactId><version>0.9.0</version><relativePath>../../cnf</relativePath></parent>
   <artifactId>carousel.blocks</artifactId>
   <name>Carousel Blocks</name>
-  <description>A replicated map, a counter, a lock and requests on process groups</description>
+  <description>Replicated locks, maps, counters and state machines, and requests on process groups</description>
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <carousel.test.compilers>${carousel.optimising}</carousel.test.compilers>

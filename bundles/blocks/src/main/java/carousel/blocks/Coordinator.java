@@ -10,6 +10,7 @@ import carousel.api.cpg.Cpg;
 import carousel.blocks.admin.Administration;
 import carousel.blocks.internal.callbacks.Callbacks;
 import carousel.blocks.internal.callbacks.GrantGate;
+import carousel.blocks.internal.callbacks.LiveNodes;
 import carousel.blocks.internal.callbacks.LockUse;
 import carousel.blocks.internal.host.HostedCoordinator;
 import carousel.blocks.internal.host.MapSweeper;
@@ -29,13 +30,16 @@ import carousel.common.log.Futures;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +49,7 @@ import org.slf4j.LoggerFactory;
  * bundle in a distribution or on a satellite opens its own:
  *
  * <pre>{@code
- * Coordinator coordinator = Coordinator.builder(cpg).voters(1, 2, 3).open();
+ * Coordinator coordinator = Coordinator.builder(cpg).voters(1, 2, 3).dataDirectory(Path.of("/var/lib/office")).open();
  * }</pre>
  *
  * <p><b>Voters.</b> Every member keeps the whole state and can use it. An operation completes when a majority of the
@@ -76,6 +80,7 @@ public final class Coordinator implements AutoCloseable {
 
     private final SharedObjects objects;
     private final Administration administration;
+    private final LiveNodes liveNodes;
     private final Hosted hosted = new Hosted();
 
     /** The task of {@link HostedCoordinator#onStatusChange}. The replica reads it, and is opened before this object. */
@@ -88,9 +93,10 @@ public final class Coordinator implements AutoCloseable {
     private volatile @Nullable BeanRegistration bean;
 
     private Coordinator(
-            SharedObjects objects, AtomicReference<Runnable> statusTask, String group, Environment environment) {
+            SharedObjects objects, LiveNodes liveNodes, AtomicReference<Runnable> statusTask, String group) {
         this.objects = objects;
-        administration = objects.administration(group, environment, () -> nodeList);
+        administration = objects.administration(group, () -> nodeList);
+        this.liveNodes = liveNodes;
         this.statusTask = statusTask;
     }
 
@@ -106,10 +112,11 @@ public final class Coordinator implements AutoCloseable {
         private Voters voters = Voters.NONE;
         private @Nullable Path dataDirectory;
         private String dataOwner = "";
+        private boolean isInMemory;
         private @Nullable Executor executor;
         private Duration operationTimeout = ReplicaSettings.DEFAULT_TIMEOUT;
         private Duration revocationTimeout = GrantGate.DEFAULT_REVOCATION_TIMEOUT;
-        private long maxStateBytes = Limits.DEFAULT_MAX_STATE_BYTES;
+        private OptionalLong maxStateBytes = OptionalLong.empty();
 
         private Builder(Cpg cpg) {
             this.cpg = cpg;
@@ -138,7 +145,7 @@ public final class Coordinator implements AutoCloseable {
 
         /**
          * Stores the state in a directory that only this member uses. A completed write then survives a power loss of
-         * all members. By default, the state is only in memory, and is lost when all members stop.
+         * all members. Only the process's user can read the directory. A member needs either this or {@link #inMemory}.
          */
         public Builder dataDirectory(Path directory) {
             return dataDirectory(directory, "a member");
@@ -152,6 +159,15 @@ public final class Coordinator implements AutoCloseable {
         public Builder dataDirectory(Path directory, String owner) {
             dataDirectory = directory;
             dataOwner = owner;
+            return this;
+        }
+
+        /**
+         * Keeps the state only in memory, instead of a {@linkplain #dataDirectory(Path) data directory}. It is lost when a
+         * majority of the voters stops. This suits tests, and members that do not vote.
+         */
+        public Builder inMemory() {
+            isInMemory = true;
             return this;
         }
 
@@ -195,9 +211,9 @@ public final class Coordinator implements AutoCloseable {
 
         /**
          * Sets the size beyond which this member's writes do not grow the state. The size is that of all keys and
-         * values plus {@link Limits#ENTRY_OVERHEAD_BYTES} per entry. The default is 64 MiB. Every member needs a heap
-         * of four times the largest limit in the group. {@link #open} logs a warning if the heap is too small for this
-         * member's limit.
+         * values plus {@link Limits#ENTRY_OVERHEAD_BYTES} per entry. Every member needs a heap of four times the largest
+         * limit in the group. The default is therefore a quarter of the smallest heap among this member and the voters,
+         * and at most 64 MiB. {@link #open} logs a warning if the heap is too small for the limit that is set here.
          *
          * @throws IllegalArgumentException if the size is less than 1
          */
@@ -205,7 +221,7 @@ public final class Coordinator implements AutoCloseable {
             if (bytes < 1) {
                 throw new IllegalArgumentException("The state limit is " + bytes + " bytes, expected 1 or more.");
             }
-            maxStateBytes = bytes;
+            maxStateBytes = OptionalLong.of(bytes);
             return this;
         }
 
@@ -213,19 +229,35 @@ public final class Coordinator implements AutoCloseable {
          * Joins the group without waiting for it; see {@link #awaitAvailable}.
          *
          * @throws carousel.api.CorosyncException if the group name is invalid or the cpg service has stopped
+         * @throws IllegalStateException unless either {@link #dataDirectory(Path)} or {@link #inMemory} was called
          */
         public Coordinator open() {
-            warnOfSmallHeap();
+            checkStorage();
+            maxStateBytes.ifPresent(Builder::warnOfSmallHeap);
             ReplicaStore store =
                     dataDirectory == null ? null : DiskStore.in(dataDirectory, dataOwner + ", group \"" + group + "\"");
             Callbacks callbacks = Callbacks.create(executor);
             Coordinator coordinator = open(store, SystemEnvironment.INSTANCE, callbacks);
             coordinator.bean = BeanRegistration.start(coordinator.administration, callbacks::runOwn);
             coordinator.objects.watchdog().start();
+            HostedCoordinator.register(coordinator, cpg);
             return coordinator;
         }
 
-        private void warnOfSmallHeap() {
+        private void checkStorage() {
+            if (dataDirectory == null && !isInMemory) {
+                throw new IllegalStateException(
+                        "The coordinator has no data directory, so a restart of the members would"
+                                + " lose its state. Add .dataDirectory(Path.of(\"/var/lib/NAME\")) to the builder. If the state"
+                                + " may be lost, or this member does not vote, add .inMemory() instead.");
+            }
+            if (dataDirectory != null && isInMemory) {
+                throw new IllegalStateException(
+                        "The coordinator has both a data directory and inMemory(). Remove .inMemory() from the builder.");
+            }
+        }
+
+        private static void warnOfSmallHeap(long maxStateBytes) {
             long heapBytes = Runtime.getRuntime().maxMemory();
             if (!new MemoryLimits(heapBytes).holdsState(maxStateBytes)) {
                 LOG.warn(
@@ -240,18 +272,22 @@ public final class Coordinator implements AutoCloseable {
 
         Coordinator open(@Nullable ReplicaStore store, Environment environment, Callbacks callbacks) {
             AtomicReference<Runnable> statusTask = new AtomicReference<>(() -> {});
+            LiveNodes liveNodes = new LiveNodes(callbacks);
             ReplicaSettings settings = ReplicaSettings.of(group, voters, Runnable::run)
                     .withStore(store)
                     .withTimeout(operationTimeout)
-                    .withStatusListener(
-                            status -> Objects.requireNonNull(statusTask.get()).run());
+                    .withStatusListener(status -> {
+                        liveNodes.update(status);
+                        Objects.requireNonNull(statusTask.get()).run();
+                    });
             SharedObjects objects = new SharedObjects(
                     machine -> GroupReplica.open(cpg, settings, machine, environment, callbacks.lostTasks()),
                     environment,
                     callbacks,
+                    operationTimeout,
                     maxStateBytes);
             objects.locks().gate().setRevocationTimeout(revocationTimeout);
-            return new Coordinator(objects, statusTask, group, environment);
+            return new Coordinator(objects, liveNodes, statusTask, group);
         }
     }
 
@@ -345,7 +381,7 @@ public final class Coordinator implements AutoCloseable {
      * Makes a node a voter, as soon as a member on that node has received the state. Succeeds if the node is a voter
      * already, so the call can be repeated after a timeout. The node must be in the ring; do not add a satellite.
      *
-     * <p>The futures of this method and the next two complete on threads of the library, not on the callback executor.
+     * <p>The futures of this method and the next three complete on threads of the library, not on the callback executor.
      */
     public CompletableFuture<Void> addVoter(int nodeId) {
         return forAdministrator(objects.replica().addVoter(checkNodeId(nodeId)));
@@ -360,9 +396,21 @@ public final class Coordinator implements AutoCloseable {
      * Ends the state {@link CoordinatorStatus.State#STATE_LOST}. The group continues with the newest state among the
      * reachable members, so completed writes may be undone. Members must run on a majority of the voters' nodes. Does
      * nothing if the group is available.
+     *
+     * <p>The call never begins an empty state. It fails if no reachable member has a state, and times out if the member
+     * with the newest one fails or is cut off in the meantime.
      */
     public CompletableFuture<Void> continueAfterLoss() {
         return forAdministrator(objects.replica().continueAfterLoss());
+    }
+
+    /**
+     * Begins with an empty state, although the group has had a state or an absent voter may have one. Use it if all copies
+     * are lost, or for a first start without one voter. Members must run on a majority of the voters' nodes. Fails if a
+     * reachable member has a state.
+     */
+    public CompletableFuture<Void> startEmpty() {
+        return forAdministrator(objects.replica().startEmpty());
     }
 
     /** An operator must be able to repair the group while the application blocks its executor. */
@@ -382,6 +430,9 @@ public final class Coordinator implements AutoCloseable {
      * <li>Pending operations fail, and this member's locks and ephemeral entries are removed.
      * <li>The data directory is closed, for at most 10 seconds.
      * </ol>
+     *
+     * <p>While the JVM exits, a lock that is still in use after the timeout does not pass on. The method then returns
+     * without leaving the group, and the lock passes on when its holder has finished or the JVM has exited.
      *
      * <p>An interrupt does not shorten the wait, and the thread keeps its interrupt status. Concurrent calls all wait.
      * A call from a holder's callback does not wait for that holder, so stop its work first. Neither does a call
@@ -474,6 +525,16 @@ public final class Coordinator implements AutoCloseable {
         @Override
         public LockUse awaitAtClose(String lock) {
             return objects.locks().gate().awaitAtClose(lock);
+        }
+
+        @Override
+        public boolean keepsLockUntilExit() {
+            return objects.locks().gate().keepsLockUntilExit();
+        }
+
+        @Override
+        public Subscription onNodesChange(Consumer<List<Integer>> listener) {
+            return liveNodes.subscribe(listener);
         }
 
         @Override

@@ -49,7 +49,10 @@ public record CoordinatorStatus(
         AVAILABLE,
         /** Too few voters are reachable. Operations fail immediately. */
         NO_MAJORITY,
-        /** Too many voters have lost their data. Operations fail until {@link Coordinator#continueAfterLoss}. */
+        /**
+         * Too many voters have lost their data. Operations fail until {@link Coordinator#continueAfterLoss}, or until
+         * {@link Coordinator#startEmpty} if no copy is left.
+         */
         STATE_LOST,
         /** Other members serve a state that was created separately. Operations fail immediately. */
         CONFLICT,

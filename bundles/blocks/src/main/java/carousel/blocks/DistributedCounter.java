@@ -20,6 +20,18 @@ public final class DistributedCounter {
         this.objects = objects;
     }
 
+    String table() {
+        return table;
+    }
+
+    String name() {
+        return name;
+    }
+
+    SharedObjects objects() {
+        return objects;
+    }
+
     /** Adds 1 and returns the new value. While the counter only rises, no two calls return the same value. */
     public long incrementAndGet() {
         return addAndGet(1);

@@ -16,6 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,7 +140,8 @@ public final class DistributedMap<V> {
     /**
      * Sets an entry that is removed when this member leaves: when it closes, dies, or is cut off while a majority
      * continues. The entry does not return with the member, so put it again from an {@link AvailabilityListener}. A
-     * later write to the key replaces the owner, and a write that is not ephemeral makes the entry permanent.
+     * later {@code putEphemeral} replaces the owner, and {@code put} makes the entry permanent. {@link #compareAndSet}
+     * and {@link #compute} keep the owner.
      *
      * @return the previous value
      */
@@ -182,7 +184,10 @@ public final class DistributedMap<V> {
         return replace(key, expected, Optional.empty()).async();
     }
 
-    /** Sets a key if it has the expected value, and returns whether it had. The encoded values are compared. */
+    /**
+     * Sets a key if it has the expected value, and returns whether it had. The encoded values are compared. The entry
+     * keeps its time to live or its owner.
+     */
     public boolean compareAndSet(String key, V expected, V value) {
         return replace(key, expected, Optional.of(value)).await();
     }
@@ -190,6 +195,45 @@ public final class DistributedMap<V> {
     /** Runs {@link #compareAndSet} without blocking. */
     public CompletableFuture<Boolean> compareAndSetAsync(String key, V expected, V value) {
         return replace(key, expected, Optional.of(value)).async();
+    }
+
+    /**
+     * Changes an entry atomically, from its current value. The entry keeps its time to live or its owner, and a new one is
+     * permanent.
+     *
+     * <pre>{@code
+     * stock.compute("bread", count -> Optional.of(count.orElse(0L) + 1));
+     * }</pre>
+     *
+     * @param update gets the current value, or empty if the key is absent. It returns the new value, or empty to remove
+     *     the key. It runs on the calling thread, and runs again if another write comes first, so it must have no side
+     *     effects. If it throws an exception, the entry stays unchanged
+     * @return the new value
+     * @throws NotAppliedException also if other writes keep coming first for the whole operation timeout
+     */
+    public Optional<V> compute(String key, UnaryOperator<Optional<V>> update) {
+        Limits.checkKey(key);
+        Runnable checkDeadline = objects.newDeadline("Other writes to the key " + key + " kept coming first.");
+        // The stored bytes are compared, because a codec need not encode a decoded value in the same way.
+        Optional<byte[]> found = objects.read(
+                        state -> Optional.ofNullable(state.table(table).get(key)))
+                .await();
+        while (true) {
+            byte[] expected = found.orElse(null);
+            Optional<V> result = Objects.requireNonNull(update.apply(decode(expected)), "The update returned null.");
+            byte[] value = encodeIfPresent(result);
+            if (Arrays.equals(expected, value)) {
+                return result;
+            }
+            found = objects.write(
+                            limit -> ObjectCommands.put(table, key, limit, CONDITIONAL, expected, value),
+                            Optional::ofNullable)
+                    .await();
+            if (Arrays.equals(found.orElse(null), expected)) {
+                return result;
+            }
+            checkDeadline.run();
+        }
     }
 
     private DeferredOperation<Optional<V>> set(String key, int flags, Optional<V> value) {
@@ -212,8 +256,8 @@ public final class DistributedMap<V> {
     // ---- Writes with a time to live
 
     /**
-     * Sets an entry that is removed after a time, and returns the previous value. A later write to the key replaces the
-     * time, and a write without one makes the entry permanent.
+     * Sets an entry that is removed after a time, and returns the previous value. A later {@code put} replaces the time,
+     * or makes the entry permanent if it has none. {@link #compareAndSet} and {@link #compute} keep the time.
      *
      * <p>The removal is a write of the group, so all members and watches see it at the same point. It never comes early,
      * and normally up to about 0.2 s late. It needs a majority, and time in which all members are stopped does not count.
@@ -303,7 +347,8 @@ public final class DistributedMap<V> {
 
     /**
      * Reports the entries of this member's copy whose keys start with the prefix, and then their changes in order. A
-     * write that leaves the value unchanged is not reported. Does not block.
+     * write that leaves the value unchanged is not reported. {@link MapListener#initialized} follows the first entries.
+     * Does not block.
      *
      * <p>Changes are merged into one event per key when this member receives the whole state from another, and while
      * more than {@link Limits#MAX_LISTENER_BACKLOG_BYTES} of events wait for the listener. The listener always arrives
@@ -317,7 +362,12 @@ public final class DistributedMap<V> {
      */
     public Subscription watch(String prefix, MapListener<V> listener) {
         Objects.requireNonNull(prefix, "prefix");
-        return objects.watch(table, name, prefix, (key, previous, value) -> report(listener, key, previous, value));
+        return objects.watch(
+                table,
+                name,
+                prefix,
+                (key, previous, value) -> report(listener, key, previous, value),
+                listener::initialized);
     }
 
     private void report(MapListener<V> listener, String key, byte @Nullable [] previous, byte @Nullable [] value) {

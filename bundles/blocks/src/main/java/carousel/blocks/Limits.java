@@ -27,7 +27,7 @@ public final class Limits {
     /** The bytes that each condition and write adds to the size of a {@link Transaction}, besides its arguments. */
     public static final int STEP_OVERHEAD_BYTES = 16;
 
-    /** The default of {@link Coordinator.Builder#maxStateBytes} (64 MiB). */
+    /** The default of {@link Coordinator.Builder#maxStateBytes} (64 MiB), if the heaps have at least four times that. */
     public static final long DEFAULT_MAX_STATE_BYTES = 64L << 20;
 
     /** The bytes that each map entry and counter adds to the size of the state, besides its key and value. */
@@ -106,7 +106,8 @@ public final class Limits {
                 CorosyncStatus.BUSY,
                 "maxStateBytes",
                 maximum,
-                "The state is full: it would exceed " + maximum + " bytes (maxStateBytes). Remove entries first.");
+                "The state is full: it would exceed " + maximum + " bytes (maxStateBytes). Remove entries first, or"
+                        + " raise that limit. By default, it is a quarter of the smallest heap, and at most 64 MiB.");
     }
 
     static LimitExceededException tooManyOperations() {

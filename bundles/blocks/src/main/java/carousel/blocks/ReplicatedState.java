@@ -3,6 +3,7 @@ package carousel.blocks;
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.cpg.Cpg;
+import carousel.blocks.internal.machines.StateDirectories;
 import carousel.blocks.internal.machines.StateMachineAdapter;
 import carousel.blocks.internal.replication.CallbackExecutor;
 import carousel.blocks.internal.replication.ContextLoaders;
@@ -16,6 +17,7 @@ import carousel.common.log.Futures;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /**
  * One member's replica of a {@link StateMachine} that is shared by a process group. All members of the group must be
@@ -27,13 +29,16 @@ import java.util.concurrent.Executor;
  * <p><b>Partitions.</b> Commands are accepted while a majority of the voters is reachable. A command is applied once a
  * majority has it, and no partition undoes it. When a partition heals, the minority catches up.
  *
- * <p><b>Restarts.</b> The state is kept only in memory. A restarted member votes again when it has received the state
- * from a majority, so wait for {@link #ready} before restarting the next one. If a majority loses the state, the
- * remaining members stop until {@link #continueAfterLoss} is called. If all members restart, the group begins with an
- * empty state. A new state needs all {@code size} nodes, because an absent one might have an older state. A node that has
- * been in the ring for 5 seconds without a member counts too, and {@link #continueAfterLoss} overrides the rule.
+ * <p><b>Restarts.</b> The state is stored in the {@linkplain Cpg#dataDirectory node's data directory}, so a completed
+ * command survives a power loss of all members. A restarted member passes the last stored result of {@link
+ * StateMachine#save} to {@link StateMachine#load}, and applies the commands after it again. The first start needs all
+ * {@code size} nodes, because an absent one might have an older state; {@link #startEmpty} overrides that.
  *
- * <p><b>Threads.</b> This class is thread-safe, and its methods never block. The state machine runs on a thread of its
+ * <p>A node that keeps its data in memory does so for this state too. Its member votes again when it has received the state
+ * from a majority, so wait for {@link #ready} before restarting the next one. If a majority loses the state, the remaining
+ * members stop until {@link #continueAfterLoss} is called.
+ *
+ * <p><b>Threads.</b> This class is thread-safe, and only {@link #join} can block. The state machine runs on a thread of its
  * own. Futures complete on threads of the library, where a callback that blocks stops no other.
  */
 public final class ReplicatedState implements AutoCloseable {
@@ -43,10 +48,11 @@ public final class ReplicatedState implements AutoCloseable {
     /** The maximum number of pending commands per member. */
     public static final int MAX_WAITING = Replica.MAX_PENDING;
 
-    private final GroupReplica replica;
+    private final Replica replica;
 
     /**
-     * Joins a group that replicates a state machine. Wait for {@link #ready} before submitting commands.
+     * Joins a group that replicates a state machine. Wait for {@link #ready} before submitting commands. If a member of this
+     * group has just been closed on this node, the call blocks until that member has closed its files.
      *
      * @param group the name of the process group
      * @param size the number of nodes that run a member when the group is complete; must be the same on all members
@@ -70,8 +76,12 @@ public final class ReplicatedState implements AutoCloseable {
                     CorosyncStatus.INVALID_PARAM, "The group size is " + size + ", expected 1 or more.");
         }
         StateMachineAdapter adapter = new StateMachineAdapter(machine);
-        replica = GroupReplica.open(
-                cpg, ReplicaSettings.of(group, Voters.anyNodes(size), completions), adapter, environment);
+        ReplicaSettings settings = ReplicaSettings.of(group, Voters.anyNodes(size), completions);
+        Function<ReplicaSettings, Replica> opener = chosen -> GroupReplica.open(cpg, chosen, adapter, environment);
+        replica = cpg.dataDirectory()
+                .map(directory ->
+                        StateDirectories.open(directory, group, store -> opener.apply(settings.withStore(store))))
+                .orElseGet(() -> opener.apply(settings));
     }
 
     /**
@@ -88,7 +98,7 @@ public final class ReplicatedState implements AutoCloseable {
      *     apply it twice.
      * <li>BUSY: {@link #MAX_WAITING} commands are already pending, or they fill 1/8 of the heap.
      * <li>TOO_BIG: the command exceeds {@link #MAX_COMMAND_BYTES}.
-     * <li>INVALID_PARAM: the group has rejected this member, because it has another size.
+     * <li>INVALID_PARAM: the group has rejected this member, because it has another size or cluster name.
      * <li>BAD_HANDLE: this object was closed. A command in flight may still be applied.
      * <li>LIBRARY: the command timed out, or the state machine or group session failed. It may still be applied.
      * </ul>
@@ -121,10 +131,15 @@ public final class ReplicatedState implements AutoCloseable {
      * if the group is available.
      *
      * @return a future that completes when this member is available. It fails with INVALID_PARAM unless members run on
-     *     a majority of the nodes
+     *     a majority of the nodes, and a reachable member has a state
      */
     public CompletableFuture<Void> continueAfterLoss() {
         return translated(replica.continueAfterLoss());
+    }
+
+    /** Begins with the initial state; see {@link Coordinator#startEmpty}. Call this on any one member. */
+    public CompletableFuture<Void> startEmpty() {
+        return translated(replica.startEmpty());
     }
 
     private static <T> CompletableFuture<T> translated(CompletableFuture<T> internal) {

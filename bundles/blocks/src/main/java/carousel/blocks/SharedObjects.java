@@ -6,6 +6,7 @@ import carousel.blocks.internal.admin.AdministeredMember;
 import carousel.blocks.internal.admin.GroupAdministration;
 import carousel.blocks.internal.callbacks.AvailabilityEvents;
 import carousel.blocks.internal.callbacks.Callbacks;
+import carousel.blocks.internal.callbacks.CatchUps;
 import carousel.blocks.internal.callbacks.MapWatch;
 import carousel.blocks.internal.callbacks.MapWatches;
 import carousel.blocks.internal.host.MapSweeper;
@@ -21,14 +22,17 @@ import carousel.blocks.internal.objects.SharedState;
 import carousel.blocks.internal.objects.Tree;
 import carousel.blocks.internal.replication.Environment;
 import carousel.blocks.internal.replication.Machine;
+import carousel.blocks.internal.replication.MemoryLimits;
 import carousel.blocks.internal.replication.Replica;
 import carousel.blocks.internal.replication.ReplicaMember;
 import carousel.blocks.internal.replication.ReplicaStatus;
 import carousel.common.log.Futures;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -48,7 +52,12 @@ final class SharedObjects {
     }
 
     private final Callbacks callbacks;
-    private final long maxStateBytes;
+    private final Environment environment;
+    private final Duration operationTimeout;
+
+    /** Empty for the default, which depends on the heaps. */
+    private final OptionalLong maxStateBytes;
+
     private final ObjectMachine machine = new ObjectMachine(new Observer());
     private final LockRequests locks;
     private final ThreadHolds holds;
@@ -56,6 +65,7 @@ final class SharedObjects {
     private final MapSweeper sweeper;
     private final AvailabilityEvents availability;
     private final ExpiryTimer expiryTimer;
+    private final CatchUps catchUps;
     private final Replica replica;
     private final MapWatches<byte[]> watches =
             new MapWatches<>(table -> machine.state().table(table));
@@ -63,7 +73,14 @@ final class SharedObjects {
     private volatile boolean isLoaded;
 
     /** @param opener opens a replica whose futures complete on a direct executor */
-    SharedObjects(Function<Machine, Replica> opener, Environment environment, Callbacks callbacks, long maxStateBytes) {
+    SharedObjects(
+            Function<Machine, Replica> opener,
+            Environment environment,
+            Callbacks callbacks,
+            Duration operationTimeout,
+            OptionalLong maxStateBytes) {
+        this.environment = environment;
+        this.operationTimeout = operationTimeout;
         this.callbacks = callbacks;
         this.maxStateBytes = maxStateBytes;
         operations = new DeferredOperation.Context(callbacks);
@@ -74,7 +91,8 @@ final class SharedObjects {
         synchronized (this) { // The replica's threads start here, and can call the observer before the assignment.
             replica = opener.apply(machine);
         }
-        sweeper = new MapSweeper(replica, machine::state, callbacks, maxStateBytes);
+        sweeper = new MapSweeper(replica, machine::state, callbacks);
+        catchUps = new CatchUps(replica, callbacks);
         Futures.whenDone(replica.closed(), LOG, "Ending the lock requests", (closed, failure) -> {
             expiryTimer.close();
             sweeper.close();
@@ -138,7 +156,34 @@ final class SharedObjects {
     }
 
     long maxStateBytes() {
-        return maxStateBytes;
+        return maxStateBytes.isPresent()
+                ? maxStateBytes.getAsLong()
+                : Math.min(Limits.DEFAULT_MAX_STATE_BYTES, new MemoryLimits(replica.smallestHeapBytes()).stateBytes());
+    }
+
+    /** Throws {@link NotAppliedException} while the group has a member that would fail on a new kind of command. */
+    void requireUpgraded(String operation) {
+        if (replica.isUpgraded()) {
+            return;
+        }
+        ReplicaStatus status = replica.status();
+        throw status.state() == ReplicaStatus.State.AVAILABLE
+                ? new NotAppliedException(
+                        CorosyncStatus.NOT_SUPPORTED,
+                        operation + " needs release 0.9.0 on all members. Upgrade them, and start every voter once.")
+                : new NotAppliedException(Failures.status(status.state(), CorosyncStatus.TRY_AGAIN), status.reason());
+    }
+
+    /** Returns a task that throws {@link NotAppliedException} once the operation timeout has passed since this call. */
+    Runnable newDeadline(String reason) {
+        long startMillis = environment.monotonicMillis();
+        return () -> {
+            if (environment.monotonicMillis() - startMillis >= operationTimeout.toMillis()) {
+                throw new NotAppliedException(
+                        CorosyncStatus.TRY_AGAIN,
+                        "The operation did not complete within " + operationTimeout.toMillis() + " ms. " + reason);
+            }
+        };
     }
 
     /** Returns whether this member is starting or catching up, so that its view of the others may be incomplete. */
@@ -192,13 +237,13 @@ final class SharedObjects {
         return new DeferredOperation<>(operations, true) {
             @Override
             CompletableFuture<?> start() {
-                return replica.submit(command.apply(maxStateBytes));
+                return replica.submit(command.apply(maxStateBytes()));
             }
 
             @Override
             @Nullable
             Throwable rejection(@Nullable Object response) {
-                return ObjectCommands.isFull(bytes(response)) ? Limits.stateFull(maxStateBytes) : null;
+                return ObjectCommands.isFull(bytes(response)) ? Limits.stateFull(maxStateBytes()) : null;
             }
 
             @Override
@@ -213,7 +258,7 @@ final class SharedObjects {
     }
 
     /** Returns the operator's view of this member. */
-    Administration administration(String group, Environment environment, Supplier<@Nullable NodeList> nodeList) {
+    Administration administration(String group, Supplier<@Nullable NodeList> nodeList) {
         return new GroupAdministration(new AdministeredMember(
                 group,
                 replica,
@@ -223,7 +268,7 @@ final class SharedObjects {
                 failure -> DeferredOperation.unchecked(Failures.translate(failure)),
                 callbacks,
                 environment,
-                maxStateBytes));
+                this::maxStateBytes));
     }
 
     /** Replaces the failures of the replica with the public exceptions. */
@@ -231,10 +276,16 @@ final class SharedObjects {
         return operation.exceptionallyCompose(failure -> CompletableFuture.failedFuture(Failures.translate(failure)));
     }
 
-    Subscription watch(String table, String mapName, String prefix, MapWatch.Receiver<byte[]> receiver) {
+    Subscription watch(
+            String table, String mapName, String prefix, MapWatch.Receiver<byte[]> receiver, Runnable onInitialized) {
         MapWatch<byte[]> watch = new MapWatch<>(mapName, prefix, value -> value.length, receiver, callbacks);
         watches.add(table, watch);
-        return () -> watches.remove(table, watch);
+        Runnable caughtUp = () -> watch.afterQueuedChanges(onInitialized);
+        catchUps.add(caughtUp);
+        return () -> {
+            catchUps.remove(caughtUp);
+            watches.remove(table, watch);
+        };
     }
 
     CoordinatorStatus status() {
@@ -251,7 +302,7 @@ final class SharedObjects {
                 status.voters(),
                 status.presentVoters(),
                 machine.state().bytes(),
-                maxStateBytes,
+                maxStateBytes(),
                 locks.held(),
                 locks.waiting(),
                 status.pendingCommands(),

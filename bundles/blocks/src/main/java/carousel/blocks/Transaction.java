@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes several keys of any maps atomically, provided that all its conditions are true:
+ * Writes several keys of any maps, and counters, atomically, provided that all its conditions are true:
  *
  * <pre>{@code
  * boolean moved = coordinator.transaction()
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * to a key wins. No read, not even a local one, sees only some of the writes. A watch gets one event per changed key.
  *
  * <p>Not thread-safe. Only {@link #commit} blocks. The methods that add a step encode their arguments immediately. They
- * throw {@link IllegalArgumentException} for a map or a handle of another coordinator, and {@link
+ * throw {@link IllegalArgumentException} for a map, counter or handle of another coordinator, and {@link
  * LimitExceededException} for a key, a value or a {@linkplain Limits#MAX_TRANSACTION_BYTES transaction} that is too
  * large. A transaction that has thrown there is incomplete, so committing it fails with {@link IllegalStateException}.
  */
@@ -67,7 +67,19 @@ public final class Transaction {
         return condition(map, key, null);
     }
 
-    /** Sets the value of a key. The entry is permanent afterwards, even if it was ephemeral or expiring. */
+    /** Requires that a counter has a value. */
+    public Transaction ifEquals(DistributedCounter counter, long value) {
+        incompleteSteps++;
+        check(counter);
+        command.ifValue(counter.table(), counter.name(), ObjectCommands.encodeCount(value));
+        return added();
+    }
+
+    /**
+     * Sets the value of a key. If the transaction also has {@link #ifEquals(DistributedMap, String, Object)} for this key,
+     * the entry keeps its time to live or its owner, as in {@link DistributedMap#compareAndSet}. Otherwise it is permanent
+     * afterwards.
+     */
     public <V> Transaction put(DistributedMap<V> map, String key, V value) {
         incompleteSteps++;
         return write(map, key, map.encode(value));
@@ -81,6 +93,26 @@ public final class Transaction {
         check(map, key, encoded);
         sizeBytes = Limits.checkTransaction(sizeBytes + Long.BYTES);
         command.setExpiring(map.table(), key, encoded, timeToLiveMillis);
+        return added();
+    }
+
+    /** Sets an entry that is removed when this member leaves; see {@link DistributedMap#putEphemeral}. */
+    public <V> Transaction putEphemeral(DistributedMap<V> map, String key, V value) {
+        incompleteSteps++;
+        byte[] encoded = map.encode(value);
+        check(map, key, encoded);
+        command.setEphemeral(map.table(), key, encoded);
+        return added();
+    }
+
+    /**
+     * Adds a number, which may be negative, to a counter. To use the new value in the same transaction, as for invoice
+     * numbers without gaps, read the counter first and add {@link #ifEquals(DistributedCounter, long)}.
+     */
+    public Transaction add(DistributedCounter counter, long delta) {
+        incompleteSteps++;
+        check(counter);
+        command.add(counter.table(), counter.name(), delta);
         return added();
     }
 
@@ -107,6 +139,13 @@ public final class Transaction {
             throw foreign("map");
         }
         reserve(Utf8.length(map.table()) + Utf8.length(Limits.checkKey(key)) + (value == null ? 0 : value.length));
+    }
+
+    private void check(DistributedCounter counter) {
+        if (!counter.objects().equals(objects)) {
+            throw foreign("counter");
+        }
+        reserve(Utf8.length(counter.table()) + Utf8.length(counter.name()) + Long.BYTES);
     }
 
     private void reserve(long contentBytes) {
@@ -152,6 +191,9 @@ public final class Transaction {
                                 "Adding a step to this transaction has failed, so it is incomplete. Create a new one.");
                     }
                     precondition.run();
+                    if (command.needsUpgrade()) {
+                        objects.requireUpgraded("A transaction with add or putEphemeral");
+                    }
                     return command.toBuffer();
                 },
                 ObjectCommands::isAccepted);

@@ -5,7 +5,7 @@
  */
 @Export
 @NullMarked
-@Version("1.3.0")
+@Version("1.4.0")
 package carousel.blocks;
 
 import org.jspecify.annotations.NullMarked;

@@ -140,10 +140,11 @@ class AdministrationTest {
         ExecutorService driver = Executors.newSingleThreadExecutor();
         ring.runOn(driver);
         try (Coordinator one = Coordinator.builder(ring.cpg(1))
+                        .inMemory()
                         .voters(1)
                         .executor(task -> {})
                         .open();
-                Coordinator two = Coordinator.builder(ring.cpg(2)).open()) {
+                Coordinator two = Coordinator.builder(ring.cpg(2)).inMemory().open()) {
             Administration administration = one.administration();
             DistributedMap<String> map = one.map("map", Codec.STRING);
             assertTrue(one.transaction().put(map, "a", "saved").commit(), "waits until the member has joined");

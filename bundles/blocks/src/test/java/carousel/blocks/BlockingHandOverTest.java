@@ -33,10 +33,12 @@ class BlockingHandOverTest {
     private final ExecutorService executor = Executors.newSingleThreadExecutor();
     private final SimulatedGroup group = new SimulatedGroup(1, 2);
     private final Coordinator rival = Coordinator.builder(group.cpg(1))
+            .inMemory()
             .voters(1)
             .revocationTimeout(Duration.ZERO)
             .open();
     private final Coordinator member = Coordinator.builder(group.cpg(2))
+            .inMemory()
             .executor(executor)
             .revocationTimeout(Duration.ofHours(1))
             .open();

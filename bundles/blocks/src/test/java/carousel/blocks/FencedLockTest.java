@@ -34,8 +34,9 @@ class FencedLockTest {
     private final ExecutorService ring = Executors.newSingleThreadExecutor();
     private final SimulatedGroup group = new SimulatedGroup(1, 2);
     private final Coordinator voter =
-            Coordinator.builder(group.cpg(1)).voters(1).open();
-    private final Coordinator member = Coordinator.builder(group.cpg(2)).open();
+            Coordinator.builder(group.cpg(1)).inMemory().voters(1).open();
+    private final Coordinator member =
+            Coordinator.builder(group.cpg(2)).inMemory().open();
     private final FencedLock lock = member.lock("a").asLock();
     private final FencedLock rival = voter.lock("a").asLock();
     private int count;

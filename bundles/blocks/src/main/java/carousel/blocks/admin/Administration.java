@@ -97,6 +97,9 @@ public interface Administration {
     /** See {@link carousel.blocks.Coordinator#continueAfterLoss}. */
     void continueAfterLoss();
 
+    /** See {@link carousel.blocks.Coordinator#startEmpty}. */
+    void startEmpty();
+
     /**
      * Makes this member the only voter and continues from its state, after a majority of the voters is lost
      * permanently. Completed writes may be undone. The lost voters must not start again with their data.

@@ -1,7 +1,7 @@
 /** The operations with which an operator inspects and repairs a group of coordinators. */
 @Export
 @NullMarked
-@Version("1.0.0")
+@Version("1.1.0")
 package carousel.blocks.admin;
 
 import org.jspecify.annotations.NullMarked;

@@ -7,6 +7,7 @@ import carousel.blocks.internal.objects.SharedState;
 import carousel.blocks.internal.replication.Environment;
 import carousel.blocks.internal.replication.Replica;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,4 +28,4 @@ public record AdministeredMember(
         Function<Throwable, RuntimeException> failures,
         Callbacks callbacks,
         Environment environment,
-        long maxStateBytes) {}
+        LongSupplier maxStateBytes) {}

@@ -126,6 +126,11 @@ public final class GroupAdministration implements Administration {
     }
 
     @Override
+    public void startEmpty() {
+        await(replica.startEmpty());
+    }
+
+    @Override
     public void forceRecovery() {
         await(replica.forceRecovery());
     }

@@ -63,13 +63,14 @@ final class RestoreJob {
                     + GroupAdministration.printable(summary.backup().group()) + "\", expected \"" + member.group()
                     + "\".");
         }
-        if (summary.stateBytes() > member.maxStateBytes()) {
+        long maxStateBytes = member.maxStateBytes().getAsLong();
+        if (summary.stateBytes() > maxStateBytes) {
             throw new LimitExceededException(
                     CorosyncStatus.TOO_BIG,
                     "maxStateBytes",
-                    member.maxStateBytes(),
+                    maxStateBytes,
                     "The backup " + file + " holds a state of " + summary.stateBytes() + " bytes, expected at most "
-                            + member.maxStateBytes()
+                            + maxStateBytes
                             + " (maxStateBytes). Raise the limit and the heap on all members.");
         }
         // After the barrier, this member knows the stamps that the group has issued.

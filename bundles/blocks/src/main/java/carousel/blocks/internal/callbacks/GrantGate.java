@@ -170,7 +170,8 @@ public final class GrantGate {
     /**
      * Closes, and waits for the callbacks despite interrupts. A callback that begins the closing counts as returned.
      *
-     * @return false, without waiting, if the caller is a callback that another caller of this method is waiting for
+     * @return whether the member may leave now. It may not if a holder {@linkplain #keepsLockUntilExit keeps its lock}.
+     *     The result is also false, without waiting, for a callback that another caller of this method is waiting for
      */
     public boolean closeAndWait() {
         if (isClosing.getAndSet(true) && isInCallback()) {
@@ -179,7 +180,12 @@ public final class GrantGate {
         CompletableFuture<Void> revoked = close();
         allCalls.finishOnCurrentThread();
         allCalls.awaitUninterruptibly(revoked);
-        return true;
+        return revoked.isDone();
+    }
+
+    /** Returns whether the JVM is exiting, and a holder is still working after the revocation timeout. */
+    public boolean keepsLockUntilExit() {
+        return allCalls.keepLockUntilExit();
     }
 
     /** Makes a leaving member wait for a holder's callback. */

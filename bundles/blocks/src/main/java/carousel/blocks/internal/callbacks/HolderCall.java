@@ -38,6 +38,7 @@ public final class HolderCall {
     private final AtomicReference<@Nullable Runnable> queued = new AtomicReference<>();
 
     private volatile @Nullable Thread thread;
+    private volatile boolean hasTimedOutAtExit;
 
     /** @param description names the code in the log, as in "listener of the election x" */
     public HolderCall(String description, Callbacks callbacks) {
@@ -110,13 +111,23 @@ public final class HolderCall {
         return Thread.currentThread().equals(thread);
     }
 
-    /** Returns a future that completes when the call has finished. Only the first timeout counts. */
+    /**
+     * Returns a future that completes when the call has finished or timed out. Only the first timeout counts. While the
+     * JVM exits, a timeout ends only the wait for the call; see {@link #keepsLockUntilExit}.
+     */
     CompletableFuture<Void> finishWithin(Duration timeout) {
         if (!hasDeadline.compareAndSet(false, true)) {
             return finished;
         }
         Runnable cancelTimer = callbacks.schedule(timeout, () -> {
-            if (finished.complete(null)) {
+            if (isJvmExiting() && !finished.isDone()) {
+                hasTimedOutAtExit = true;
+                LOG.warn(
+                        "The {} has not returned within the revocation timeout of {} ms. It keeps its lock until it"
+                                + " returns or the JVM has exited.",
+                        description,
+                        timeout.toMillis());
+            } else if (finished.complete(null)) {
                 LOG.warn(
                         "The {} has not returned within the revocation timeout of {} ms. The next holder can start"
                                 + " although this one may still be working.",
@@ -125,6 +136,24 @@ public final class HolderCall {
             }
         });
         return finished.thenRun(cancelTimer);
+    }
+
+    /**
+     * Returns whether the code has outlasted its timeout while the JVM exits. Another shutdown hook may let it work for
+     * any time, and the exit is certain to end it. So the lock is not released, and passes on as after a crash.
+     */
+    boolean keepsLockUntilExit() {
+        return hasTimedOutAtExit && !finished.isDone();
+    }
+
+    /** The JVM has no direct test for this, but rejects every change of its hooks once they have started. */
+    private static boolean isJvmExiting() {
+        try {
+            Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
+            return false;
+        } catch (IllegalStateException exiting) {
+            return true;
+        }
     }
 
     void finishIfIdle() {

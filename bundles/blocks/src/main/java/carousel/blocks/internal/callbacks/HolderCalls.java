@@ -51,9 +51,17 @@ public final class HolderCalls {
         snapshot().forEach(HolderCall::finishIfIdle);
     }
 
-    /** Blocks until a future that depends on these calls has completed. The future must not fail. */
+    /** Returns whether a call has outlasted its timeout while the JVM exits. A wait for it would block the exit. */
+    public boolean keepLockUntilExit() {
+        return snapshot().stream().anyMatch(HolderCall::keepsLockUntilExit);
+    }
+
+    /**
+     * Blocks until a future that depends on these calls has completed, or until {@link #keepLockUntilExit} is true. The
+     * future must not fail.
+     */
     public void await(CompletableFuture<?> goal) throws InterruptedException {
-        while (true) {
+        while (!keepLockUntilExit()) {
             try {
                 goal.get(CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
                 return;
@@ -68,7 +76,7 @@ public final class HolderCalls {
     /** Blocks like {@link #await}, also after an interrupt, and keeps the thread's interrupt status. */
     public void awaitUninterruptibly(CompletableFuture<?> goal) {
         boolean wasInterrupted = false;
-        while (!goal.isDone()) {
+        while (!goal.isDone() && !keepLockUntilExit()) {
             try {
                 await(goal);
             } catch (InterruptedException e) {

@@ -164,9 +164,13 @@ public final class MapWatch<V> {
         }
     }
 
-    /** Runs a task after the listener has received the changes so far. */
-    public void afterQueuedChanges(Runnable task) {
-        calls.execute(task);
+    /** Calls the listener after it has received the changes so far, unless the watch is closed by then. */
+    public void afterQueuedChanges(Runnable call) {
+        calls.execute(() -> {
+            if (!isClosed) {
+                callbacks.callListener(description, call);
+            }
+        });
     }
 
     /** Discards the queued changes. */

@@ -39,7 +39,6 @@ public final class MapSweeper {
     private final Replica replica;
     private final Supplier<SharedState> state;
     private final Callbacks callbacks;
-    private final long maxStateBytes;
 
     /** For each map that is swept, the action that cancels its next sweep. */
     private final Map<String, Runnable> timers = new ConcurrentHashMap<>();
@@ -47,11 +46,10 @@ public final class MapSweeper {
     /** Guarded by this. */
     private boolean isClosed;
 
-    public MapSweeper(Replica replica, Supplier<SharedState> state, Callbacks callbacks, long maxStateBytes) {
+    public MapSweeper(Replica replica, Supplier<SharedState> state, Callbacks callbacks) {
         this.replica = replica;
         this.state = state;
         this.callbacks = callbacks;
-        this.maxStateBytes = maxStateBytes;
     }
 
     /**
@@ -114,7 +112,7 @@ public final class MapSweeper {
             if (isObsolete.test(value)
                     && Arrays.equals(value, state.get().table(table).get(entry.getKey()))) {
                 removals.add(replica.submit(ObjectCommands.put(
-                        table, entry.getKey(), maxStateBytes, ObjectCommands.CONDITIONAL, value, null)));
+                        table, entry.getKey(), Long.MAX_VALUE, ObjectCommands.CONDITIONAL, value, null)));
             }
         }
         return CompletableFuture.allOf(removals.toArray(CompletableFuture[]::new));

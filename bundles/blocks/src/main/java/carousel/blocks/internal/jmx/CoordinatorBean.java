@@ -132,6 +132,12 @@ final class CoordinatorBean extends StandardMBean implements CoordinatorMXBean {
     }
 
     @Override
+    public void startEmpty(long thisNodeId) {
+        checkConfirmation(thisNodeId);
+        run(administration::startEmpty);
+    }
+
+    @Override
     public void forceRecovery(long thisNodeId) {
         checkConfirmation(thisNodeId);
         run(administration::forceRecovery);

@@ -100,6 +100,9 @@ public interface CoordinatorMXBean {
     @Description("Continues with the newest reachable state, which may undo writes. Confirm with this node's id.")
     void continueAfterLoss(@Name("thisNodeId") long thisNodeId);
 
+    @Description("Begins with an empty state, although an absent member may have one. Confirm with this node's id.")
+    void startEmpty(@Name("thisNodeId") long thisNodeId);
+
     @Description("Makes this member the only voter, which may undo writes. The other voters must be permanently"
             + " lost. Confirm with this node's id.")
     void forceRecovery(@Name("thisNodeId") long thisNodeId);

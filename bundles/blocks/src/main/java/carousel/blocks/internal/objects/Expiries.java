@@ -20,6 +20,12 @@ public final class Expiries {
     public static final long MAX_MILLIS = Long.MAX_VALUE / 1_000_000;
 
     /**
+     * One advance starts and ends at most this many times, so that other writes get their turn. That is more than the
+     * writes that can wait before the next advance, so the expiry keeps up with them.
+     */
+    static final int MAX_PER_ADVANCE = 5000;
+
+    /**
      * The time to live of one entry.
      *
      * @param stamp the stamp of the write, or 0 once the time has started
@@ -88,6 +94,11 @@ public final class Expiries {
         return unstarted.size() > 0;
     }
 
+    /** Returns whether the last advance has left work that is due. */
+    boolean hasBacklog() {
+        return nextEndMillis() <= clockMillis || unstarted.size() >= MAX_PER_ADVANCE;
+    }
+
     /** Returns the value of the clock at which the next entry expires, or the highest number if no time has started. */
     long nextEndMillis() {
         Map.Entry<String, Expiry> next = started.first();
@@ -109,7 +120,7 @@ public final class Expiries {
         if (expiry == null) {
             return 0;
         }
-        return expiry.hasStarted() ? expiry.millis() - clockMillis : expiry.millis();
+        return expiry.hasStarted() ? Math.max(1, expiry.millis() - clockMillis) : expiry.millis();
     }
 
     /** Adds the time of an entry that has none. The first one creates the clock. */
@@ -142,13 +153,13 @@ public final class Expiries {
     }
 
     /** Starts the times of the writes up to a stamp, at the present value of the clock. */
-    Expiries withStarted(long seenStamp) {
+    Expiries withStarted(long seenStamp, int limit) {
         Tree<Expiry> all = byId;
         Tree<Expiry> waiting = unstarted;
         Tree<Expiry> running = started;
         for (Map.Entry<String, Expiry> entry : unstarted.entries()) {
             Expiry written = entry.getValue();
-            if (written.stamp() > seenStamp) {
+            if (written.stamp() > seenStamp || unstarted.size() - waiting.size() >= limit) {
                 break;
             }
             Expiry begun = new Expiry(written.table(), written.key(), 0, clockMillis + written.millis());
@@ -159,11 +170,11 @@ public final class Expiries {
         return new Expiries(all, waiting, running, clockMillis, clockStamp, lastWriteStamp);
     }
 
-    /** Returns the times that the clock has reached. */
-    List<Expiry> ended() {
+    /** Returns the first of the times that the clock has reached. */
+    List<Expiry> ended(int limit) {
         List<Expiry> ended = new ArrayList<>();
         for (Map.Entry<String, Expiry> entry : started.entries()) {
-            if (entry.getValue().millis() > clockMillis) {
+            if (entry.getValue().millis() > clockMillis || ended.size() >= limit) {
                 break;
             }
             ended.add(entry.getValue());

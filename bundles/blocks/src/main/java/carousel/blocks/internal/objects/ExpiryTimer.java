@@ -71,6 +71,9 @@ public final class ExpiryTimer {
     }
 
     private long millisUntilAdvance() {
+        if (expiries.hasBacklog()) {
+            return 0;
+        }
         long dueMillis = expiries.hasUnstarted()
                 ? expiries.clockMillis()
                 : Math.min(expiries.nextEndMillis(), expiries.clockMillis() + MAX_INTERVAL_MILLIS);
@@ -100,7 +103,7 @@ public final class ExpiryTimer {
         Replica member = replica.get();
         ByteBuffer advance = nextAdvance(checkMillis, member.status());
         if (advance != null) {
-            callbacks.whenDone(member.submit(advance), (result, failure) -> sent());
+            callbacks.whenDone(member.submit(advance), (result, failure) -> sent(failure == null));
         }
     }
 
@@ -126,8 +129,8 @@ public final class ExpiryTimer {
     }
 
     /** A failed advance needs no handling, because the next one covers its time. */
-    private synchronized void sent() {
+    private synchronized void sent(boolean isApplied) {
         isSending = false;
-        scheduleCheck(MIN_INTERVAL_MILLIS);
+        scheduleCheck(isApplied && expiries.hasBacklog() ? 0 : MIN_INTERVAL_MILLIS);
     }
 }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The commands of the {@link ObjectMachine}, in the encoding of {@link Encoder}. Commands are stored on disk, so a
- * change needs a new kind.
+ * change needs a new kind, or must depend on {@link ObjectMachine#setUpgraded}.
  *
  * <pre>
  * u8  1  PUT              string table, string key, i64 limit, u8 flags, array expected, array value

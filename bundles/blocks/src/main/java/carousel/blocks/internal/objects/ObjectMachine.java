@@ -59,6 +59,9 @@ public final class ObjectMachine implements Machine {
     /** Written only by the machine's thread. */
     private volatile SharedState state = SharedState.EMPTY;
 
+    /** Selects between the meaning of a command in this release and in 0.8.0, whose logs must replay as before. */
+    private boolean isUpgraded;
+
     /** Creates a machine with an empty state. */
     public ObjectMachine(Observer observer) {
         this.observer = observer;
@@ -67,6 +70,11 @@ public final class ObjectMachine implements Machine {
     /** Returns the current state. Any thread may call this method. */
     public SharedState state() {
         return state;
+    }
+
+    @Override
+    public void setUpgraded(boolean upgraded) {
+        isUpgraded = upgraded;
     }
 
     @Override
@@ -94,7 +102,7 @@ public final class ObjectMachine implements Machine {
                 changeLock(kind, command.getString(), new Ticket(command.getLong(), sender), stamp);
                 yield NO_RESULT;
             }
-            case ObjectCommands.TRANSACTION -> transact(stamp, command);
+            case ObjectCommands.TRANSACTION -> transact(sender, stamp, command);
             case ObjectCommands.FORCE_RELEASE ->
                 forceRelease(command.getList(Decoder::getString), command.getLong(), stamp);
             case ObjectCommands.RESTORE_BEGIN,
@@ -126,7 +134,8 @@ public final class ObjectMachine implements Machine {
             }
             value = command.getNullableBytes();
         }
-        SharedState next = before.withEntry(name, place, value);
+        boolean isUpdate = isUpgraded && flags == ObjectCommands.CONDITIONAL && previous != null && value != null;
+        SharedState next = isUpdate ? before.withValue(name, place, value) : before.withEntry(name, place, value);
         if (kind == ObjectCommands.PUT_EXPIRING) {
             next = next.withExpiry(new Expiry(name, place.key(), stamp, command.getLong()));
         } else if ((flags & ObjectCommands.EPHEMERAL) != 0 && value != null) {
@@ -144,10 +153,11 @@ public final class ObjectMachine implements Machine {
         if (command.getLong() != state.expiries().clockStamp()) {
             return;
         }
-        Expiries advanced = state.expiries().withClock(command.getLong(), stamp).withStarted(command.getLong());
+        int limit = isUpgraded ? Expiries.MAX_PER_ADVANCE : Integer.MAX_VALUE;
+        Expiries advanced = state.expiries().withClock(command.getLong(), stamp).withStarted(command.getLong(), limit);
         SharedState next = state.withExpiries(advanced, 0);
         Map<String, List<String>> removed = new LinkedHashMap<>();
-        for (Expiry expiry : advanced.ended()) {
+        for (Expiry expiry : advanced.ended(limit)) {
             next = next.withEntry(expiry.table(), expiry.key(), null);
             removed.computeIfAbsent(expiry.table(), name -> new ArrayList<>()).add(expiry.key());
         }
@@ -160,12 +170,12 @@ public final class ObjectMachine implements Machine {
         return next.bytes() <= limitBytes || next.bytes() <= state.bytes();
     }
 
-    private byte[] transact(long stamp, Decoder command) {
+    private byte[] transact(ReplicaMember sender, long stamp, Decoder command) {
         long limitBytes = command.getLong();
         Map<String, Set<String>> written = new LinkedHashMap<>();
         SharedState next = TransactionCommand.evaluate(
                 state,
-                stamp,
+                new TransactionCommand.Context(sender, stamp, isUpgraded),
                 command,
                 (table, key) -> written.computeIfAbsent(table, name -> new LinkedHashSet<>())
                         .add(key));

@@ -78,6 +78,20 @@ public record SharedState(
 
     /** Sets an entry for a caller that has already found its place in this state. */
     SharedState withEntry(String name, Tree.Place<byte[]> place, byte @Nullable [] value) {
+        SharedState next = withValue(name, place, value);
+        if (place.value() == null) {
+            return next;
+        }
+        String key = place.key();
+        Expiry expiry = expiries.get(name, key);
+        if (expiry != null) {
+            return next.withExpiries(expiries.without(expiry), -expiryBytes(name, key));
+        }
+        return isEphemeral(name, key) ? next.withOwner(name, key, null) : next;
+    }
+
+    /** Changes only the value of an entry, which keeps its owner or time to live. Use {@link #withEntry} to remove one. */
+    SharedState withValue(String name, Tree.Place<byte[]> place, byte @Nullable [] value) {
         String key = place.key();
         byte[] previous = place.value();
         Tree<byte[]> before = place.tree();
@@ -88,21 +102,13 @@ public record SharedState(
         if ((before.size() == 0) != (after.size() == 0)) {
             growth += after.size() == 0 ? -tableBytes(name) : tableBytes(name);
         }
-        SharedState next = new SharedState(
+        return new SharedState(
                 tables.with(name, after.size() == 0 ? null : after),
                 ephemerals,
                 expiries,
                 locks,
                 bytes + growth,
                 staging);
-        if (previous == null) {
-            return next;
-        }
-        Expiry expiry = expiries.get(name, key);
-        if (expiry != null) {
-            return next.withExpiries(expiries.without(expiry), -expiryBytes(name, key));
-        }
-        return isEphemeral(name, key) ? next.withOwner(name, key, null) : next;
     }
 
     /** Gives a time to live to an entry that has just been set. */

@@ -20,6 +20,12 @@ public interface Machine extends ChunkedSnapshots {
     byte[] apply(ReplicaMember sender, long stamp, ByteBuffer command);
 
     /**
+     * Reports whether the following commands have the meaning of this release, or that of release 0.8.0 (Z-16). All
+     * members agree on that for each command. A new machine begins with the earlier meaning.
+     */
+    default void setUpgraded(boolean isUpgraded) {}
+
+    /**
      * Reports the members after some have joined or departed. This is a replicated event. A departed incarnation never
      * returns, and none of its commands is applied afterwards.
      *

@@ -5,11 +5,15 @@ public record MemoryLimits(long heapBytes) {
     /** The heap that a member needs for each byte of the state. */
     public static final int HEAP_PER_STATE_BYTE = 4;
 
+    /** Returns the size of the state that the heap is enough for. */
+    public long stateBytes() {
+        return heapBytes / HEAP_PER_STATE_BYTE;
+    }
+
     /** Returns whether the heap suffices for a state of this size. */
     public boolean holdsState(long stateBytes) {
         // The parallel collector reports up to a ninth less than -Xmx, because it leaves out one survivor space.
-        long usableBytes = heapBytes / HEAP_PER_STATE_BYTE;
-        return stateBytes <= usableBytes + usableBytes / 8;
+        return stateBytes <= stateBytes() + stateBytes() / 8;
     }
 
     /** The commands that one member has in flight, and also the leader's uncommitted entries. */

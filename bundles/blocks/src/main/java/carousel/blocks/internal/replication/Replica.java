@@ -47,9 +47,16 @@ public interface Replica extends AutoCloseable {
 
     /**
      * Continues with the newest state among the reachable members, and accepts that acknowledged commands may be lost.
-     * Members must run on a majority of the voters' nodes. Does nothing if the group is available.
+     * Members must run on a majority of the voters' nodes. Does nothing if the group is available, and fails if no
+     * reachable member has a state.
      */
     CompletableFuture<Void> continueAfterLoss();
+
+    /**
+     * Founds an empty state although one has existed, or may exist on an absent voter (Z-9). Members must run on a
+     * majority of the voters' nodes. Fails if a reachable member has a state.
+     */
+    CompletableFuture<Void> startEmpty();
 
     /**
      * Makes this member the only voter, and continues from its state although no majority is left (Z-11). Fails if the
@@ -101,6 +108,15 @@ public interface Replica extends AutoCloseable {
 
     ReplicaStatus status();
 
+    /** Returns whether the group accepts the commands that release 0.8.0 lacks (Z-16), as far as this member knows. */
+    boolean isUpgraded();
+
+    /** Returns the smallest maximum heap among this member and the voters that it has met. */
+    long smallestHeapBytes();
+
+    /** Returns whether this member has stopped as REJECTED, because the ring belongs to another cluster (Z-22). */
+    boolean isInOtherCluster();
+
     /** Runs a task after it has passed through the timer and the threads of the protocol and the state machine. */
     void probe(Runnable then);
 
@@ -110,6 +126,9 @@ public interface Replica extends AutoCloseable {
     /** Leaves the group and fails the pending operations. */
     @Override
     void close();
+
+    /** Returns whether the member is leaving its group permanently, or has left it. */
+    boolean isLeaving();
 
     /** Returns a future that completes when the member has left, for any reason, and has closed its store. */
     CompletableFuture<Void> closed();

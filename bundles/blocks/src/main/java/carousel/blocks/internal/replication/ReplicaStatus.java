@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param leader the node id of the leader, or 0 if there is none
  * @param logBytes the heap that the log occupies
  * @param members the reachable members, including this one and those that do not vote
+ * @param sessionNodes the nodes that have a member with a committed session, in ascending order
  * @param addresses the committed addresses
  * @param stamp the stamp of the last committed entry, which is at least that of the last applied one
  */
@@ -32,6 +33,7 @@ public record ReplicaStatus(
         int pendingCommands,
         long logBytes,
         List<GroupMember> members,
+        List<Integer> sessionNodes,
         NodeAddresses addresses,
         long stamp) {
     /** Returns this status for a member that has left its group. */
@@ -50,6 +52,7 @@ public record ReplicaStatus(
                 pendingCommands,
                 logBytes,
                 List.of(),
+                List.of(),
                 addresses,
                 stamp);
     }
@@ -65,7 +68,7 @@ public record ReplicaStatus(
         STATE_LOST,
         /** Other members serve a state that was founded separately. Operations fail immediately. */
         CONFLICT,
-        /** The member's configuration contradicts the group's, so it has left. */
+        /** The member's configuration or cluster name contradicts the group's, so it has left. */
         REJECTED,
         /**
          * The disk, the state machine or the group session failed, or the member has diverged, so it has left. It returns

@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import carousel.common.file.AtomicFiles;
 import carousel.common.file.Descriptors;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -43,8 +44,11 @@ final class LocalDirectory implements Directory {
 
     @Override
     public boolean tryLock() throws IOException {
+        if (!AtomicFiles.makePrivateDirectory(path)) {
+            throw StoreException.exposed(this);
+        }
         if (!Files.exists(path.resolve("lock"))) {
-            createDurably();
+            syncAncestors();
         }
         // Closing any descriptor of a file releases all POSIX locks of the process on that file. A second store in this
         // JVM therefore must not even open "lock". The JVM's own lock table, which all class loaders share, stops it at
@@ -64,10 +68,7 @@ final class LocalDirectory implements Directory {
     }
 
     /** Syncs every ancestor that this process, or a predecessor that was killed, may have added a directory to. */
-    private void createDurably() throws IOException {
-        if (!Files.isDirectory(path)) {
-            Files.createDirectories(path);
-        }
+    private void syncAncestors() throws IOException {
         for (Path parent = path.toRealPath().getParent();
                 parent != null && Files.isWritable(parent) && Files.isReadable(parent);
                 parent = parent.getParent()) {

@@ -25,6 +25,14 @@ final class StoreException extends IOException {
                 directory, "is in use by another member. Stop that member, or give each its own directory.", null);
     }
 
+    static StoreException exposed(Directory directory) {
+        return new StoreException(
+                directory,
+                "is readable by other users, and this member cannot change that. Choose a directory that only this"
+                        + " member uses, or run as root: chown " + System.getProperty("user.name") + " " + directory,
+                null);
+    }
+
     static StoreException foreign(Directory directory, String found, String expected) {
         return new StoreException(
                 directory,

@@ -32,7 +32,8 @@ class LockRulesTest {
         command.set("table", "key", new byte[1]);
         command.ifHeld("lock", token);
         Decoder steps = new Decoder(command.toBuffer().position(1 + Long.BYTES));
-        return TransactionCommand.evaluate(SharedState.EMPTY.withLock("lock", lock), 200, steps, (table, key) -> {})
+        TransactionCommand.Context context = new TransactionCommand.Context(FIRST.member(), 200, true);
+        return TransactionCommand.evaluate(SharedState.EMPTY.withLock("lock", lock), context, steps, (table, key) -> {})
                 != null;
     }
 

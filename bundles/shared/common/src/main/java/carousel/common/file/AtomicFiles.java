@@ -30,6 +30,10 @@ public final class AtomicFiles {
         void writeTo(OutputStream out) throws IOException;
     }
 
+    private static final int STICKY_BIT = 01000;
+    private static final int GROUP_AND_OTHER_BITS = 077;
+    private static final int OTHER_BITS = 07;
+
     private static final Access UNCHANGED = temporary -> {};
     private static final FileAttribute<?> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
@@ -98,6 +102,30 @@ public final class AtomicFiles {
         } else {
             Files.createDirectories(directory);
         }
+    }
+
+    /**
+     * Creates a directory like {@link #createPrivateDirectories}, and also takes all rights of other users from an existing
+     * one. A directory that is meant to be shared, such as {@code /tmp}, stays as it is, and so does one that this user may
+     * not change.
+     *
+     * @return false if users outside the directory's group can still enter it
+     */
+    public static boolean makePrivateDirectory(Path directory) throws IOException {
+        createPrivateDirectories(directory);
+        if (!directory.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+            return true;
+        }
+        int mode = (Integer) Files.getAttribute(directory, "unix:mode");
+        if ((mode & GROUP_AND_OTHER_BITS) != 0 && (mode & STICKY_BIT) == 0) {
+            try {
+                Files.setAttribute(directory, "unix:mode", mode & ~GROUP_AND_OTHER_BITS);
+                return true;
+            } catch (FileSystemException notOwner) {
+                // A volume often belongs to root, and to a group that only this process has.
+            }
+        }
+        return (mode & OTHER_BITS) == 0;
     }
 
     /** Deletes a file if it exists, and returns when the deletion would survive a power loss. */

@@ -28,6 +28,7 @@ public final class CoordinatorCommand {
               coordinator backup FILE                   Write all maps and counters to a new file.
               coordinator restore FILE [--force]        Replace all maps and counters on all nodes.
               coordinator continue [--force]            Continue with the newest state that is reachable.
+              coordinator start-empty [--force]         Begin with an empty state, although an absent node may have one.
               coordinator recover [--force]             Make this node the only voter.
 
             The node's process reads and writes FILE. The status exits with 2 if a coordinator is unavailable.
@@ -35,7 +36,7 @@ public final class CoordinatorCommand {
             Options:
               --group COORDINATOR  Select the coordinator of this process group.
               --index NUMBER       Select one of several coordinators of the same group.
-              --force              Confirm release, restore, continue or recover, which cannot be undone.
+              --force              Confirm a subcommand that cannot be undone.
               --json               Print JSON. Fencing tokens are strings.
 
             Examples:

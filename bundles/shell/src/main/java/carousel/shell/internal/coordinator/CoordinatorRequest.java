@@ -51,6 +51,11 @@ record CoordinatorRequest(CommandLine line, Path directory) {
                 coordinator.invoke("continueAfterLoss", coordinator.nodeId());
                 yield confirmation(new JsonObject().with("continued", true), "The group continues.");
             }
+            case "start-empty" -> {
+                requireForce("This begins an empty state. A node that returns with the earlier one cannot join it.");
+                coordinator.invoke("startEmpty", coordinator.nodeId());
+                yield confirmation(new JsonObject().with("started", true), "The group has begun an empty state.");
+            }
             case "recover" -> recover(coordinator);
             default -> throw new IllegalStateException("Unknown subcommand " + line.subcommand());
         };

@@ -32,9 +32,10 @@ public final class Invariants {
                     + lastTerm + " to " + term);
         }
         if (entry.payload() instanceof VoterConfiguration next
-                && next.stampBase() < log.configuration().stampBase()) {
+                && next.stamps().base() < log.configuration().stamps().base()) {
             throw new Violation("entry " + (log.lastIndex() + 1) + " would lower the base of the fencing tokens from "
-                    + log.configuration().stampBase() + " to " + next.stampBase());
+                    + log.configuration().stamps().base() + " to "
+                    + next.stamps().base());
         }
     }
 

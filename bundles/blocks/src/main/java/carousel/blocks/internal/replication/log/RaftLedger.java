@@ -89,7 +89,7 @@ public final class RaftLedger {
 
     /** Returns the stamp of the last entry. */
     public long stamp() {
-        return configuration.stampBase() + index;
+        return configuration.stamps().at(index);
     }
 
     public VoterConfiguration configuration() {

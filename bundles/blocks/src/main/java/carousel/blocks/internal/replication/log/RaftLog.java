@@ -138,6 +138,12 @@ public final class RaftLog {
         return configurations.isEmpty() ? 0 : configurations.lastKey();
     }
 
+    /** Returns whether an upgraded configuration is in effect at an index, or at any later one. */
+    public boolean isUpgradedSince(long index) {
+        return configurationAt(index).isUpgraded()
+                || configurations.tailMap(index).values().stream().anyMatch(VoterConfiguration::isUpgraded);
+    }
+
     public VoterConfiguration configurationAt(long index) {
         Map.Entry<Long, VoterConfiguration> found = configurations.floorEntry(index);
         return found == null ? VoterConfiguration.NONE : found.getValue();

@@ -1,37 +1,81 @@
 package carousel.blocks.internal.replication.log;
 
-/** Chooses the number from which the stamps of a new lineage count (Z-15). */
-public final class Stamps {
+import carousel.common.wire.Decoder;
+import carousel.common.wire.Encoder;
+
+/**
+ * Gives each log index its stamp (Z-15).
+ *
+ * @param base the lowest stamp. It rises with each change
+ * @param baseIndex the index whose stamp is the base. It is 0 in the numbering of release 0.8.0, whose stamps are 1 apart
+ */
+public record Stamps(long base, long baseIndex) {
+    public static final Stamps NONE = new Stamps(0, 0);
+
+    /** The distance of two doubles between 2^62 and 2^63. Its multiples are exact in Lua, JavaScript and JSON. */
+    public static final long SPACING = 1024;
+
+    /** The highest stamp that a restore may request. It leaves 2^41 entries for the stamps that follow. */
+    public static final long MAX_REQUESTED = Long.MAX_VALUE - (1L << 51);
+
     /** Above the stamps of release 0.2.0 for the first two million rings of a cluster. */
     private static final long FLOOR = 1L << 62;
 
     private static final long CLOCK_ORIGIN_MILLIS = 1_735_689_600_000L; // 2025-01-01T00:00:00Z
 
-    /** Allows a million entries per millisecond, and lasts until the year 2164. */
+    /** Allows a million entries per second, and lasts until the year 2164. */
     private static final int BITS_PER_MILLISECOND = 20;
 
     private static final int BITS_PER_RING = 32;
 
-    /** The distance from the highest known stamp, which covers the entries that only unreachable members have. */
+    /** The number of entries that only unreachable members may have. */
     private static final long MARGIN = 1L << 24;
+
+    /** Changes in quick succession can put the stamps this far ahead of a correct clock: one second. */
+    private static final long MAX_CLOCK_LAG = 1000L << BITS_PER_MILLISECOND;
 
     private static final long MAX_ELAPSED_MILLIS = (1L << (62 - BITS_PER_MILLISECOND)) - (1L << 32);
 
-    /** The highest stamp that a restore may request. It leaves years for the stamps that follow. */
-    public static final long MAX_REQUESTED = Long.MAX_VALUE - (1L << 51);
-
-    private Stamps() {}
+    /** Precedes spaced stamps twice. Release 0.8.0 reads a negative length there, and so never miscounts them. */
+    private static final long SPACED_MARK = -1;
 
     /**
-     * Returns a base above all stamps of earlier lineages.
+     * Returns a base above all stamps of earlier lineages. It is a multiple of {@link #SPACING}.
      *
      * @param ringSequence replaces a clock that has not been set. It increases if the nodes keep their directories
      */
     public static long newBase(long clockMillis, long ringSequence, long highestKnownStamp) {
         long elapsedMillis = clockMillis - CLOCK_ORIGIN_MILLIS;
-        long offset = elapsedMillis > 0 && elapsedMillis < MAX_ELAPSED_MILLIS
-                ? elapsedMillis << BITS_PER_MILLISECOND
-                : ringSequence << BITS_PER_RING;
-        return Math.max(FLOOR + offset, highestKnownStamp + MARGIN);
+        long byClock = FLOOR
+                + (elapsedMillis > 0 && elapsedMillis < MAX_ELAPSED_MILLIS
+                        ? elapsedMillis << BITS_PER_MILLISECOND
+                        : ringSequence << BITS_PER_RING);
+        // The whole margin equals 16 s of the clock. Stamps that are ahead of the clock would fall after a loss of all
+        // state, so it is added only if the clock has gone back, and cannot cover the unknown entries.
+        long margin = byClock + MAX_CLOCK_LAG >= highestKnownStamp ? MARGIN : MARGIN * SPACING;
+        return Math.max(byClock, highestKnownStamp - highestKnownStamp % SPACING + margin);
+    }
+
+    public boolean areSpaced() {
+        return baseIndex > 0;
+    }
+
+    public long at(long index) {
+        return areSpaced() ? base + (index - baseIndex) * SPACING : base + index;
+    }
+
+    void write(Encoder out) {
+        if (areSpaced()) {
+            out.putLong(SPACED_MARK).putLong(SPACED_MARK).putLong(base).putLong(baseIndex);
+        } else {
+            out.putLong(base);
+        }
+    }
+
+    static Stamps read(Decoder in) {
+        long first = in.getLong();
+        return first == SPACED_MARK && in.getLong() == SPACED_MARK
+                ? new Stamps(in.getLong(), in.getLong())
+                : new Stamps(first, 0);
     }
 }

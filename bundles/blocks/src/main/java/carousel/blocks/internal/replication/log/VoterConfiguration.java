@@ -13,14 +13,14 @@ import java.util.TreeMap;
 /**
  * The replicated set of voters (Z-2).
  *
- * @param stampBase added to a log index to obtain its stamp (Z-15)
+ * @param stamps the stamps of this entry and the following ones
  * @param seats the identity that votes for each node. A voter that is missing here has a vacant seat
  * @param isChanging whether the next configuration may have majorities that this one does not have (Z-8)
  * @param version the number of voters that were added or removed since the founding
  */
 public record VoterConfiguration(
         Lineage lineage,
-        long stampBase,
+        Stamps stamps,
         Voters voters,
         NavigableMap<Integer, Long> seats,
         boolean isChanging,
@@ -28,10 +28,15 @@ public record VoterConfiguration(
         implements Payload {
     /** The configuration of an empty log. It has no seats, so it never has a majority. */
     public static final VoterConfiguration NONE =
-            new VoterConfiguration(Lineage.NONE, 0, Voters.NONE, new TreeMap<>(), false, 0);
+            new VoterConfiguration(Lineage.NONE, Stamps.NONE, Voters.NONE, new TreeMap<>(), false, 0);
 
     public boolean isNone() {
         return lineage.isNone();
+    }
+
+    /** Returns whether the group follows the rules that release 0.8.0 lacks (Z-16). Spaced stamps are one of them. */
+    public boolean isUpgraded() {
+        return stamps.areSpaced();
     }
 
     public int majority() {
@@ -49,15 +54,15 @@ public record VoterConfiguration(
     }
 
     VoterConfiguration withSeats(NavigableMap<Integer, Long> newSeats) {
-        return new VoterConfiguration(lineage, stampBase, voters, newSeats, false, version);
+        return new VoterConfiguration(lineage, stamps, voters, newSeats, false, version);
     }
 
     public VoterConfiguration withChanging(boolean newChanging) {
-        return new VoterConfiguration(lineage, stampBase, voters, seats, newChanging, version);
+        return new VoterConfiguration(lineage, stamps, voters, seats, newChanging, version);
     }
 
-    public VoterConfiguration withStampBase(long newBase) {
-        return new VoterConfiguration(lineage, newBase, voters, seats, isChanging, version);
+    public VoterConfiguration withStamps(Stamps newStamps) {
+        return new VoterConfiguration(lineage, newStamps, voters, seats, isChanging, version);
     }
 
     public VoterConfiguration withSeat(int node, long identity) {
@@ -84,7 +89,7 @@ public record VoterConfiguration(
     }
 
     private VoterConfiguration withVoters(List<Integer> nodes) {
-        return new VoterConfiguration(lineage, stampBase, Voters.of(nodes), seats, false, version + 1);
+        return new VoterConfiguration(lineage, stamps, Voters.of(nodes), seats, false, version + 1);
     }
 
     /**
@@ -107,7 +112,8 @@ public record VoterConfiguration(
 
     public void writeFields(Encoder out) {
         lineage.write(out);
-        voters.write(out.putLong(stampBase));
+        stamps.write(out);
+        voters.write(out);
         out.putList(seats.entrySet(), (seat, to) -> to.putInt(seat.getKey()).putLong(seat.getValue()))
                 .putBoolean(isChanging)
                 .putInt(version);
@@ -115,11 +121,11 @@ public record VoterConfiguration(
 
     public static VoterConfiguration readFields(Decoder in) {
         Lineage lineage = Lineage.read(in);
-        long stampBase = in.getLong();
+        Stamps stamps = Stamps.read(in);
         Voters voters = Voters.read(in);
         NavigableMap<Integer, Long> seats = new TreeMap<>();
         in.getList(from -> Map.entry(from.getInt(), from.getLong()))
                 .forEach(seat -> seats.put(seat.getKey(), seat.getValue()));
-        return new VoterConfiguration(lineage, stampBase, voters, seats, in.getBoolean(), in.getInt());
+        return new VoterConfiguration(lineage, stamps, voters, seats, in.getBoolean(), in.getInt());
     }
 }

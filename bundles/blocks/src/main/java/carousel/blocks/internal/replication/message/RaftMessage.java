@@ -346,15 +346,30 @@ public sealed interface RaftMessage {
         }
     }
 
-    /** Announces that the application accepts the loss of acknowledged commands (Z-11). */
-    record Continue() implements RaftMessage {
+    /**
+     * Announces that the application accepts the loss of acknowledged commands (Z-11).
+     *
+     * @param newest the end of the newest log that the sender has seen during its call. An older log must not continue
+     * @param isEmptyStart whether the application has requested an empty state instead (Z-9)
+     */
+    record Continue(LogPosition newest, boolean isEmptyStart) implements RaftMessage {
         @Override
         public Type type() {
             return Type.CONTINUE;
         }
 
         @Override
-        public void write(Encoder out) {}
+        public void write(Encoder out) {
+            newest.write(out);
+            out.putBoolean(isEmptyStart);
+        }
+
+        /** Release 0.8.0 sends no fields. */
+        static Continue read(Decoder in) {
+            return in.hasRemaining()
+                    ? new Continue(LogPosition.read(in), in.getBoolean())
+                    : new Continue(LogPosition.NONE, false);
+        }
     }
 
     /**
@@ -467,7 +482,7 @@ public sealed interface RaftMessage {
             case PULL -> new Pull(in.getLong(), in.getLong(), in.getBoolean(), in.getLong(), in.getLong());
             case CHUNK -> new Chunk(in.getLong(), in.getInt(), in.getBoolean(), in.getBytes());
             case CHANGE_VOTERS -> new ChangeVoters(in.getInt(), in.getBoolean(), in.getInt());
-            case CONTINUE -> new Continue();
+            case CONTINUE -> Continue.read(in);
             case HEARTBEAT -> new Heartbeat(in.getLong(), in.getLong());
             case HEARTBEAT_REPLY ->
                 new HeartbeatReply(

@@ -3,6 +3,7 @@ package carousel.blocks.internal.replication.message;
 import carousel.blocks.internal.replication.log.TermHistory;
 import carousel.common.wire.Decoder;
 import carousel.common.wire.Encoder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The fields at the end of a report. A new release adds its fields here, because the previous one ignores the rest.
@@ -13,7 +14,7 @@ import carousel.common.wire.Encoder;
  * @param leaseMillis the lease that the sender grants as the leader (Z-18)
  * @param checksum the running checksum at the report's commit index, or 0 (Z-20)
  * @param history the terms of the committed entries, and of all entries if the sender leads (Z-20)
- * @param level rises with each release that adds commands. Release 0.6.0 rejects a time to live while a member has 0
+ * @param details null if the sender runs release 0.8.0
  */
 public record ReportExtension(
         long sequence,
@@ -22,9 +23,10 @@ public record ReportExtension(
         long leaseMillis,
         long checksum,
         TermHistory history,
-        int level) {
-    /** The level of this release. */
-    public static final int LEVEL = 1;
+        @Nullable ReportDetails details) {
+    // A byte before the details tells the releases apart.
+    private static final int LEVEL_WITHOUT_DETAILS = 1;
+    private static final int LEVEL = 2;
 
     void write(Encoder out) {
         history.write(out.putLong(sequence)
@@ -32,7 +34,10 @@ public record ReportExtension(
                 .putBoolean(hasLeader)
                 .putLong(leaseMillis)
                 .putLong(checksum));
-        out.putByte(level);
+        out.putByte(details == null ? LEVEL_WITHOUT_DETAILS : LEVEL);
+        if (details != null) {
+            details.write(out);
+        }
     }
 
     static ReportExtension read(Decoder in) {
@@ -43,6 +48,6 @@ public record ReportExtension(
                 in.getLong(),
                 in.getLong(),
                 TermHistory.read(in),
-                in.getByte());
+                in.getByte() >= LEVEL ? ReportDetails.read(in) : null);
     }
 }

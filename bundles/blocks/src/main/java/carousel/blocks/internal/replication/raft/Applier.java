@@ -37,6 +37,7 @@ final class Applier {
     private List<Runnable> batch = new ArrayList<>();
     private int resultCount;
     private long queuedIndex;
+    private boolean isUpgraded;
 
     private volatile long appliedIndex;
     private volatile boolean isAvailable;
@@ -78,6 +79,14 @@ final class Applier {
     /** Queues a task. It runs after all calls that were queued before it. */
     void run(Runnable task) {
         batch.add(task);
+    }
+
+    /** Selects the rules for the commands that are queued from now on. */
+    void setUpgraded(boolean upgraded) {
+        if (upgraded != isUpgraded) {
+            isUpgraded = upgraded;
+            run(() -> machine.setUpgraded(upgraded));
+        }
     }
 
     /** Queues a command, and completes the operation with its outcome if this member sent it. */

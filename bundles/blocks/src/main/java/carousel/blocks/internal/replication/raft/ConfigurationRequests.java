@@ -99,7 +99,7 @@ final class ConfigurationRequests {
                         ? "The fencing token " + highest + " is too high, expected at most " + Stamps.MAX_REQUESTED
                                 + "."
                         : null,
-                ledger -> ledger.configuration().stampBase() > highest ? null : new RaiseStamps(highest),
+                ledger -> ledger.configuration().stamps().base() > highest ? null : new RaiseStamps(highest),
                 operation);
     }
 

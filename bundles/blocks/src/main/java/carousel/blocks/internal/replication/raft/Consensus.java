@@ -102,6 +102,10 @@ final class Consensus {
 
     private Lineage lineage = Lineage.NONE;
     private RaftLedger ledger = new RaftLedger(LogPosition.NONE);
+    private boolean wasUpgraded;
+
+    /** The leader's commit index when this member joined its lineage with an empty log, or 0. */
+    private long joinIndex;
 
     /** The log equals that of the current term's leader up to this index. */
     private long matchedIndex;
@@ -148,6 +152,7 @@ final class Consensus {
         identity = metadata.identity();
         term = metadata.term();
         lineage = metadata.lineage();
+        wasUpgraded = metadata.wasUpgraded();
         ledger = loaded.ledger();
         log.reset(ledger.position(), ledger.configuration());
         loaded.entries().forEach(log::append);
@@ -236,6 +241,11 @@ final class Consensus {
         return log.lastIndex() > 1;
     }
 
+    /** Returns whether this member is still receiving the state that the group had when it joined. */
+    boolean isCopyPartial() {
+        return log.lastIndex() < joinIndex;
+    }
+
     /**
      * Returns whether so many entries wait for the state machine or the disk that the member must accept no more.
      * Stored entries that wait for their commit do not count, because only new entries can commit or replace them.
@@ -313,7 +323,7 @@ final class Consensus {
     }
 
     private void writeMetadata(Runnable then) {
-        disk.writeMetadata(new StoreWriter.Metadata(identity, term, lineage), () -> {
+        disk.writeMetadata(new StoreWriter.Metadata(identity, term, lineage, wasUpgraded), () -> {
             then.run();
             requestReview(); // A member does not campaign while it waits for this write.
         });
@@ -336,7 +346,8 @@ final class Consensus {
     }
 
     /** Discards the log, and continues as an empty member of another lineage. The term never goes back. */
-    void join(Lineage newLineage, long leaderTerm) {
+    void join(Lineage newLineage, long leaderTerm, long leaderCommitIndex) {
+        joinIndex = leaderCommitIndex;
         // This member may have acknowledged entries of the earlier generation, and no longer has them (Z-1).
         if (lineage.supersedes(newLineage)) {
             identity = environment.uniqueNumber();
@@ -354,6 +365,7 @@ final class Consensus {
     /** Makes this member's state the beginning of a new lineage (Z-9, Z-11). */
     void found(Lineage newLineage) {
         lineage = newLineage;
+        joinIndex = 0;
         acks.clear();
         writeMetadata(() -> {});
     }
@@ -364,7 +376,16 @@ final class Consensus {
         log.append(entry);
         matchedIndex = log.lastIndex();
         if (entry.payload() instanceof VoterConfiguration) {
+            recordUpgrade();
             requestReview();
+        }
+    }
+
+    /** Marks the store before it gets its first upgraded configuration. */
+    private void recordUpgrade() {
+        if (!wasUpgraded && configuration().isUpgraded()) {
+            wasUpgraded = true;
+            writeMetadata(() -> {});
         }
     }
 
@@ -387,6 +408,7 @@ final class Consensus {
         log.reset(snapshot.position(), snapshot.configuration());
         matchedIndex = snapshot.index();
         isMachineStale = false;
+        recordUpgrade();
         disk.install(draft, snapshot.index());
         listener.sessionsChanged();
         applier.run(restore::finish);
@@ -550,6 +572,7 @@ final class Consensus {
             PendingOperation<byte[]> operation = command.id().process() == process
                     ? listener.ownCommandCommitted(command.id().number())
                     : null;
+            applier.setUpgraded(ledger.configuration().isUpgraded());
             applier.apply(sender, ledger.stamp(), command.bytes(), operation);
         }
     }

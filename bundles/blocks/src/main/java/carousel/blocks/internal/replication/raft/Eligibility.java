@@ -52,11 +52,21 @@ final class Eligibility {
         Report report = peer.report();
         hasSeenState |= peer.hasState();
         highestStamp = Math.max(
-                highestStamp, report.configuration().stampBase() + report.last().index());
+                highestStamp, report.configuration().stamps().at(report.last().index()));
     }
 
     boolean hasSeenState() {
         return hasSeenState;
+    }
+
+    /** Returns whether this member or a reachable one knows that a state has existed. */
+    boolean isStateKnown() {
+        return hasSeenState || peers.all().stream().anyMatch(Peer::hasSeenState);
+    }
+
+    /** Returns the reachable members with a whole state that this member could continue with. */
+    List<Peer> copies() {
+        return peers.matching(peer -> peer.hasCopy() && !peer.lineage().isUnrelatedTo(consensus.lineage()));
     }
 
     /** Returns the plan of an ordinary election (Z-3), or null if this member cannot win one. */
@@ -152,9 +162,6 @@ final class Eligibility {
         if (areAllVotersPresent()) {
             return false;
         }
-        if (hasSeenState) {
-            return true;
-        }
         // A state that is only in memory cannot be on a ring node that runs no member, such as a Corosync daemon.
         return !(consensus.settings.store() == null
                 && isGroupSettled
@@ -167,15 +174,19 @@ final class Eligibility {
         return seats(configured, peer -> peer.report().configured().equals(configured));
     }
 
-    /** Returns the plan for founding a lineage (Z-9), or null. */
+    /**
+     * Returns the plan for founding a lineage (Z-9), or null.
+     *
+     * @param isRequested whether the application wants an empty state, although an earlier one may exist
+     */
     @Nullable
-    Plan founding(boolean isLossAccepted) {
+    Plan founding(boolean isRequested) {
         Voters configured = consensus.founders;
         // A member that has not reported yet may have a state. One that has a lineage is joined, and never outvoted.
         if (!configured.allows(consensus.address.nodeId())
                 || !peers.haveAllReported()
                 || !peers.matching(peer -> !peer.lineage().isNone()).isEmpty()
-                || ((mayAbsentVoterHaveState() || canSmallerGroupBeFounded()) && !isLossAccepted)) {
+                || (!isRequested && (isStateKnown() || mayAbsentVoterHaveState() || canSmallerGroupBeFounded()))) {
             return null;
         }
         NavigableMap<Integer, Long> seats = foundingSeats();
@@ -184,7 +195,7 @@ final class Eligibility {
         // majority with the same configuration, so they would share a member, which votes only once.
         return seats.size() < configured.majority()
                 ? null
-                : Plan.unanimous(new VoterConfiguration(lineage, newStampBase(0), configured, seats, false, 0));
+                : firstOfLineage(new VoterConfiguration(lineage, Stamps.NONE, configured, seats, false, 0));
     }
 
     /** Members that disagree on the size could found two lineages at the same time. The smaller size goes first. */
@@ -211,7 +222,7 @@ final class Eligibility {
     @Nullable
     Plan continuation(boolean isForced) {
         VoterConfiguration latest = consensus.configuration();
-        if (latest.isNone() || !peers.haveAllReported()) {
+        if (!consensus.hasState() || copies().isEmpty() || !peers.haveAllReported()) {
             return null;
         }
         Predicate<Peer> isRelated = peer -> !peer.lineage().isUnrelatedTo(latest.lineage());
@@ -230,7 +241,11 @@ final class Eligibility {
         int version = latest.version() + (isForced ? 1 : 0);
         return seats.size() < voters.majority()
                 ? null
-                : Plan.unanimous(new VoterConfiguration(lineage, newStampBase(0), voters, seats, false, version));
+                : firstOfLineage(new VoterConfiguration(lineage, latest.stamps(), voters, seats, false, version));
+    }
+
+    private Plan firstOfLineage(VoterConfiguration first) {
+        return Plan.unanimous(first.withStamps(newStamps(0, first)));
     }
 
     /** Seats this member if it may vote, and one suitable member of each further node. */
@@ -256,10 +271,14 @@ final class Eligibility {
         return latest;
     }
 
-    /** Returns a base above a number, above the clocks, and above every stamp that this member knows of (Z-15). */
-    long newStampBase(long minimum) {
-        long ownStamp = consensus.configuration().stampBase() + consensus.log.lastIndex();
-        return Stamps.newBase(
+    /**
+     * Returns the stamps for a configuration that this member appends next. They exceed a number, the clocks, and every
+     * stamp that this member knows of (Z-15).
+     */
+    Stamps newStamps(long minimum, VoterConfiguration next) {
+        long ownStamp = consensus.configuration().stamps().at(consensus.log.lastIndex());
+        long base = Stamps.newBase(
                 clockMillis(), consensus.ringSequence, Math.max(minimum, Math.max(ownStamp, highestStamp)));
+        return new Stamps(base, peers.allowUpgraded(next) ? consensus.log.lastIndex() + 1 : 0);
     }
 }

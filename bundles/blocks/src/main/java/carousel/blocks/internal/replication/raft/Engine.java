@@ -74,6 +74,7 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
 
     private Restriction restriction = Restriction.NONE;
     private volatile boolean hasStopped;
+    private volatile boolean isInOtherCluster;
     private boolean hasClosedStore;
     private boolean hasJoined;
 
@@ -136,6 +137,18 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
         return hasStopped;
     }
 
+    boolean isInOtherCluster() {
+        return isInOtherCluster;
+    }
+
+    boolean isUpgraded() {
+        return publisher.isUpgraded();
+    }
+
+    long smallestHeapBytes() {
+        return publisher.smallestHeapBytes();
+    }
+
     Applier applier() {
         return consensus.applier;
     }
@@ -187,8 +200,8 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
         consensus.requestReview();
     }
 
-    void recover(boolean isForced, PendingOperation<Void> operation) {
-        recovery.start(isForced, operation, diagnosis);
+    void recover(Recovery.Goal goal, PendingOperation<Void> operation) {
+        recovery.start(goal, operation, diagnosis);
     }
 
     void setFounders(Voters voters) {
@@ -320,6 +333,12 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
         }
     }
 
+    @Override
+    public void memberExcluded() {
+        consensus.outbox.membershipChanged();
+        groupChanged();
+    }
+
     private void leaseRenewed() {
         activation.leaseRenewed();
     }
@@ -409,6 +428,11 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
         if (consensus.identity() != 0 && isMember) {
             reviewLineage();
         }
+        String foreign = ReplicaDiagnosis.describeOtherClusters(consensus);
+        if (foreign != null && consensus.peers.areOutnumbered()) {
+            isInOtherCluster = true;
+            stop(State.REJECTED, foreign, null);
+        }
         if (hasStopped) {
             return;
         }
@@ -423,7 +447,9 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
         barriers.review(roles);
         activation.review(mustYield || (restriction.delay() != null && activation.self() == null));
         String conflict = restriction.conflict() != null ? restriction.conflict() : roles.lineages.describeConflict();
-        setDiagnosis(diagnose(mustYield ? conflict : null), conflict != null ? conflict : describeSilentMembers());
+        String ignored = foreign != null ? foreign : describeSilentMembers();
+        recovery.observe();
+        setDiagnosis(diagnose(mustYield ? conflict : null), conflict != null ? conflict : ignored);
         configurationRequests.review();
         recovery.review(diagnosis);
     }
@@ -449,17 +475,17 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
                 return;
             }
             if (roles.lineages.mayDiscardStateFor(leader)) {
-                join(leader.lineage(), leader.term());
+                join(leader.lineage(), leader.term(), leader.report().commitIndex());
             }
         } else if (roles.shouldStartOver()) {
-            join(Lineage.NONE, 0);
+            join(Lineage.NONE, 0, 0);
         }
     }
 
-    private void join(Lineage lineage, long term) {
+    private void join(Lineage lineage, long term, long commitIndex) {
         activation.deactivate();
         commands.giveUpSent(Kind.OUTCOME_UNKNOWN, "The group has continued from another member's state.");
-        roles.join(lineage, term);
+        roles.join(lineage, term, commitIndex);
     }
 
     private ReplicaDiagnosis diagnose(@Nullable String conflict) {
@@ -483,7 +509,10 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
             return new ReplicaDiagnosis(State.JOINING, restriction.delay());
         }
         if (roles.hasLeader()) {
-            return roles.hasWorkingLeader() ? ReplicaDiagnosis.CATCHING_UP : ReplicaDiagnosis.LEADER_SILENT;
+            return roles.hasWorkingLeader() ? ReplicaDiagnosis.withLeader(consensus) : ReplicaDiagnosis.LEADER_SILENT;
+        }
+        if (roles.awaitsLostLeases()) {
+            return ReplicaDiagnosis.AWAITS_SATELLITE_LEASES;
         }
         return ReplicaDiagnosis.withoutLeader(consensus, roles.candidacy, ticksSinceMembershipChange < REPORT_TICKS);
     }

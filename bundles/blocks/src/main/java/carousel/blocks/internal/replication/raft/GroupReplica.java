@@ -84,6 +84,7 @@ public final class GroupReplica implements Replica {
     private volatile boolean isSendDeferred;
 
     private volatile boolean isClosing;
+    private volatile boolean hasSessionEnded;
     private volatile CpgSession session;
 
     /** The listener of the session, or null after leaving. */
@@ -197,12 +198,32 @@ public final class GroupReplica implements Replica {
 
     @Override
     public CompletableFuture<Void> continueAfterLoss() {
-        return start(0, operation -> engine.recover(false, operation));
+        return start(0, operation -> engine.recover(Recovery.Goal.CONTINUE, operation));
     }
 
     @Override
     public CompletableFuture<Void> forceRecovery() {
-        return start(0, operation -> engine.recover(true, operation));
+        return start(0, operation -> engine.recover(Recovery.Goal.FORCE, operation));
+    }
+
+    @Override
+    public CompletableFuture<Void> startEmpty() {
+        return start(0, operation -> engine.recover(Recovery.Goal.START_EMPTY, operation));
+    }
+
+    @Override
+    public boolean isUpgraded() {
+        return engine.isUpgraded();
+    }
+
+    @Override
+    public long smallestHeapBytes() {
+        return engine.smallestHeapBytes();
+    }
+
+    @Override
+    public boolean isInOtherCluster() {
+        return engine.isInOtherCluster();
     }
 
     @Override
@@ -354,6 +375,11 @@ public final class GroupReplica implements Replica {
         isClosing = true;
         enqueue(() -> engine.stop(CLOSED.state(), CLOSED.reason(), null));
         engine.endAvailability();
+    }
+
+    @Override
+    public boolean isLeaving() {
+        return isClosing || hasSessionEnded || engine.hasStopped();
     }
 
     @Override
@@ -571,6 +597,9 @@ public final class GroupReplica implements Replica {
 
         @Override
         public void sessionEnded(String reason) {
+            if (equals(listener)) {
+                hasSessionEnded = true;
+            }
             endAvailability();
             post(() -> engine.stop(State.FAILED, reason, null));
         }

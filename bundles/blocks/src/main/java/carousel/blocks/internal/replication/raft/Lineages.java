@@ -119,8 +119,14 @@ final class Lineages {
                         .isEmpty();
     }
 
-    /** Returns whether this member should forget an interrupted founding, so that the group can be founded again. */
-    boolean shouldStartOver(boolean isLossAccepted) {
+    /**
+     * Returns whether this member should forget an interrupted founding, or the part of a state that it has received, so
+     * that the group can be founded again.
+     */
+    boolean shouldStartOver(boolean isEmptyStartAccepted) {
+        if (isEmptyStartAccepted && consensus.isCopyPartial()) {
+            return consensus.peers.haveAllReported() && candidacy.copies().isEmpty();
+        }
         if (consensus.lineage().isNone() || !isAbandoned() || !candidacy.isGroupEmpty()) {
             return false;
         }
@@ -133,7 +139,8 @@ final class Lineages {
                                 && peer.report().configuration().isSeated(peer.node(), peer.identity())
                                 && consensus.peers.hasMajority(peer.report().configuration(), peer.lineage()))
                         .isEmpty();
-        return !canContinue && (candidacy.areAllVotersPresent() || isLossAccepted || (!isSeated && blocksFounding()));
+        return !canContinue
+                && (candidacy.areAllVotersPresent() || isEmptyStartAccepted || (!isSeated && blocksFounding()));
     }
 
     /** Returns whether a member has all of its voters present. This one may be configured with none, or with more. */

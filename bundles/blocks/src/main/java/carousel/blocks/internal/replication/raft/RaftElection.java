@@ -3,6 +3,7 @@ package carousel.blocks.internal.replication.raft;
 import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.replication.log.Lineage;
+import carousel.blocks.internal.replication.log.LogPosition;
 import carousel.blocks.internal.replication.log.VoterConfiguration;
 import carousel.blocks.internal.replication.message.RaftMessage.Report;
 import carousel.blocks.internal.replication.message.RaftMessage.Vote;
@@ -48,6 +49,12 @@ final class RaftElection {
 
     private int lossAcceptedTicks;
 
+    /** The oldest log that the accepted loss allows to continue. */
+    private LogPosition acceptedLog = LogPosition.NONE;
+
+    /** The ticks for which the application's request for an empty state stays in effect. */
+    private int emptyStartTicks;
+
     /** Whether the application wants this member to continue as the only voter. It ends with the accepted loss. */
     private boolean isForced;
 
@@ -76,32 +83,50 @@ final class RaftElection {
         membershipChanged();
         timeoutTicks = WAIT_TICKS;
         lossAcceptedTicks = 0;
+        emptyStartTicks = 0;
         isForced = false;
         awaitsLostLeases = false;
     }
 
     /** Lets this member continue as the only voter (Z-11), for as long as an accepted loss lasts. */
-    void force() {
+    void force(LogPosition newest) {
         isForced = true;
-        acceptLoss();
+        acceptLoss(newest);
     }
 
-    void acceptLoss() {
+    /** Lets this member continue (Z-11) if its log is not older than a position. */
+    void acceptLoss(LogPosition newest) {
         lossAcceptedTicks = LOSS_ACCEPTED_TICKS;
+        acceptedLog = newest;
         consensus.requestReview();
     }
 
-    boolean isLossAccepted() {
+    /** Lets this member found a lineage although a state exists elsewhere, or has existed (Z-9). */
+    void acceptEmptyStart() {
+        emptyStartTicks = LOSS_ACCEPTED_TICKS;
+        consensus.requestReview();
+    }
+
+    private boolean isLossAccepted() {
         return lossAcceptedTicks > 0;
     }
 
+    boolean isEmptyStartAccepted() {
+        return emptyStartTicks > 0;
+    }
+
+    boolean awaitsLostLeases() {
+        return awaitsLostLeases;
+    }
+
     boolean isWaiting() {
-        return quietTicks > 0 || lossAcceptedTicks > 0 || awaitsLostLeases;
+        return quietTicks > 0 || isLossAccepted() || isEmptyStartAccepted() || awaitsLostLeases;
     }
 
     void tick() {
         eligibleTicks++;
         lossAcceptedTicks = Math.max(0, lossAcceptedTicks - 1);
+        emptyStartTicks = Math.max(0, emptyStartTicks - 1);
         isForced &= isLossAccepted();
         if (quietTicks > 0 && --quietTicks == 0) {
             campaign = null;
@@ -177,15 +202,18 @@ final class RaftElection {
      * and is never chosen while the existing voters can still elect a leader.
      */
     private Eligibility.@Nullable Plan plan() {
+        awaitsLostLeases = false;
         if (consensus.lineage().isNone()) {
-            Eligibility.Plan founding = candidacy.founding(isLossAccepted());
-            return founding == null || isLossAccepted() || haveLostLeasesEnded(founding) ? founding : null;
+            Eligibility.Plan founding = candidacy.founding(isEmptyStartAccepted());
+            return founding == null || isEmptyStartAccepted() || haveLostLeasesEnded(founding) ? founding : null;
         }
         Eligibility.Plan plan = candidacy.election();
         if (plan == null) {
             plan = candidacy.takeover();
         }
-        return plan == null && isLossAccepted() && !isElectable() ? candidacy.continuation(isForced) : plan;
+        // The member with the newest log may have left while the application's decision was on its way.
+        boolean mayContinue = isLossAccepted() && !acceptedLog.isAfter(consensus.log.last());
+        return plan == null && mayContinue && !isElectable() ? candidacy.continuation(isForced) : plan;
     }
 
     /**
@@ -261,7 +289,8 @@ final class RaftElection {
         }
         boolean isOwn = request.process() == consensus.process();
         // The plan of a campaign is void if the candidate's log has changed since it sent the request.
-        boolean isGranted = isOwn ? consensus.log.last().equals(request.last()) : isUpToDate;
+        boolean isGranted = (isOwn ? consensus.log.last().equals(request.last()) : isUpToDate)
+                && !(candidateLineage.isNone() && objectsToFounding());
         boolean isRunning = isOwn && isGranted && campaign != null && campaign.term() == request.term();
         if (!isRunning && (campaign == null || campaign.term() <= request.term())) {
             // Members that have voted wait for the candidate, so one that has given up must campaign again.
@@ -274,6 +303,11 @@ final class RaftElection {
                 consensus.send(candidate, new Vote(request.process(), request.term(), identity));
             }
         });
+    }
+
+    /** The founder may not have this member's latest report, so the vote itself must protect a state (Z-9). */
+    private boolean objectsToFounding() {
+        return candidacy.hasSeenState() && !isEmptyStartAccepted();
     }
 
     /** Counts a vote. Returns the plan if this member has now won the election, and otherwise null. */
@@ -294,7 +328,8 @@ final class RaftElection {
         quietTicks = 0;
         // A member with state may have reported while the votes were on their way. Founding now would create a second
         // state.
-        boolean isFoundingObsolete = consensus.lineage().isNone() && candidacy.founding(true) == null;
+        boolean isFoundingObsolete =
+                consensus.lineage().isNone() && (candidacy.founding(true) == null || objectsToFounding());
         return isFoundingObsolete ? null : plan;
     }
 

@@ -9,6 +9,7 @@ import carousel.blocks.internal.replication.message.RaftMessage.Pull;
 import carousel.blocks.internal.replication.message.RaftMessage.Read;
 import carousel.blocks.internal.replication.message.RaftMessage.ReadReply;
 import carousel.blocks.internal.replication.message.RaftMessage.Report;
+import carousel.blocks.internal.replication.message.ReportDetails;
 import carousel.blocks.internal.replication.raft.RaftPeers.Peer;
 import java.nio.ByteBuffer;
 
@@ -23,6 +24,9 @@ final class RaftInbox {
 
         /** Reports that a member's report has been recorded. This may stop the member. */
         void reported();
+
+        /** Reports that a process of another cluster no longer counts as a member. */
+        void memberExcluded();
 
         /** Makes up for messages of this member that may have been lost. */
         void resendAll();
@@ -70,6 +74,9 @@ final class RaftInbox {
         if (listener.hasStopped() || (message instanceof Report report && !reported(from, envelope, report))) {
             return;
         }
+        if (consensus.peers.isForeign(from)) {
+            return;
+        }
         // A farewell is true in every term: the process has given up its locks and never returns (Z-18).
         if (message instanceof Heartbeat heartbeat && heartbeat.incarnation() == Heartbeat.FAREWELL) {
             consensus.peers.leaseReleased(from);
@@ -100,9 +107,16 @@ final class RaftInbox {
         }
     }
 
-    /** Returns false if the report is outdated or has stopped this member. */
+    /** Returns false if the report is outdated, comes from another cluster or has stopped this member. */
     private boolean reported(GroupMember from, Envelope envelope, Report report) {
         Peer peer = new Peer(from, envelope.lineage(), envelope.term(), report);
+        if (isOfOtherCluster(peer)) {
+            if (consensus.peers.reportedForeign(peer)) {
+                listener.memberExcluded();
+            }
+            consensus.requestReview();
+            return false;
+        }
         if (!consensus.peers.reported(peer)) {
             return false;
         }
@@ -110,5 +124,13 @@ final class RaftInbox {
         barriers.reported(peer);
         listener.reported();
         return !listener.hasStopped();
+    }
+
+    /** The ring admits every node that has a member's address and the key, and never compares the clusters' names (Z-22). */
+    private boolean isOfOtherCluster(Peer peer) {
+        ReportDetails details = peer.details();
+        return details != null
+                && !peer.address().equals(consensus.address)
+                && !details.cluster().equals(consensus.host.session().clusterName());
     }
 }

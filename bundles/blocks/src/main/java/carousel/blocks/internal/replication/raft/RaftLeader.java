@@ -101,7 +101,7 @@ final class RaftLeader {
         // If all members have restarted, their directories may be copies from a backup, and the stamps that follow
         // their logs may have been issued already. No member can tell, so the stamps continue from the clock (Z-15).
         // The first entry of a new lineage has a higher base already.
-        long storedBase = consensus.configuration().stampBase();
+        long storedBase = consensus.configuration().stamps().base();
         minStampBase = consensus.hasBeenAvailable ? 0 : Math.min(storedBase, Stamps.MAX_REQUESTED);
         planner.raiseStamps(minStampBase);
         if (first != null) {
@@ -137,7 +137,7 @@ final class RaftLeader {
 
     /** Returns whether the stamps have been raised, if they had to be. No member becomes available before that. */
     boolean mayAnswerReads() {
-        return consensus.configuration().stampBase() > minStampBase;
+        return consensus.configuration().stamps().base() > minStampBase;
     }
 
     /** Returns the index up to which entries have been sent. */
@@ -354,9 +354,14 @@ final class RaftLeader {
      * follower would need one snapshot after another.
      */
     private void answer(GroupMember member, Fetch fetch) {
-        if (fetch.afterIndex() < log.baseIndex()) {
-            holds.put(member, new Hold(log.baseIndex()));
-            consensus.send(member, new TooOld(fetch.process(), log.baseIndex()));
+        // Release 0.8.0 cannot read an upgraded part of the log, so it needs a snapshot from after that part (Z-16).
+        Peer peer = consensus.peers.get(member);
+        long firstUsableIndex = peer != null && !peer.isUpgraded() && log.isUpgradedSince(fetch.afterIndex())
+                ? Math.max(log.baseIndex(), log.configurationIndex())
+                : log.baseIndex();
+        if (fetch.afterIndex() < firstUsableIndex) {
+            holds.put(member, new Hold(firstUsableIndex));
+            consensus.send(member, new TooOld(fetch.process(), firstUsableIndex));
             return;
         }
         // Entries after the sent index reach the follower with the next ordinary append.

@@ -6,7 +6,9 @@ import carousel.blocks.internal.replication.Voters;
 import carousel.blocks.internal.replication.log.Lineage;
 import carousel.blocks.internal.replication.log.VoterConfiguration;
 import carousel.blocks.internal.replication.message.RaftMessage.Report;
+import carousel.blocks.internal.replication.message.ReportDetails;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -15,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +63,27 @@ final class RaftPeers {
         boolean hasState() {
             return report.last().index() > 1;
         }
+
+        /** Returns whether the member has all of a state, although that may be an old one. */
+        boolean hasCopy() {
+            ReportDetails details = details();
+            return hasState() && (details == null || !details.isCopyPartial());
+        }
+
+        boolean hasSeenState() {
+            ReportDetails details = details();
+            return hasState() || (details != null && details.hasSeenState());
+        }
+
+        /** Returns false for a member of release 0.8.0. */
+        boolean isUpgraded() {
+            return details() != null;
+        }
+
+        @Nullable
+        ReportDetails details() {
+            return report.extension().details();
+        }
     }
 
     private static final int MAX_RELEASED = 1024;
@@ -74,8 +98,12 @@ final class RaftPeers {
     /** The members whose committed logs contradict this member's (Z-20). They count for nothing. */
     private Set<GroupMember> diverged = Set.of();
 
+    /** The processes of other clusters in the process group (Z-22). All other methods treat them as absent. */
+    private final Map<GroupMember, Peer> foreign = new TreeMap<>();
+
     void membershipChanged(List<GroupMember> members, List<GroupChange.Changed> left) {
         for (GroupChange.Changed change : left) {
+            foreign.remove(change.member());
             // Only a member's own leave shows that it knows. A replacement of its node reports it as PROCDOWN. A parent
             // can report the leave of a satellite that does not know, so a satellite's member says farewell itself.
             if (change.reason() == GroupChange.Reason.LEAVE
@@ -83,8 +111,38 @@ final class RaftPeers {
                 leaseReleased(change.member());
             }
         }
-        addresses = members;
-        reports.keySet().retainAll(new HashSet<>(members));
+        Set<GroupMember> present = new HashSet<>(members);
+        reports.keySet().retainAll(present);
+        foreign.keySet().retainAll(present);
+        addresses = members.stream().filter(member -> !isForeign(member)).toList();
+    }
+
+    /** Records the report of a process of another cluster. Returns whether it has counted as a member until now. */
+    boolean reportedForeign(Peer peer) {
+        boolean wasMember = addresses.contains(peer.address());
+        if (wasMember || isForeign(peer.address())) {
+            foreign.put(peer.address(), peer);
+            addresses = addresses.stream().filter(member -> !isForeign(member)).toList();
+        }
+        return wasMember;
+    }
+
+    boolean isForeign(GroupMember address) {
+        return foreign.containsKey(address);
+    }
+
+    Collection<Peer> foreign() {
+        return foreign.values();
+    }
+
+    /** Returns whether another cluster serves here, and has more nodes. This member is then the one in the wrong ring. */
+    boolean areOutnumbered() {
+        return foreign.values().stream().anyMatch(peer -> peer.report().isLeader())
+                && countNodes(foreign.keySet()) > countNodes(addresses);
+    }
+
+    private static long countNodes(Collection<GroupMember> members) {
+        return members.stream().map(GroupMember::nodeId).distinct().count();
     }
 
     void ringChanged(List<Integer> nodes) {
@@ -219,6 +277,19 @@ final class RaftPeers {
                 .map(Peer::report)
                 .max(Comparator.comparing(Report::last).thenComparing(Report::isConfigurationCommitted))
                 .orElse(null);
+    }
+
+    /**
+     * Returns whether the next configuration may be an upgraded one (Z-16). An absent voter may run release 0.8.0, and
+     * could then not help to form a majority. So an upgrade waits for all, whereas one present member undoes it.
+     */
+    boolean allowUpgraded(VoterConfiguration current) {
+        if (!reports.values().stream().allMatch(Peer::isUpgraded)) {
+            return false;
+        }
+        Set<Integer> nodes = reports.keySet().stream().map(GroupMember::nodeId).collect(Collectors.toSet());
+        return current.isUpgraded()
+                || (silent().isEmpty() && nodes.containsAll(current.seats().keySet()));
     }
 
     boolean areAllPresent(Voters voters) {

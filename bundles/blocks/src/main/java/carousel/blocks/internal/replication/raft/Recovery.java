@@ -4,31 +4,43 @@ import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.ReplicationException;
 import carousel.blocks.internal.replication.ReplicationException.Kind;
 import carousel.blocks.internal.replication.Voters;
+import carousel.blocks.internal.replication.log.Lineage;
 import carousel.blocks.internal.replication.log.LogPosition;
 import carousel.blocks.internal.replication.message.RaftMessage.Continue;
 import carousel.blocks.internal.replication.raft.RaftPeers.Peer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Carries out the application's decisions to continue although acknowledged commands may be lost (Z-11). */
+/**
+ * Carries out the application's decisions to continue although acknowledged commands may be lost (Z-11), or to begin with
+ * an empty state (Z-9). Only the second kind can found a lineage.
+ */
 final class Recovery {
-    /** The clocks of two nodes may run 10 % fast and 10 % slow (Z-18). */
-    private static final int DRIFT_PERCENT = 23;
+    enum Goal {
+        /** Continue with the newest copy. */
+        CONTINUE,
+        /** Continue with this member's copy, and with this member as the only voter. */
+        FORCE,
+        START_EMPTY
+    }
 
     private static final long RETRY_MILLIS = 1000;
 
     private static final class Request {
         final PendingOperation<Void> operation;
-        final boolean isForced;
+        final Goal goal;
 
-        /** The end of the newest log that the group was asked to continue from. */
+        // The newest log that has been reachable during the call.
         LogPosition newest = LogPosition.NONE;
+        Lineage lineage = Lineage.NONE;
 
-        Request(PendingOperation<Void> operation, boolean isForced) {
+        Request(PendingOperation<Void> operation, Goal goal) {
             this.operation = operation;
-            this.isForced = isForced;
+            this.goal = goal;
         }
     }
 
@@ -49,13 +61,16 @@ final class Recovery {
         this.operations = operations;
     }
 
-    /** @param isForced whether this member is to become the only voter */
-    void start(boolean isForced, PendingOperation<Void> operation, ReplicaDiagnosis diagnosis) {
+    void start(Goal goal, PendingOperation<Void> operation, ReplicaDiagnosis diagnosis) {
         if (diagnosis.state().isFinal() || diagnosis.state() == State.CONFLICT) {
             operation.giveUp(diagnosis.state(), diagnosis.reason());
             return;
         }
-        String objection = isForced ? objectionToForce(diagnosis) : objectionToContinue();
+        String objection = switch (goal) {
+            case CONTINUE -> objectionToContinue(diagnosis);
+            case FORCE -> objectionToForce(diagnosis);
+            case START_EMPTY -> objectionToEmptyStart();
+        };
         if (objection != null) {
             operation.fail(new ReplicationException(Kind.INVALID, diagnosis.state(), objection));
             return;
@@ -63,13 +78,32 @@ final class Recovery {
         operation.outcome = Kind.OUTCOME_UNKNOWN;
         operations.addTimed(operation);
         operations.awaitAvailability(operation);
-        requests.add(new Request(operation, isForced));
+        requests.add(new Request(operation, goal));
+        observe();
         repeat(diagnosis);
         consensus.requestReview();
     }
 
-    /** Two majorities of the voters' nodes overlap, so only one side of a partition can continue in this way. */
-    private @Nullable String objectionToContinue() {
+    private @Nullable String objectionToContinue(ReplicaDiagnosis diagnosis) {
+        return diagnosis.rejectsOperations()
+                        && consensus.peers.haveAllReported()
+                        && roles.candidacy.copies().isEmpty()
+                ? "No reachable member has a whole state to continue from. Start a member that has its data, and try"
+                        + " again. To begin with an empty state instead, call startEmpty()."
+                : lackOfVoters();
+    }
+
+    private @Nullable String objectionToEmptyStart() {
+        List<Integer> nodes =
+                roles.candidacy.copies().stream().map(Peer::node).distinct().toList();
+        return nodes.isEmpty()
+                ? lackOfVoters()
+                : "The members on the nodes " + nodes + " have a state, which an empty start never discards. Call"
+                        + " continueAfterLoss() to continue with it, or restart those members without their data.";
+    }
+
+    /** Two majorities of the voters' nodes overlap, so only one side of a partition can recover. */
+    private @Nullable String lackOfVoters() {
         Voters voters = consensus.configuration().isNone()
                 ? consensus.founders
                 : consensus.configuration().voters();
@@ -82,7 +116,7 @@ final class Recovery {
 
     /** Only the operator can know that the other voters are gone, so these checks catch just the visible mistakes. */
     private @Nullable String objectionToForce(ReplicaDiagnosis diagnosis) {
-        if (!consensus.hasState()) {
+        if (!consensus.hasState() || consensus.isCopyPartial()) {
             return "This member has no state to continue from. Force the recovery on a member that has its data.";
         }
         if (!diagnosis.rejectsOperations() || consensus.peers.addresses().isEmpty()) {
@@ -109,10 +143,10 @@ final class Recovery {
         if (!isAutomatic || diagnosis.state() != State.STATE_LOST || !consensus.hasState()) {
             leasesEndMillis = null;
         } else if (leasesEndMillis == null) {
-            leasesEndMillis = nowMillis + roles.heartbeats.longestLeaseMillis() * (100 + DRIFT_PERCENT) / 100;
+            leasesEndMillis = nowMillis + SessionLog.withDrift(roles.heartbeats.longestLeaseMillis());
         } else if (nowMillis >= leasesEndMillis) {
             leasesEndMillis = nowMillis + RETRY_MILLIS;
-            roles.acceptLoss();
+            roles.acceptLoss(LogPosition.NONE);
         }
     }
 
@@ -120,27 +154,50 @@ final class Recovery {
         return leasesEndMillis != null;
     }
 
-    /**
-     * Renews the decisions. They expire, so that a later loss is not accepted without the application. For the same
-     * reason, a decision is not renewed while the newest copy that it has seen is unreachable.
-     */
-    void repeat(ReplicaDiagnosis diagnosis) {
+    /** Records the newest copy for each call. Call this before the member's availability can complete the calls. */
+    void observe() {
         requests.removeIf(request -> request.operation.isDone());
-        if (requests.isEmpty() || !diagnosis.rejectsOperations()) {
+        Peer newest = requests.isEmpty() ? null : newestCopy();
+        for (Request request : requests) {
+            if (request.lineage.isUnrelatedTo(consensus.lineage())) {
+                request.operation.fail(
+                        new ReplicationException(
+                                Kind.OUTCOME_UNKNOWN,
+                                State.JOINING,
+                                "Other members have begun a new state during the recovery, without the copy that it has seen."));
+            } else if (request.goal != Goal.START_EMPTY
+                    && newest != null
+                    && newest.report().last().isAfter(request.newest)) {
+                request.newest = newest.report().last();
+                request.lineage = newest.lineage();
+            }
+        }
+    }
+
+    private @Nullable Peer newestCopy() {
+        return roles.candidacy.copies().stream()
+                .max(Comparator.comparing(peer -> peer.report().last()))
+                .orElse(null);
+    }
+
+    /** Renews the decisions. They expire, so that a later loss is not accepted without the application. */
+    void repeat(ReplicaDiagnosis diagnosis) {
+        if (!diagnosis.rejectsOperations()) {
             return;
         }
-        LogPosition reachable = consensus.peers.matching(Peer::hasState).stream()
-                .map(peer -> peer.report().last())
-                .max(Comparator.naturalOrder())
+        List<Request> pending =
+                requests.stream().filter(request -> !request.operation.isDone()).toList();
+        Set<Goal> goals = pending.stream().map(request -> request.goal).collect(Collectors.toSet());
+        LogPosition newest = pending.stream()
+                .map(request -> request.newest)
+                .min(Comparator.naturalOrder())
                 .orElse(LogPosition.NONE);
-        List<Request> valid = requests.stream()
-                .filter(request -> !request.newest.isAfter(reachable))
-                .toList();
-        valid.forEach(request -> request.newest = reachable);
-        if (valid.stream().anyMatch(request -> request.isForced)) {
-            roles.forceRecovery();
-        } else if (!valid.isEmpty()) {
-            consensus.outbox.multicast(consensus.envelope(new Continue()));
+        if (goals.contains(Goal.FORCE)) {
+            roles.forceRecovery(newest);
+        } else if (goals.contains(Goal.START_EMPTY)) {
+            consensus.outbox.multicast(consensus.envelope(new Continue(LogPosition.NONE, true)));
+        } else if (!newest.equals(LogPosition.NONE)) {
+            consensus.outbox.multicast(consensus.envelope(new Continue(newest, false)));
         }
     }
 }

@@ -1,13 +1,19 @@
 package carousel.blocks.internal.replication.raft;
 
+import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.Voters;
 import carousel.blocks.internal.replication.log.VoterConfiguration;
 import carousel.blocks.internal.replication.message.RaftMessage.Report;
 import carousel.blocks.internal.replication.raft.RaftPeers.Peer;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The state of a member, and the explanation for the application and the operator. */
 record ReplicaDiagnosis(State state, String reason) {
@@ -18,22 +24,72 @@ record ReplicaDiagnosis(State state, String reason) {
     static final ReplicaDiagnosis LEADER_SILENT =
             new ReplicaDiagnosis(State.JOINING, "The group's leader does not respond to this member.");
 
+    static final ReplicaDiagnosis AWAITS_SATELLITE_LEASES = new ReplicaDiagnosis(
+            State.JOINING,
+            "The group begins a new state when every lease that a satellite may have from an earlier one has ended.");
+
+    private static final ReplicaDiagnosis AWAITS_OWN_LEASE = new ReplicaDiagnosis(
+            State.JOINING,
+            "The member waits until the lease of its previous session has ended, because that session may hold locks.");
     private static final ReplicaDiagnosis UNTIL_LEASE_ENDS = new ReplicaDiagnosis(
             State.AVAILABLE,
             "The satellite reaches no majority of the voters, so the member is available only until its lease ends.");
     private static final ReplicaDiagnosis ELECTING =
             new ReplicaDiagnosis(State.JOINING, "The group is electing a leader.");
-    private static final String REMEDY =
-            " Call continueAfterLoss() to continue with the newest remaining state, or restart all members without"
-                    + " their data to begin with an empty state.";
+    private static final String REMEDY = " Call continueAfterLoss() to continue with the newest remaining state.";
+    private static final ReplicaDiagnosis NO_COPY = new ReplicaDiagnosis(
+            State.STATE_LOST,
+            "The members that had the state are no longer reachable, or have lost it. Start every member that has its"
+                    + " data. To begin with an empty state without them, call startEmpty().");
 
     /** Returns whether operations fail immediately instead of waiting. */
     boolean rejectsOperations() {
         return state != State.JOINING && state != State.AVAILABLE;
     }
 
-    /** Describes an available member, with a warning if the group tolerates no further failure. */
+    /** Describes the processes of other clusters (Z-22), or returns null if there are none. */
+    static @Nullable String describeOtherClusters(Consensus consensus) {
+        Collection<Peer> foreign = consensus.peers.foreign();
+        if (foreign.isEmpty()) {
+            return null;
+        }
+        String clusters = foreign.stream()
+                .map(peer -> Objects.requireNonNull(peer.details()).cluster())
+                .map(name -> '"' + name.replaceAll("\\p{Cc}", "?") + '"')
+                .distinct()
+                .collect(Collectors.joining(" and "));
+        return "The nodes " + foreign.stream().map(Peer::node).distinct().toList() + " belong to the cluster "
+                + clusters + ", and this node to \"" + consensus.host.session().clusterName()
+                + "\", so they share no state and no votes. Give all members of a cluster the same name, or give each"
+                + " cluster its own port, as with .port(5407) in the builder.";
+    }
+
+    /** Explains why a member whose leader works is not available. */
+    static ReplicaDiagnosis withLeader(Consensus consensus) {
+        boolean hasPredecessor =
+                consensus.session() == null && consensus.ledger().processes().containsKey(consensus.address);
+        return hasPredecessor ? AWAITS_OWN_LEASE : CATCHING_UP;
+    }
+
+    /** Describes an available member, and names the absent members whose locks have not passed on yet. */
     static ReplicaDiagnosis available(Consensus consensus) {
+        ReplicaDiagnosis voters = withVoters(consensus);
+        Set<GroupMember> absent = new TreeSet<>(consensus.ledger().processes().keySet());
+        consensus.peers.addresses().forEach(absent::remove);
+        return absent.isEmpty() || !consensus.hasMajority()
+                ? voters
+                : new ReplicaDiagnosis(
+                        State.AVAILABLE,
+                        voters.reason() + " The locks of the nodes "
+                                + absent.stream()
+                                        .map(GroupMember::nodeId)
+                                        .distinct()
+                                        .toList()
+                                + " pass on when their leases have ended.");
+    }
+
+    /** Warns if the group tolerates no further failure. */
+    private static ReplicaDiagnosis withVoters(Consensus consensus) {
         VoterConfiguration latest = consensus.configuration();
         List<Integer> present = consensus.peers.presentSeats(latest, consensus.lineage());
         if (present.size() > latest.majority()) {
@@ -91,6 +147,9 @@ record ReplicaDiagnosis(State state, String reason) {
         List<Integer> present = peers.presentSeats(latest, latest.lineage());
         List<Integer> replaced = peers.replacedSeats(latest, latest.lineage());
         if (latest.seats().size() - replaced.size() < latest.majority()) {
+            if (candidacy.copies().isEmpty()) {
+                return NO_COPY;
+            }
             return new ReplicaDiagnosis(
                     State.STATE_LOST,
                     "The members on the nodes " + replaced + " have lost their state, so acknowledged changes may be"
@@ -129,19 +188,15 @@ record ReplicaDiagnosis(State state, String reason) {
             return new ReplicaDiagnosis(
                     State.JOINING, "The group cannot start until all of its members have responded.");
         }
-        if (!candidacy.mayAbsentVoterHaveState()) {
-            return ELECTING;
+        if (candidacy.isStateKnown()) {
+            return NO_COPY;
         }
-        return candidacy.hasSeenState()
+        return candidacy.mayAbsentVoterHaveState()
                 ? new ReplicaDiagnosis(
-                        State.STATE_LOST,
-                        "The members that had the state are no longer reachable. Start all voters, and every other"
-                                + " member that has its data. To begin with an empty state without them, call"
-                                + " continueAfterLoss().")
-                : new ReplicaDiagnosis(
                         State.NO_MAJORITY,
                         "The members on the nodes " + agreeing + " have no state, and another of " + configured
                                 + " may have one. Start all voters and check that they reach each other. To begin with"
-                                + " an empty state without the others, call continueAfterLoss().");
+                                + " an empty state without the others, call startEmpty().")
+                : ELECTING;
     }
 }

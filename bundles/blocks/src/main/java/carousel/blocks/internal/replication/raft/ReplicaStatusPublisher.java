@@ -1,13 +1,17 @@
 package carousel.blocks.internal.replication.raft;
 
+import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.replication.NodeAddresses;
 import carousel.blocks.internal.replication.ReplicaMember;
 import carousel.blocks.internal.replication.ReplicaStatus;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.log.Lineage;
 import carousel.blocks.internal.replication.log.VoterConfiguration;
+import carousel.blocks.internal.replication.message.ReportDetails;
 import carousel.common.log.Futures;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,16 +36,31 @@ final class ReplicaStatusPublisher {
             0,
             0,
             List.of(),
+            List.of(),
             NodeAddresses.NONE,
             0);
     private volatile @Nullable Lineage lineage;
     private volatile long commitIndex;
     private volatile long logBytes;
     private volatile long stamp;
+    private volatile boolean isUpgraded;
+    private volatile long smallestHeapBytes;
+
+    /** The heap that each voter has last reported. A voter that is down must be able to load the state later. */
+    private final Map<Integer, Long> voterHeaps = new HashMap<>();
 
     ReplicaStatusPublisher(Consensus consensus) {
         this.consensus = consensus;
         group = consensus.settings.group();
+        smallestHeapBytes = consensus.limits.heapBytes();
+    }
+
+    boolean isUpgraded() {
+        return isUpgraded;
+    }
+
+    long smallestHeapBytes() {
+        return smallestHeapBytes;
     }
 
     State state() {
@@ -69,6 +88,7 @@ final class ReplicaStatusPublisher {
                 pendingOperations,
                 logBytes,
                 status.members(),
+                status.sessionNodes(),
                 status.addresses(),
                 stamp);
     }
@@ -113,11 +133,18 @@ final class ReplicaStatusPublisher {
                 0,
                 0,
                 consensus.peers.reporting(),
+                consensus.ledger().processes().keySet().stream()
+                        .map(GroupMember::nodeId)
+                        .distinct()
+                        .sorted()
+                        .toList(),
                 consensus.ledger().addresses(),
                 0);
         if (consensus.identity() != 0) {
             lineage = consensus.hasState() ? consensus.lineage() : Lineage.NONE;
         }
+        isUpgraded = consensus.ledger().configuration().isUpgraded();
+        updateHeaps(after.voters());
         published = after;
         log(before, after);
         if (!summary(before).equals(summary(after))) {
@@ -129,6 +156,17 @@ final class ReplicaStatusPublisher {
         }
     }
 
+    private void updateHeaps(List<Integer> voters) {
+        for (RaftPeers.Peer peer : consensus.peers.all()) {
+            ReportDetails details = peer.details();
+            if (details != null) {
+                voterHeaps.put(peer.node(), details.heapBytes());
+            }
+        }
+        voterHeaps.keySet().retainAll(voters);
+        smallestHeapBytes = voterHeaps.values().stream().reduce(consensus.limits.heapBytes(), Math::min);
+    }
+
     private static List<Object> summary(ReplicaStatus status) {
         return List.of(
                 status.state(),
@@ -136,6 +174,7 @@ final class ReplicaStatusPublisher {
                 String.valueOf(status.conflict()),
                 status.voters(),
                 status.presentVoters(),
+                status.sessionNodes(),
                 status.addresses());
     }
 

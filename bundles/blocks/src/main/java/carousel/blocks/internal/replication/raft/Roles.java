@@ -20,6 +20,7 @@ import carousel.blocks.internal.replication.message.RaftMessage.Requests;
 import carousel.blocks.internal.replication.message.RaftMessage.TooOld;
 import carousel.blocks.internal.replication.message.RaftMessage.Vote;
 import carousel.blocks.internal.replication.message.RaftMessage.VoteRequest;
+import carousel.blocks.internal.replication.message.ReportDetails;
 import carousel.blocks.internal.replication.message.ReportExtension;
 import carousel.blocks.internal.replication.raft.RaftPeers.Peer;
 import java.util.List;
@@ -158,16 +159,20 @@ final class Roles {
         consensus.requestReview();
     }
 
-    void acceptLoss() {
-        election.acceptLoss();
+    void acceptLoss(LogPosition newest) {
+        election.acceptLoss(newest);
     }
 
-    void forceRecovery() {
-        election.force();
+    void forceRecovery(LogPosition newest) {
+        election.force(newest);
+    }
+
+    boolean awaitsLostLeases() {
+        return election.awaitsLostLeases();
     }
 
     /** Discards this member's log and joins a leader's lineage, or no lineage. */
-    void join(Lineage lineage, long term) {
+    void join(Lineage lineage, long term, long commitIndex) {
         if (consensus.hasState()) {
             LOG.warn(
                     "Group {}: the other members have continued after a loss of state. This member discards its state,"
@@ -178,11 +183,11 @@ final class Roles {
         election.lineageChanged();
         sender.cancelAll();
         receiver.cancel();
-        consensus.join(lineage, term);
+        consensus.join(lineage, term, commitIndex);
     }
 
     boolean shouldStartOver() {
-        return leader == null && lineages.shouldStartOver(election.isLossAccepted());
+        return leader == null && lineages.shouldStartOver(election.isEmptyStartAccepted());
     }
 
     /** Handles the messages of an election, which can cross lineages. Returns false for any other message. */
@@ -195,9 +200,11 @@ final class Roles {
             if (won != null) {
                 lead(won.first());
             }
-        } else if (message instanceof Continue) {
-            if (!hasLeader()) {
-                election.acceptLoss();
+        } else if (message instanceof Continue decision) {
+            if (!hasLeader() && decision.isEmptyStart()) {
+                election.acceptEmptyStart();
+            } else if (!hasLeader()) {
+                election.acceptLoss(decision.newest());
             }
         } else {
             return false;
@@ -338,6 +345,11 @@ final class Roles {
         LogPosition last = leader != null ? consensus.log.positionAt(leader.sentIndex()) : consensus.log.last();
         boolean isCaughtUp = leader != null || follower.isCaughtUp();
         boolean hasDatagrams = consensus.host.session().supportsDatagrams();
+        ReportDetails details = new ReportDetails(
+                consensus.host.session().clusterName(),
+                consensus.limits.heapBytes(),
+                candidacy.hasSeenState(),
+                consensus.isCopyPartial());
         // A report goes to all members, so it is sent only when a value changes that one of their decisions depends
         // on.
         List<Object> values = List.of(
@@ -352,7 +364,8 @@ final class Roles {
                 isCaughtUp,
                 consensus.isOverloaded(),
                 hasDatagrams,
-                heartbeats.leaseMillis());
+                heartbeats.leaseMillis(),
+                details);
         if (values.equals(lastReported)) {
             return;
         }
@@ -376,7 +389,7 @@ final class Roles {
                         heartbeats.leaseMillis(),
                         consensus.ledger().checksum(),
                         leader != null ? leader.history() : consensus.ledger().history(),
-                        ReportExtension.LEVEL)));
+                        details)));
         // The ring introduces this process to members that do not know it. Datagrams also arrive while the ring stalls.
         consensus.outbox.multicast(report);
         consensus.route.sendExtra(urgentRecipients(), report);

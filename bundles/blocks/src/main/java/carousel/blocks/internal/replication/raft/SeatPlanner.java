@@ -70,8 +70,8 @@ final class SeatPlanner {
     @Nullable
     VoterConfiguration next(NodeAddresses addresses) {
         VoterConfiguration current = consensus.configuration();
-        if (current.stampBase() <= minStampBase) {
-            return current.withStampBase(candidacy.newStampBase(minStampBase));
+        if (current.stamps().base() <= minStampBase || current.isUpgraded() != consensus.peers.allowUpgraded(current)) {
+            return current.withStamps(candidacy.newStamps(minStampBase, current));
         }
         // A voter that lacks entries would count toward the size of a majority, but could not help to form one.
         List<Peer> caughtUp = consensus.peers.matching(peer -> peer.lineage().equals(consensus.lineage())

@@ -37,10 +37,20 @@ final class StoreWriter {
     /** The version of the encoding of metadata, entries and the ledger. */
     private static final int FORMAT = 1;
 
-    /** The durable values that are not in the log. */
-    record Metadata(long identity, long term, Lineage lineage) {
+    /** Adds upgraded configurations (Z-16). Release 0.8.0 rejects this format with a clear message. */
+    private static final int UPGRADED_FORMAT = 2;
+
+    /**
+     * The durable values that are not in the log.
+     *
+     * @param wasUpgraded whether the log or the snapshot may have an upgraded configuration
+     */
+    record Metadata(long identity, long term, Lineage lineage, boolean wasUpgraded) {
         private byte[] encode() {
-            Encoder out = new Encoder(64).putByte(FORMAT).putLong(identity).putLong(term);
+            Encoder out = new Encoder(64)
+                    .putByte(wasUpgraded ? UPGRADED_FORMAT : FORMAT)
+                    .putLong(identity)
+                    .putLong(term);
             lineage.write(out);
             return out.toArray();
         }
@@ -48,11 +58,11 @@ final class StoreWriter {
         static Metadata decode(byte[] bytes) throws IOException {
             Decoder in = new Decoder(bytes);
             int format = in.getByte();
-            if (format != FORMAT) {
-                throw new IOException("The stored state has format " + format + ", expected " + FORMAT
+            if (format != FORMAT && format != UPGRADED_FORMAT) {
+                throw new IOException("The stored state has format " + format + ", expected at most " + UPGRADED_FORMAT
                         + ". Run the release that wrote it.");
             }
-            return new Metadata(in.getLong(), in.getLong(), Lineage.read(in));
+            return new Metadata(in.getLong(), in.getLong(), Lineage.read(in), format == UPGRADED_FORMAT);
         }
     }
 

@@ -1,6 +1,6 @@
 /**
  * Replicates a state machine with Raft. "The thesis" is Diego Ongaro's "Consensus: Bridging Theory and Practice", and
- * the rules Z-1 to Z-21 are in docs/protocol/replication.md.
+ * the rules Z-1 to Z-22 are in docs/protocol/replication.md.
  *
  * <p>Start with {@code Engine}, which receives all events. {@code Consensus} has the state that Raft defines. {@code
  * RaftInbox} checks each message, and {@code Roles} passes it to {@code RaftElection}, {@code RaftLeader} or {@code
@@ -29,7 +29,7 @@
  *   <dt>Lease
  *   <dd>The time for which no leader ends a session. It only tells a holder when to stop; commits and reads need none.
  *   <dt>Stamp
- *   <dd>An entry's index plus a base that only rises. Fencing tokens and incarnations are stamps.
+ *   <dd>A number that rises with each entry, also across lineages. Fencing tokens and incarnations are stamps.
  *   <dt>Ledger
  *   <dd>The protocol's own state at the commit index: the configuration, the sessions and the checksums.
  *   <dt>Report

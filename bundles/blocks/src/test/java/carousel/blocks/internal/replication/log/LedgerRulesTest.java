@@ -46,7 +46,23 @@ class LedgerRulesTest {
 
     @Test
     void Z15_baseLeavesRoomAboveTheHighestKnownStamp() {
-        assertEquals(Stamps.MAX_REQUESTED + (1 << 24), Stamps.newBase(0, 0, Stamps.MAX_REQUESTED));
+        long byClock = (1L << 62) + (5L << 20);
+        assertEquals(byClock + (1 << 24), Stamps.newBase(START_OF_2025_MILLIS + 5, 0, byClock + 1));
+        // The clock has gone back, so only the margin covers the entries of unreachable members.
+        assertEquals(Stamps.MAX_REQUESTED - 1023 + (1L << 34), Stamps.newBase(0, 0, Stamps.MAX_REQUESTED));
+    }
+
+    @Test
+    void Z15_stampsAreExactDoublesAboveThoseOfThePreviousRelease() {
+        long stored = new Stamps((1L << 62) + (5L << 20), 0).at(77);
+        for (long highest : List.of(0L, stored, Stamps.MAX_REQUESTED)) {
+            Stamps stamps = new Stamps(Stamps.newBase(START_OF_2025_MILLIS + 5, 9, highest), 78);
+            assertTrue((double) stamps.at(78) > (double) highest);
+            for (long index = 78; index < 100; index++) {
+                assertEquals(stamps.at(index), (long) (double) stamps.at(index));
+                assertTrue(stamps.at(index + 1) > stamps.at(index));
+            }
+        }
     }
 
     @Test
@@ -106,7 +122,7 @@ class LedgerRulesTest {
         assertFalse(ledger.setConfiguration(VoterConfiguration.NONE.withChanging(true)));
 
         assertTrue(ledger.setConfiguration(
-                new VoterConfiguration(new Lineage(1, 2), 0, Voters.NONE, new TreeMap<>(), false, 0)));
+                new VoterConfiguration(new Lineage(1, 2), Stamps.NONE, Voters.NONE, new TreeMap<>(), false, 0)));
 
         assertNull(ledger.latestSession(7));
         assertNull(ledger.latestSession(8));

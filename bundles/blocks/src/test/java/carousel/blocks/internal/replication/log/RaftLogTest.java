@@ -34,7 +34,7 @@ class RaftLogTest {
     private void append(int term, int count) {
         for (int i = 0; i < count; i++) {
             Payload payload = random.nextInt(50) == 0
-                    ? VoterConfiguration.NONE.withStampBase(model.size() + 1L)
+                    ? VoterConfiguration.NONE.withStamps(new Stamps(model.size() + 1L, 0))
                     : new Command(new CommandReference(1, 1, i, false), new byte[random.nextInt(100)]);
             RaftEntry entry = new RaftEntry(term, payload);
             log.append(entry);

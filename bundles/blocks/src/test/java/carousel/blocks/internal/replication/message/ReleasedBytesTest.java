@@ -12,6 +12,7 @@ import carousel.blocks.internal.replication.log.Payload.CommandReference;
 import carousel.blocks.internal.replication.log.Payload.Members;
 import carousel.blocks.internal.replication.log.RaftEntry;
 import carousel.blocks.internal.replication.log.RaftLedger;
+import carousel.blocks.internal.replication.log.Stamps;
 import carousel.blocks.internal.replication.log.TermHistory;
 import carousel.blocks.internal.replication.log.VoterConfiguration;
 import java.nio.ByteBuffer;
@@ -30,8 +31,8 @@ class ReleasedBytesTest {
     private static final LogPosition POSITION = new LogPosition(3, 4);
     private static final GroupMember ADDRESS = new GroupMember(5, -6);
     private static final Members MEMBERS = new Members(new TreeMap<>(Map.of(ADDRESS, 7L)));
-    private static final VoterConfiguration CONFIGURATION =
-            new VoterConfiguration(LINEAGE, 8, Voters.of(List.of(1, 5)), new TreeMap<>(Map.of(5, 9L)), true, 10);
+    private static final VoterConfiguration CONFIGURATION = new VoterConfiguration(
+            LINEAGE, new Stamps(8, 0), Voters.of(List.of(1, 5)), new TreeMap<>(Map.of(5, 9L)), true, 10);
 
     private static final String MESSAGES = """
             52010000000000000000010000000000000002000000000000001200000000000000010000000000000002000000030000000000
@@ -74,8 +75,6 @@ class ReleasedBytesTest {
             52010c000000000000000100000000000000020000000000000012000000000000000100000002010000000103
 
             52010d000000000000000100000000000000020000000000000012000000010100000002
-
-            52010e000000000000000100000000000000020000000000000012
             """;
 
     private static final String LEDGER = """
@@ -104,7 +103,7 @@ class ReleasedBytesTest {
                                 true,
                                 false,
                                 6,
-                                new ReportExtension(16, true, false, 17, 18, TermHistory.EMPTY, ReportExtension.LEVEL)),
+                                new ReportExtension(16, true, false, 17, 18, TermHistory.EMPTY, null)),
                         new RaftMessage.VoteRequest(1, 2, POSITION, true, List.of(5L, 6L)),
                         new RaftMessage.Vote(1, 2, 3),
                         new RaftMessage.Requests(List.of(command)),
@@ -117,8 +116,7 @@ class ReleasedBytesTest {
                         new RaftMessage.ReadReply(new RaftMessage.Read(1, 2), 3, 4, CONFIGURATION),
                         new RaftMessage.Pull(1, 2, true, 3, 4),
                         new RaftMessage.Chunk(1, 2, true, new byte[] {3}),
-                        new RaftMessage.ChangeVoters(1, true, 2),
-                        new RaftMessage.Continue())
+                        new RaftMessage.ChangeVoters(1, true, 2))
                 .map(message -> new Envelope(LINEAGE, 18, message).encode());
     }
 
@@ -165,5 +163,17 @@ class ReleasedBytesTest {
         ByteBuffer written = ledger().findFirst().orElseThrow();
         assertEquals(released, written.slice(0, released.remaining()));
         assertEquals(written, ByteBuffer.wrap(RaftLedger.decode(array(released)).encode()));
+    }
+
+    /** Release 0.8.0 sends no fields, and ignores those that follow its header. */
+    @Test
+    void extendsTheDecisionToContinue() {
+        ByteBuffer released =
+                parse("52010e000000000000000100000000000000020000000000000012").get(0);
+        ByteBuffer written = new Envelope(LINEAGE, 18, new RaftMessage.Continue(POSITION, true)).encode();
+        assertEquals(released, written.slice(0, released.remaining()));
+        assertEquals(
+                new Envelope(LINEAGE, 18, new RaftMessage.Continue(LogPosition.NONE, false)),
+                Envelope.decode(released));
     }
 }

@@ -1,5 +1,6 @@
 package carousel.blocks.internal.replication.raft;
 
+import static carousel.blocks.internal.replication.raft.ScriptedMember.STAMPS;
 import static carousel.blocks.internal.replication.raft.ScriptedMember.STAMP_BASE;
 import static carousel.blocks.internal.replication.raft.ScriptedMember.entry;
 import static carousel.blocks.internal.replication.raft.ScriptedMember.first;
@@ -17,6 +18,7 @@ import carousel.blocks.internal.replication.log.Payload.Command;
 import carousel.blocks.internal.replication.log.Payload.CommandReference;
 import carousel.blocks.internal.replication.log.Payload.Members;
 import carousel.blocks.internal.replication.log.RaftLedger;
+import carousel.blocks.internal.replication.log.Stamps;
 import carousel.blocks.internal.replication.message.RaftMessage.Chunk;
 import carousel.blocks.internal.replication.message.RaftMessage.Heartbeat;
 import carousel.blocks.internal.replication.message.RaftMessage.Pull;
@@ -39,7 +41,7 @@ class CommandRulesTest {
     private final ScriptedPeer leader = member.peer(2).lead(1);
 
     /** The session of both members, which entry 3 admits. */
-    private static final long INCARNATION = STAMP_BASE + 3;
+    private static final long INCARNATION = STAMPS.at(3);
 
     @BeforeEach
     void becomeAvailable() {
@@ -105,7 +107,7 @@ class CommandRulesTest {
         commit(INCARNATION, 1, true);
         member.admit();
         commit(INCARNATION, 2, true);
-        commit(STAMP_BASE + 6, 3, true);
+        commit(STAMPS.at(6), 3, true);
 
         assertEquals(List.of(3L), member.journal().commands());
     }
@@ -165,7 +167,7 @@ class CommandRulesTest {
         member.admit().activate();
 
         assertEquals("pending", outcome(result));
-        assertEquals(List.of(new CommandReference(member.process(), STAMP_BASE + 5, 1, true)), sentTo(leader));
+        assertEquals(List.of(new CommandReference(member.process(), STAMPS.at(5), 1, true)), sentTo(leader));
     }
 
     @Test
@@ -296,13 +298,13 @@ class CommandRulesTest {
     }
 
     @Test
-    void Z15_stampIsTheIndexPlusTheBase() {
+    void Z15_stampCountsFromTheBaseOfItsConfiguration() {
         commit(INCARNATION, 1, true);
-        leader.appendAndCommit(seats(3).withStampBase(STAMP_BASE + 100));
+        leader.appendAndCommit(seats(3).withStamps(new Stamps(STAMP_BASE + 10_000, 0)));
         commit(INCARNATION, 2, true);
 
         assertEquals(
-                List.of(3L, 4L, 106L),
+                List.of(2048L, 3072L, 10_006L),
                 member.journal().events.stream()
                         .map(event -> event.stamp() - STAMP_BASE)
                         .toList());

@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("FutureReturnValueIgnored") // The callbacks record the results.
 final class FaultSimulation {
     private static final int ROUNDS = 60;
+    private static final List<String> THREADS = List.of("machine", "disk", "snapshot", "transfer", "replication");
 
     /** How often each kind of event occurred, so that a test can tell that the runs reach the rare paths. */
     final Map<String, Integer> counts = new TreeMap<>();
@@ -157,78 +158,88 @@ final class FaultSimulation {
 
     /**
      * Interrupts the founding, and then the continuation after a loss. Each takes only a few messages, so the faults of
-     * {@link #run} seldom hit them. The group must not stay without a leader unless it reports the loss.
+     * {@link #run} seldom hit them. The group must not stay without a leader unless it reports the loss, and must never
+     * replace its state by an empty one.
      */
     void runWithInterruptions() {
+        cluster.continuesAutomatically = random.nextInt(3) == 0;
         for (int node = 1; node <= nodes; node++) {
             if (cluster.disk(node) == null) {
                 cluster.newDisk(node);
             }
             start(node);
         }
-        interruptAndHeal();
+        interruptAndHeal(() -> {});
         assertAllAvailable();
-        CompletableFuture<byte[]> write = cluster.submit(1, cluster.nextCommand());
+        long kept = cluster.nextCommand();
+        CompletableFuture<byte[]> write = cluster.submit(1, kept);
         runUntil(write::isDone);
         assertEquals("done", cluster.outcome(write), cluster::describe);
+        cluster.group.advance(1000); // All members store the command.
+        cluster.forbidFounding(1);
         for (int node = 1; node <= founders.majority() && node < nodes; node++) {
             cluster.kill(node);
             cluster.newDisk(node);
         }
         heal();
         cluster.group.settle();
-        cluster.replica(1).continueAfterLoss();
-        boolean hasHiddenAllCopies = interruptAndHeal();
-        runUntil(() -> cluster.state(1) == State.AVAILABLE);
-        if (cluster.state(1) == State.STATE_LOST) {
-            cluster.replica(1).continueAfterLoss();
-        }
-        if (hasHiddenAllCopies) {
-            resolveConflicts();
+        requestContinuation();
+        interruptAndHeal(this::requestContinuation);
+        for (int attempt = 0; attempt < 3 && cluster.state(1) != State.AVAILABLE; attempt++) {
+            runUntil(() -> cluster.state(1) == State.AVAILABLE);
+            requestContinuation();
         }
         assertAllAvailable();
+        cluster.running().forEach(node -> assertEquals(List.of(kept), cluster.commands(node), cluster::describe));
     }
 
-    /**
-     * If a fault hides every copy just as the loss is accepted, the wiped majority founds an empty state (Z-9). The
-     * survivors must then keep theirs and report the conflict (Z-12), until the operator deletes it.
-     */
-    private void resolveConflicts() {
-        runUntil(() -> cluster.running().stream()
-                .allMatch(node -> Set.of(State.AVAILABLE, State.CONFLICT).contains(cluster.state(node))));
-        for (int node : List.copyOf(cluster.running())) {
-            if (cluster.state(node) == State.CONFLICT) {
-                assertTrue(node > founders.majority(), cluster::describe);
-                assertEquals(List.of(), cluster.run(1).journal().commands(), cluster::describe);
-                cluster.kill(node);
-                cluster.newDisk(node);
-                start(node);
-            }
+    private void requestContinuation() {
+        if (!cluster.continuesAutomatically) {
+            List<Integer> running = List.copyOf(cluster.running());
+            cluster.replica(running.get(random.nextInt(running.size()))).continueAfterLoss();
         }
     }
 
-    /** Returns whether a fault has left the nodes that {@link #runWithInterruptions} wipes without any other node. */
-    private boolean interruptAndHeal() {
-        Set<Integer> majority = Set.copyOf(List.of(1, 2, 3, 4, 5).subList(0, founders.majority()));
-        boolean wasMajorityAlone = false;
-        for (int round = random.nextInt(3); round >= 0; round--) {
-            runUntil(() -> leader() != 0);
-            int node = Math.max(1, leader());
+    /** @param duringFault what an impatient operator does while a fault lasts */
+    private void interruptAndHeal(Runnable duringFault) {
+        for (int round = random.nextInt(4); round >= 0; round--) {
+            if (random.nextBoolean()) {
+                runUntil(() -> leader() != 0);
+            }
+            // Before there is a leader, the victim is the last node, which keeps its copy.
+            int node = leader() != 0 ? leader() : nodes;
             steps(15 * nodes);
-            switch (random.nextInt(3)) {
-                case 0 -> {
-                    Collection<Set<Integer>> sides = randomSides();
-                    wasMajorityAlone |= sides.contains(majority);
-                    cluster.group.change(sides);
-                }
-                case 1 -> cluster.kill(node);
-                default -> cluster.running().forEach(cluster::kill);
-            }
-            wasMajorityAlone |= Set.copyOf(cluster.running()).equals(majority);
+            interrupt(node);
             steps(40);
+            if (!cluster.running().isEmpty() && random.nextBoolean()) {
+                duringFault.run();
+                pass(random.nextInt(12_000));
+            }
             heal();
+            // If all voters have lost their data and have restarted since, none remembers that a state has existed.
+            if (founders.count() == founders.majority()) {
+                cluster.group.settle();
+            }
         }
-        return wasMajorityAlone;
+    }
+
+    private void interrupt(int node) {
+        Set<Integer> wipedMajority = Set.copyOf(List.of(1, 2, 3, 4, 5).subList(0, founders.majority()));
+        switch (random.nextInt(7)) {
+            case 0 -> cluster.group.change(randomSides());
+            case 1 ->
+                cluster.isolate(
+                        wipedMajority.size() < nodes ? wipedMajority.toArray(Integer[]::new) : new Integer[] {1});
+            case 2 -> cluster.group.cutLinks(randomSides());
+            case 3 -> cluster.run(node).process().block(THREADS.get(random.nextInt(THREADS.size())));
+            case 4 -> {
+                cluster.run(node).process().block("replication");
+                steps(40);
+                cluster.isolate(node);
+            }
+            case 5 -> cluster.kill(node);
+            default -> cluster.running().forEach(cluster::kill);
+        }
     }
 
     private int leader() {
@@ -322,10 +333,7 @@ final class FaultSimulation {
                 cluster.running().stream()
                         .filter(other -> cluster.disk(other) != null)
                         .forEach(other -> kill(other, false));
-            case 10 ->
-                run.process()
-                        .block(List.of("machine", "disk", "snapshot", "transfer", "replication")
-                                .get(random.nextInt(5)));
+            case 10 -> run.process().block(THREADS.get(random.nextInt(THREADS.size())));
             case 11 -> cluster.group.loseMessages(0.1);
             case 12 -> {
                 if (disk != null && random.nextBoolean()) {
@@ -466,6 +474,9 @@ final class FaultSimulation {
             int common = Math.min(events.size(), history.size());
             require(events.subList(0, common).equals(history.subList(0, common)), "all members apply the same events");
             history.addAll(events.subList(common, events.size()));
+            require(
+                    events.stream().allMatch(event -> event.stamp() == (long) (double) event.stamp()),
+                    "stamps are exact as doubles");
             ReplicaStatus status = cluster.replica(node).status();
             require(
                     !status.state().isFinal()
@@ -512,8 +523,11 @@ final class FaultSimulation {
                 return; // No member has any state, and the wiped ones are configured not to found a group.
             }
             assertEquals(State.STATE_LOST, cluster.state(1), cluster::describe);
-            count("continued after a loss");
-            CompletableFuture<Void> continued = cluster.replica(1).continueAfterLoss();
+            boolean hasCopy = !cluster.replica(1).status().reason().contains("startEmpty()");
+            count(hasCopy ? "continued after a loss" : "started empty");
+            CompletableFuture<Void> continued = hasCopy
+                    ? cluster.replica(1).continueAfterLoss()
+                    : cluster.replica(1).startEmpty();
             cluster.group.advance(20_000);
             assertEquals("done", cluster.outcome(continued), cluster::describe);
         }

@@ -5,20 +5,23 @@ import static carousel.blocks.internal.replication.raft.ScriptedMember.campaigns
 import static carousel.blocks.internal.replication.raft.ScriptedMember.empty;
 import static carousel.blocks.internal.replication.raft.ScriptedMember.entry;
 import static carousel.blocks.internal.replication.raft.ScriptedMember.first;
+import static carousel.blocks.internal.replication.raft.ScriptedMember.outcome;
 import static carousel.blocks.internal.replication.raft.ScriptedMember.seats;
 import static carousel.blocks.internal.replication.raft.ScriptedMember.stored;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.blocks.internal.replication.ReplicaStatus.State;
+import carousel.blocks.internal.replication.Replica;
 import carousel.blocks.internal.replication.Voters;
 import carousel.blocks.internal.replication.log.Lineage;
 import carousel.blocks.internal.replication.log.LogPosition;
 import carousel.blocks.internal.replication.log.Payload.Command;
 import carousel.blocks.internal.replication.log.RaftEntry;
 import carousel.blocks.internal.replication.log.Stamps;
+import carousel.blocks.internal.replication.message.RaftMessage.Continue;
 import carousel.blocks.internal.replication.message.RaftMessage.Requests;
+import carousel.blocks.internal.replication.message.RaftMessage.Vote;
 import carousel.blocks.internal.replication.message.RaftMessage.VoteRequest;
 import java.util.List;
 import java.util.Set;
@@ -39,6 +42,63 @@ class FoundingRulesTest {
         member.setPeers(2, 3, 4);
 
         assertTrue(campaigns(member));
+    }
+
+    /** Returns an empty member among all voters. It has met a member with a state, which has left again. */
+    private static ScriptedMember witness() {
+        ScriptedMember member = empty(seats(3).voters());
+        member.peer(4).inGeneration(LINEAGE, seats(3)).last = new LogPosition(1, 3);
+        member.start(2, 3, 4).setPeers(2, 3);
+        member.advance(6000);
+        return member;
+    }
+
+    @Test
+    void Z9_memberThatHasSeenAStateFoundsOnlyForAnEmptyStart() {
+        ScriptedMember member = witness();
+        assertEquals("INVALID", outcome(member.call(Replica::continueAfterLoss)));
+        member.peer(2).send(new Continue(LogPosition.NONE, false));
+        assertFalse(campaigns(member));
+
+        var unused = member.call(Replica::startEmpty);
+
+        assertTrue(campaigns(member));
+    }
+
+    @Test
+    void Z9_stateThatAnotherMemberHasSeenPreventsAFounding() {
+        ScriptedMember member = empty(seats(3).voters());
+        member.peer(3).hasSeenState = true;
+        member.start(2, 3).advance(6000);
+
+        assertFalse(campaigns(member));
+        assertTrue(member.status().reason().contains("call startEmpty()"), member.status()::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void Z9_memberThatHasSeenAStateVotesForAFoundingOnlyAfterAnEmptyStart(boolean isRequested) {
+        ScriptedMember member = witness();
+        ScriptedPeer founder = member.peer(2);
+        founder.send(new Continue(LogPosition.NONE, isRequested));
+
+        founder.send(new VoteRequest(
+                founder.process,
+                5,
+                LogPosition.NONE,
+                false,
+                List.of(member.lastReport().identity())));
+
+        assertEquals(isRequested, founder.hasReceived(Vote.class));
+    }
+
+    @Test
+    void Z9_emptyStartNeedsAMajorityAndNeverDiscardsAReachableState() {
+        assertEquals("INVALID", outcome(empty(seats(3).voters()).start().call(Replica::startEmpty)));
+        ScriptedMember member = empty(seats(3).voters());
+        member.peer(4).inGeneration(LINEAGE, seats(3)).last = new LogPosition(1, 3);
+
+        assertEquals("INVALID", outcome(member.start(2, 3, 4).call(Replica::startEmpty)));
     }
 
     @Test
@@ -214,7 +274,7 @@ class FoundingRulesTest {
 
         assertEquals(
                 Stamps.newBase(member.peer(3).clockMillis, 0, 0),
-                member.configuration().stampBase());
+                member.configuration().stamps().base());
     }
 
     @ParameterizedTest

@@ -16,6 +16,7 @@ import carousel.blocks.internal.replication.ReplicaSettings;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.Voters;
 import carousel.blocks.internal.replication.log.Invariants;
+import carousel.blocks.internal.replication.log.Stamps;
 import java.lang.reflect.Proxy;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -44,7 +45,7 @@ class InvariantRulesTest {
 
     @Test
     void fencingTokensNeverFall() {
-        member.peer(2).lead(3).appendAndCommit(seats(3).withStampBase(7));
+        member.peer(2).lead(3).appendAndCommit(seats(3).withStamps(new Stamps(7, 0)));
 
         assertStopped("entry 3 would lower the base of the fencing tokens from " + STAMP_BASE + " to 7", "1 2");
     }

@@ -1,7 +1,7 @@
 package carousel.blocks.internal.replication.raft;
 
 import static carousel.blocks.internal.replication.raft.ScriptedMember.LEASE_MILLIS;
-import static carousel.blocks.internal.replication.raft.ScriptedMember.STAMP_BASE;
+import static carousel.blocks.internal.replication.raft.ScriptedMember.STAMPS;
 import static carousel.blocks.internal.replication.raft.ScriptedMember.entry;
 import static carousel.blocks.internal.replication.raft.ScriptedMember.first;
 import static carousel.blocks.internal.replication.raft.ScriptedMember.stored;
@@ -323,7 +323,7 @@ class LeaseRulesTest {
         assertFalse(keepsSession(leader));
     }
 
-    /** Returns a log in which node 3 has a session. Its incarnation is {@code STAMP_BASE + 2}. */
+    /** Returns a log in which node 3 has a session. Its incarnation is {@code STAMPS.at(2)}. */
     private static ScriptedMember withEarlierSession(long commitIndex) {
         Members earlier = new Members(new TreeMap<>(Map.of(new GroupMember(3, 1), 203L)));
         return stored(1, commitIndex, first(3), new RaftEntry(1, earlier));
@@ -335,7 +335,7 @@ class LeaseRulesTest {
 
         assertEquals(LEASE_MILLIS, grant(leader.peer(3), incarnation(leader)));
         assertEquals(0, grant(leader.peer(3), incarnation(leader) - 1));
-        assertEquals(0, grant(withEarlierSession(2).start(2, 3).peer(3), STAMP_BASE + 2));
+        assertEquals(0, grant(withEarlierSession(2).start(2, 3).peer(3), STAMPS.at(2)));
     }
 
     @Test
@@ -351,9 +351,9 @@ class LeaseRulesTest {
     void Z18_leaderGrantsNothingBeforeItHasCommittedAnEntryOfItsTerm() {
         ScriptedMember leader = withEarlierSession(2).start(2, 3).elect();
 
-        assertEquals(0, grant(leader.peer(3), STAMP_BASE + 2));
+        assertEquals(0, grant(leader.peer(3), STAMPS.at(2)));
         leader.peer(2).acknowledge(3);
-        assertEquals(LEASE_MILLIS, grant(leader.peer(3), STAMP_BASE + 2));
+        assertEquals(LEASE_MILLIS, grant(leader.peer(3), STAMPS.at(2)));
     }
 
     @Test

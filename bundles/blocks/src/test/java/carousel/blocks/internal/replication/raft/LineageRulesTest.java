@@ -1,6 +1,7 @@
 package carousel.blocks.internal.replication.raft;
 
 import static carousel.blocks.internal.replication.raft.ScriptedMember.LINEAGE;
+import static carousel.blocks.internal.replication.raft.ScriptedMember.STAMPS;
 import static carousel.blocks.internal.replication.raft.ScriptedMember.STAMP_BASE;
 import static carousel.blocks.internal.replication.raft.ScriptedMember.campaigns;
 import static carousel.blocks.internal.replication.raft.ScriptedMember.empty;
@@ -150,7 +151,7 @@ class LineageRulesTest {
         member.peer(3).loseData();
         assertEquals(State.STATE_LOST, member.start(2, 3, 4).status().state());
 
-        member.peer(2).send(new Continue());
+        member.peer(2).send(new Continue(LogPosition.NONE, false));
 
         assertEquals(
                 filled.withSeat(3, 1103).seats(), member.elect().configuration().seats());
@@ -160,7 +161,7 @@ class LineageRulesTest {
     void Z15_takeoverAfterARestartRaisesTheStamps() {
         ScriptedMember member = survivor(2, 2).start(2).elect().commitAll();
 
-        assertTrue(member.configuration().stampBase() > STAMP_BASE);
+        assertTrue(member.configuration().stamps().base() > STAMP_BASE);
     }
 
     @Test
@@ -175,8 +176,8 @@ class LineageRulesTest {
         member.elect().commitAll();
 
         assertTrue(member.lineage().supersedes(LINEAGE));
-        assertTrue(member.configuration().stampBase() > STAMP_BASE + 2);
-        assertEquals(List.of(new ReplicaMember(new GroupMember(2, 1), STAMP_BASE + 2)), departed);
+        assertTrue(member.configuration().stamps().base() > STAMPS.at(2));
+        assertEquals(List.of(new ReplicaMember(new GroupMember(2, 1), STAMPS.at(2))), departed);
     }
 
     @Test
@@ -184,14 +185,14 @@ class LineageRulesTest {
         ScriptedMember member = survivor(3, 2, 3);
         ScriptedPeer ahead = member.peer(3);
         ahead.lineage = new Lineage(LINEAGE.origin(), 2 * member.clockMillis());
-        ahead.configuration = seats(3).withStampBase(Stamps.MAX_REQUESTED);
+        ahead.configuration = seats(3).withStamps(new Stamps(Stamps.MAX_REQUESTED, 0));
         ahead.last = new LogPosition(0, 1 << 30);
-        member.start(2, 3).peer(2).send(new Continue());
+        member.start(2, 3).peer(2).send(new Continue(LogPosition.NONE, false));
 
         member.elect();
 
         assertEquals(2 * member.clockMillis() + 1, member.lineage().generation());
-        assertTrue(member.configuration().stampBase() > Stamps.MAX_REQUESTED + (1 << 30));
+        assertTrue(member.configuration().stamps().base() > Stamps.MAX_REQUESTED + (1 << 30));
     }
 
     @ParameterizedTest
@@ -200,7 +201,7 @@ class LineageRulesTest {
         ScriptedMember member = survivor(3, 2, 3);
         member.peer(4).lineage = new Lineage(originOfNewerLog, 1000);
         member.peer(4).last = new LogPosition(1, 3);
-        member.start(2, 3, 4).peer(2).send(new Continue());
+        member.start(2, 3, 4).peer(2).send(new Continue(LogPosition.NONE, false));
 
         assertEquals(continues, campaigns(member));
     }
@@ -209,7 +210,7 @@ class LineageRulesTest {
     void Z11_onlyAnElectionAfterALossAsksOtherGenerationsAndItKeepsTheVoters() {
         ScriptedMember healthy = survivor(3).start(2, 3);
         ScriptedMember lost = survivor(3, 2, 3).start(2, 3);
-        lost.peer(2).send(new Continue());
+        lost.peer(2).send(new Continue(LogPosition.NONE, false));
         lost.advance(200);
 
         for (ScriptedMember member : List.of(healthy, lost)) {
@@ -226,7 +227,7 @@ class LineageRulesTest {
     void Z11_acknowledgementOfTheEarlierGenerationCommitsNothingInTheNext() {
         ScriptedMember member = survivor(3, 2, 3);
         member.peer(2).lineage = LINEAGE;
-        member.start(2, 3).peer(2).send(new Continue());
+        member.start(2, 3).peer(2).send(new Continue(LogPosition.NONE, false));
         member.offerElection();
 
         member.peer(2).inTerm(2).acknowledge(9);
@@ -240,11 +241,10 @@ class LineageRulesTest {
         ScriptedMember member = survivor(5, 2).start(2);
 
         assertEquals("INVALID", outcome(member.call(Replica::continueAfterLoss)));
-        member.peer(2).send(new Continue());
+        member.peer(2).send(new Continue(LogPosition.NONE, false));
         assertFalse(campaigns(member));
         assertEquals("INVALID", outcome(empty(seats(3).voters()).start().call(Replica::continueAfterLoss)));
         assertEquals("pending", outcome(survivor(3, 2).start(2).call(Replica::continueAfterLoss)));
-        assertEquals("pending", outcome(empty(Voters.NONE).start().call(Replica::continueAfterLoss)));
     }
 
     @Test
@@ -259,24 +259,33 @@ class LineageRulesTest {
     }
 
     @Test
-    void Z11_callIsNotRepeatedWhileTheNewestCopyIsUnreachable() {
+    void Z11_callDoesNotAcceptAnOlderLogThanTheNewestThatItHasSeen() {
         ScriptedMember member = survivor(3, 2, 3);
         member.peer(4).last = new LogPosition(1, 3);
         var unused = member.start(2, 3, 4).call(Replica::continueAfterLoss);
         member.setPeers(2, 3);
-        member.peer(2).take(Continue.class);
 
         member.advance(5000);
-        assertFalse(member.peer(2).hasReceived(Continue.class));
-        member.setPeers(2, 3, 4);
-        member.advance(1000);
-        assertTrue(member.peer(2).hasReceived(Continue.class));
+
+        assertEquals(new Continue(new LogPosition(1, 3), false), member.peer(2).takeLast(Continue.class));
+        assertFalse(campaigns(member));
+    }
+
+    @Test
+    void Z11_partOfAStateIsNoCopyToContinueWith() {
+        ScriptedMember member = empty(seats(3).voters());
+        member.peer(2).inGeneration(LINEAGE, seats(3)).last = new LogPosition(1, 3);
+        member.peer(2).isCopyPartial = true;
+        member.peer(3).loseData();
+        member.start(2, 3).advance(6000);
+
+        assertEquals("INVALID", outcome(member.call(Replica::continueAfterLoss)));
     }
 
     @Test
     void Z11_lossThatIsAcceptedUnderALeaderHasNoEffect() {
         ScriptedMember member = survivor(3).start(2, 3);
-        member.peer(2).lead(1).send(new Continue());
+        member.peer(2).lead(1).send(new Continue(LogPosition.NONE, false));
         member.peer(2).isLeader = false;
         IntStream.of(2, 3).forEach(node -> member.peer(node).loseData());
 
@@ -288,7 +297,7 @@ class LineageRulesTest {
         ScriptedMember member = stored(1, 2, new RaftEntry(1, seats(4).withoutVoter(1)), entry(1))
                 .start(2, 3);
 
-        member.peer(2).send(new Continue());
+        member.peer(2).send(new Continue(LogPosition.NONE, false));
 
         assertFalse(campaigns(member));
     }
@@ -296,7 +305,7 @@ class LineageRulesTest {
     @Test
     void Z11_acceptanceOfALossExpires() {
         ScriptedMember member = survivor(3, 2, 3).start(2, 3);
-        member.peer(2).send(new Continue());
+        member.peer(2).send(new Continue(LogPosition.NONE, false));
 
         member.advance(2000);
 
@@ -411,7 +420,7 @@ class LineageRulesTest {
     void Z11_interruptedGenerationReturnsToAWorkingEarlierOneWithANewIdentity(
             boolean hasCommitted, boolean hasEarlierCommitted, boolean returns) {
         ScriptedMember member = survivor(3, 2, 3).start(2, 3, 4);
-        member.peer(2).send(new Continue());
+        member.peer(2).send(new Continue(LogPosition.NONE, false));
         member.elect();
         if (hasCommitted) {
             member.commitAll();

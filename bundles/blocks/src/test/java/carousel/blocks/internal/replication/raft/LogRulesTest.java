@@ -481,14 +481,14 @@ class LogRulesTest {
         ScriptedMember member = stored(1, 1, first(3));
         try (ReplicaStore store = member.disk.newStore()) {
             byte[] metadata = Objects.requireNonNull(store.open().metadata());
-            metadata[0] = 2;
+            metadata[0] = 3;
             store.writeMetadata(metadata);
         }
 
         member.open();
         member.settle();
 
-        assertTrue(member.status().reason().contains("has format 2, expected 1"), member.status()::toString);
+        assertTrue(member.status().reason().contains("has format 3, expected at most 2"), member.status()::toString);
         assertEquals("1", member.terms());
     }
 }

@@ -1,7 +1,7 @@
 package carousel.blocks.internal.replication.raft;
 
 import static carousel.blocks.internal.replication.raft.ScriptedMember.LINEAGE;
-import static carousel.blocks.internal.replication.raft.ScriptedMember.STAMP_BASE;
+import static carousel.blocks.internal.replication.raft.ScriptedMember.STAMPS;
 import static carousel.blocks.internal.replication.raft.ScriptedMember.entry;
 import static carousel.blocks.internal.replication.raft.ScriptedMember.first;
 import static carousel.blocks.internal.replication.raft.ScriptedMember.seats;
@@ -123,7 +123,7 @@ class MembershipRulesTest {
     @Test
     void Z8_groupWithOnlyASizeGivesAwayOnlyTheSeatOfAnAbsentNode() {
         VoterConfiguration anyThree =
-                new VoterConfiguration(LINEAGE, STAMP_BASE, Voters.anyNodes(3), seats(3).seats(), false, 0);
+                new VoterConfiguration(LINEAGE, STAMPS, Voters.anyNodes(3), seats(3).seats(), false, 0);
         ScriptedMember leader =
                 stored(1, 2, new RaftEntry(1, anyThree), entry(1)).start(2, 3, 4);
         leader.offerElection();
@@ -211,7 +211,7 @@ class MembershipRulesTest {
     @Test
     void Z8_configuredVotersMustAgreeWithTheGroupsUntilTheFirstChange() {
         VoterConfiguration anyThree =
-                new VoterConfiguration(LINEAGE, STAMP_BASE, Voters.anyNodes(3), seats(3).seats(), false, 0);
+                new VoterConfiguration(LINEAGE, STAMPS, Voters.anyNodes(3), seats(3).seats(), false, 0);
 
         assertTrue(seats(3).conflictsWith(Voters.of(List.of(1, 2, 4))));
         assertTrue(seats(3).conflictsWith(Voters.anyNodes(4)));
@@ -236,11 +236,11 @@ class MembershipRulesTest {
     @Test
     void Z15_leaderRaisesTheStampsAboveARequestedNumber() {
         ScriptedMember leader = leader();
-        long requested = leader.configuration().stampBase() + (1L << 40);
+        long requested = leader.configuration().stamps().base() + (1L << 40);
 
         leader.peer(2).send(new RaiseStamps(requested));
 
-        assertTrue(leader.commitAll().configuration().stampBase() > requested);
+        assertTrue(leader.commitAll().configuration().stamps().base() > requested);
     }
 
     @Test

@@ -1,6 +1,6 @@
 package carousel.blocks.internal.replication.raft;
 
-import static carousel.blocks.internal.replication.raft.ScriptedMember.STAMP_BASE;
+import static carousel.blocks.internal.replication.raft.ScriptedMember.STAMPS;
 import static carousel.blocks.internal.replication.raft.ScriptedMember.entry;
 import static carousel.blocks.internal.replication.raft.ScriptedMember.first;
 import static carousel.blocks.internal.replication.raft.ScriptedMember.identityOf;
@@ -176,7 +176,8 @@ class ReadRulesTest {
         assertFalse(other.peer(2).hasReceived(ReadReply.class));
         other.commitAll();
 
-        assertTrue(other.peer(2).takeLast(ReadReply.class).configuration().stampBase() > STAMP_BASE + 3);
+        assertTrue(
+                other.peer(2).takeLast(ReadReply.class).configuration().stamps().base() > STAMPS.at(3));
     }
 
     @Test

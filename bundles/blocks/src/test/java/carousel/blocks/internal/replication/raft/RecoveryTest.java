@@ -43,7 +43,8 @@ class RecoveryTest {
             cluster.group.advance(60_000);
             cluster.expect(State.NO_MAJORITY, 1, 2);
             assertTrue(cluster.replica(1).status().reason().contains("may have one"));
-            assertEquals("done", cluster.outcome(cluster.replica(1).continueAfterLoss()));
+            assertEquals("INVALID", cluster.outcome(cluster.replica(1).continueAfterLoss()));
+            assertEquals("done", cluster.outcome(cluster.replica(1).startEmpty()));
             cluster.group.restart(3);
             cluster.write(2, 50);
             cluster.start(THREE, 3);
@@ -280,7 +281,7 @@ class RecoveryTest {
             cluster.start(THREE, 2, 3);
             cluster.group.advance(60_000);
             cluster.expect(State.NO_MAJORITY, 2, 3);
-            assertEquals("done", cluster.outcome(cluster.replica(2).continueAfterLoss()));
+            assertEquals("done", cluster.outcome(cluster.replica(2).startEmpty()));
             long younger = cluster.write(2, 1);
             cluster.isolate();
             cluster.expect(State.CONFLICT, 1);

@@ -25,6 +25,7 @@ import carousel.blocks.internal.replication.log.Payload.CommandReference;
 import carousel.blocks.internal.replication.log.Payload.Members;
 import carousel.blocks.internal.replication.log.RaftEntry;
 import carousel.blocks.internal.replication.log.RaftLedger;
+import carousel.blocks.internal.replication.log.Stamps;
 import carousel.blocks.internal.replication.log.VoterConfiguration;
 import carousel.blocks.internal.replication.message.Envelope;
 import carousel.blocks.internal.replication.message.RaftMessage.Heartbeat;
@@ -62,6 +63,7 @@ import org.jspecify.annotations.Nullable;
 final class ScriptedMember {
     static final Lineage LINEAGE = new Lineage(7, 1000);
     static final long STAMP_BASE = 1L << 62;
+    static final Stamps STAMPS = new Stamps(STAMP_BASE, 1);
     static final long LEASE_MILLIS = 2500;
 
     private static final GroupMember ADDRESS = new GroupMember(1, 1);
@@ -105,7 +107,7 @@ final class ScriptedMember {
     static VoterConfiguration seats(int count) {
         NavigableMap<Integer, Long> seats = new TreeMap<>();
         IntStream.rangeClosed(1, count).forEach(node -> seats.put(node, identityOf(node)));
-        return new VoterConfiguration(LINEAGE, STAMP_BASE, Voters.of(seats.keySet()), seats, false, 0);
+        return new VoterConfiguration(LINEAGE, STAMPS, Voters.of(seats.keySet()), seats, false, 0);
     }
 
     /** Returns the founding entry of a group with this many voters. */
@@ -135,7 +137,7 @@ final class ScriptedMember {
     static ScriptedMember stored(long term, long commitIndex, RaftEntry... log) {
         ScriptedMember member = new ScriptedMember(((VoterConfiguration) log[0].payload()).voters());
         try (ReplicaStore store = member.disk.newStore()) {
-            Encoder metadata = new Encoder().putByte(1).putLong(identityOf(1)).putLong(term);
+            Encoder metadata = new Encoder().putByte(2).putLong(identityOf(1)).putLong(term);
             LINEAGE.write(metadata);
             store.writeMetadata(metadata.toArray());
             for (int index = 1; index <= log.length; index++) {
@@ -441,6 +443,7 @@ final class ScriptedMember {
                         case "supportsDatagrams" -> hasDatagrams;
                         case "toleratedPauseMillis" -> toleratedPauseMillis;
                         case "hasSatellites" -> false;
+                        case "clusterName" -> "";
                         default -> null;
                     };
                 });

@@ -24,6 +24,7 @@ import carousel.blocks.internal.replication.message.RaftMessage.ReadReply;
 import carousel.blocks.internal.replication.message.RaftMessage.Report;
 import carousel.blocks.internal.replication.message.RaftMessage.Vote;
 import carousel.blocks.internal.replication.message.RaftMessage.VoteRequest;
+import carousel.blocks.internal.replication.message.ReportDetails;
 import carousel.blocks.internal.replication.message.ReportExtension;
 import carousel.blocks.internal.replication.stream.PeerConnection;
 import java.nio.ByteBuffer;
@@ -55,6 +56,11 @@ final class ScriptedPeer {
     boolean isCaughtUp = true;
     boolean isOverloaded;
     boolean hasDatagrams = true;
+    boolean isUpgraded = true;
+    String cluster = "";
+    long heapBytes = Long.MAX_VALUE;
+    boolean hasSeenState;
+    boolean isCopyPartial;
 
     /** True by default, so that the member starts no election. */
     boolean hasLeader = true;
@@ -75,8 +81,9 @@ final class ScriptedPeer {
     }
 
     void report() {
+        ReportDetails details = new ReportDetails(cluster, heapBytes, hasSeenState, isCopyPartial);
         ReportExtension extension = new ReportExtension(
-                ++reportSequence, hasDatagrams, hasLeader, leaseMillis, checksum, history, ReportExtension.LEVEL);
+                ++reportSequence, hasDatagrams, hasLeader, leaseMillis, checksum, history, isUpgraded ? details : null);
         send(new Report(
                 process,
                 identity,
@@ -124,7 +131,7 @@ final class ScriptedPeer {
     /** Enters a generation whose configuration has these seats. It has yet to report. */
     ScriptedPeer inGeneration(Lineage next, VoterConfiguration seated) {
         lineage = next;
-        configuration = new VoterConfiguration(next, seated.stampBase(), seated.voters(), seated.seats(), false, 0);
+        configuration = new VoterConfiguration(next, seated.stamps(), seated.voters(), seated.seats(), false, 0);
         return this;
     }
 

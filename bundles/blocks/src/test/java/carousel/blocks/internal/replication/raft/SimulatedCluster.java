@@ -46,6 +46,12 @@ final class SimulatedCluster {
     private long lastCommand;
     private boolean hasLeases = true;
 
+    /** The first event of the state that all members must keep, or null while a founding is allowed. */
+    private Journal.@Nullable Event origin;
+
+    /** Whether the members that start from now on continue after a loss by themselves. */
+    boolean continuesAutomatically;
+
     /** The session in which each command was submitted, unless its member was unavailable. */
     private final Map<Long, ReplicaMember> sessions = new HashMap<>();
 
@@ -53,7 +59,10 @@ final class SimulatedCluster {
         this.nodes = nodes;
         group = new TimedGroup(seed, nodes);
         random = new Random(~seed);
-        group.checkAtEveryStep(this::checkLeases);
+        group.checkAtEveryStep(() -> {
+            checkLeases();
+            checkOrigin();
+        });
     }
 
     static Voters voters(Integer... nodes) {
@@ -111,6 +120,9 @@ final class SimulatedCluster {
             ReplicaSettings settings = ReplicaSettings.of("journal", voters, Runnable::run)
                     .withStore(disk == null ? null : disk.newStore());
             Replica replica = GroupReplica.open(group.cpg(node, 1), settings, journal, process);
+            if (continuesAutomatically) {
+                replica.enableAutoContinue();
+            }
             journal.availability = replica::availability;
             journal.onDeparture = departed::add;
             journal.onCommand = this::checkSession;
@@ -128,6 +140,21 @@ final class SimulatedCluster {
                     && run.journal().period().getAsBoolean()) {
                 violations.add("a lease ends before its session: " + self);
                 departed.remove(self);
+            }
+        }
+    }
+
+    /** From now on, checks at every step that no member has another state than one that began like this node's. */
+    void forbidFounding(int node) {
+        origin = run(node).journal().events.get(0);
+    }
+
+    private void checkOrigin() {
+        for (Run run : runs.values()) {
+            List<Journal.Event> events = run.journal().events;
+            if (origin != null && !events.isEmpty() && !events.get(0).equals(origin)) {
+                violations.add("a recovery never founds an empty state while a member has seen a copy");
+                origin = null;
             }
         }
     }
@@ -191,10 +218,10 @@ final class SimulatedCluster {
         return text.toString();
     }
 
-    /** Runs all pending steps, and lets the time of a few retransmissions pass if the condition needs that. */
+    /** Runs all pending steps, and lets two ticks pass if the condition needs a retransmission or a catch-up. */
     private void settle(BooleanSupplier condition) {
         group.settle();
-        for (int i = 0; i < 10 && !condition.getAsBoolean(); i++) {
+        for (int i = 0; i < 20 && !condition.getAsBoolean(); i++) {
             group.advance(25);
         }
     }

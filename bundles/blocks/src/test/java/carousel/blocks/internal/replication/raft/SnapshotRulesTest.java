@@ -1,7 +1,7 @@
 package carousel.blocks.internal.replication.raft;
 
 import static carousel.blocks.internal.replication.raft.ScriptedMember.LINEAGE;
-import static carousel.blocks.internal.replication.raft.ScriptedMember.STAMP_BASE;
+import static carousel.blocks.internal.replication.raft.ScriptedMember.STAMPS;
 import static carousel.blocks.internal.replication.raft.ScriptedMember.entry;
 import static carousel.blocks.internal.replication.raft.ScriptedMember.first;
 import static carousel.blocks.internal.replication.raft.ScriptedMember.ledgerOf;
@@ -50,7 +50,7 @@ class SnapshotRulesTest {
     /** Sends chunks of {@link #SNAPSHOT}: 0 is the ledger, 1 has the command 42, and 2 is the end. */
     private void send(ScriptedMember member, int... numbers) {
         Journal state = new Journal(rule -> {});
-        state.events.add(new Journal.Event(STAMP_BASE + 4, 42));
+        state.events.add(new Journal.Event(STAMPS.at(4), 42));
         List<byte[]> chunks = List.of(
                 SNAPSHOT.encode(), Objects.requireNonNull(state.snapshot().nextChunk()), new byte[0]);
         IntStream.of(numbers)
@@ -301,7 +301,7 @@ class SnapshotRulesTest {
     /** Returns the command 7, which is large enough to cause a compaction. */
     private static RaftEntry largeEntry(ScriptedMember member) {
         Command large =
-                new Command(new CommandReference(member.peer(2).process, STAMP_BASE + 2, 1, true), new byte[5000]);
+                new Command(new CommandReference(member.peer(2).process, STAMPS.at(2), 1, true), new byte[5000]);
         large.bytes()[7] = 7;
         return new RaftEntry(1, large);
     }

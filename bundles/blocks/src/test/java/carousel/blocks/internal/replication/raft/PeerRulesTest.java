@@ -1,0 +1,129 @@
+package carousel.blocks.internal.replication.raft;
+
+import static carousel.blocks.internal.replication.raft.ScriptedMember.STAMP_BASE;
+import static carousel.blocks.internal.replication.raft.ScriptedMember.campaigns;
+import static carousel.blocks.internal.replication.raft.ScriptedMember.empty;
+import static carousel.blocks.internal.replication.raft.ScriptedMember.entry;
+import static carousel.blocks.internal.replication.raft.ScriptedMember.first;
+import static carousel.blocks.internal.replication.raft.ScriptedMember.seats;
+import static carousel.blocks.internal.replication.raft.ScriptedMember.stored;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.blocks.internal.replication.ReplicaStatus.State;
+import carousel.blocks.internal.replication.log.LogPosition;
+import carousel.blocks.internal.replication.log.RaftEntry;
+import carousel.blocks.internal.replication.log.Stamps;
+import carousel.blocks.internal.replication.message.RaftMessage.Append;
+import carousel.blocks.internal.replication.message.RaftMessage.Chunk;
+import carousel.blocks.internal.replication.message.RaftMessage.Fetch;
+import carousel.blocks.internal.replication.message.RaftMessage.Pull;
+import carousel.blocks.internal.replication.message.RaftMessage.TooOld;
+import carousel.blocks.internal.replication.message.RaftMessage.Vote;
+import carousel.blocks.internal.replication.message.RaftMessage.VoteRequest;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the rules for peers of another release, another cluster or another heap, each on its own. */
+class PeerRulesTest {
+    private static ScriptedMember storedByThePreviousRelease() {
+        return stored(1, 2, new RaftEntry(1, seats(3).withStamps(new Stamps(STAMP_BASE, 0))), entry(1));
+    }
+
+    @Test
+    void Z16_upgradeWaitsForEveryVoter() {
+        ScriptedMember leader = storedByThePreviousRelease().start(2).elect().commitAll();
+        assertFalse(leader.replica().isUpgraded());
+
+        leader.setPeers(2, 3);
+        leader.commitAll();
+
+        assertTrue(leader.replica().isUpgraded());
+    }
+
+    @Test
+    void Z16_upgradeWaitsForAMemberThatDoesNotVote() {
+        ScriptedMember leader = storedByThePreviousRelease();
+        leader.peer(4).isUpgraded = false;
+        leader.start(2, 3, 4).elect().commitAll();
+        assertFalse(leader.replica().isUpgraded());
+
+        leader.setPeers(2, 3);
+        leader.commitAll();
+
+        assertTrue(leader.replica().isUpgraded());
+    }
+
+    @Test
+    void Z16_memberOfThePreviousReleaseUndoesTheUpgradeAndGetsNoUpgradedEntry() {
+        ScriptedMember leader =
+                stored(1, 2, first(3), entry(1)).start(2).elect().commitAll();
+        long stamp = leader.status().stamp();
+        ScriptedPeer old = leader.peer(3);
+        old.isUpgraded = false;
+
+        leader.setPeers(2, 3);
+        leader.commitAll();
+        old.inTerm(leader.term()).send(new Fetch(old.process, 0));
+
+        assertFalse(leader.replica().isUpgraded());
+        assertTrue(leader.status().stamp() > stamp);
+        assertTrue(old.hasReceived(TooOld.class));
+    }
+
+    @Test
+    void Z22_memberOfAnotherClusterDoesNotCountForAFounding() {
+        ScriptedMember member = empty(seats(3).voters());
+        member.peer(3).cluster = "other";
+        member.start(2, 3).advance(6000);
+
+        assertFalse(campaigns(member));
+        assertTrue(String.valueOf(member.status().conflict()).contains("\"other\""), member.status()::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "other"})
+    void Z22_onlyAMemberOfTheSameClusterGetsAVoteEntriesOrASnapshot(String cluster) {
+        boolean isSame = cluster.isEmpty();
+        ScriptedMember leader = stored(1, 2, first(3), entry(1));
+        ScriptedPeer peer = leader.peer(3);
+        peer.cluster = cluster;
+        leader.start(2).elect().commitAll().setPeers(2, 3);
+        peer.inbox.clear();
+
+        peer.inTerm(leader.term()).send(new Fetch(peer.process, 0));
+        assertEquals(isSame, peer.hasReceived(Append.class));
+        peer.send(new Pull(1, leader.process(), true, 1, 1));
+        assertEquals(isSame, peer.hasReceived(Chunk.class));
+        peer.send(
+                new VoteRequest(peer.process, 9, new LogPosition(8, 99), false, List.of(ScriptedMember.identityOf(1))));
+        assertEquals(isSame, peer.hasReceived(Vote.class));
+    }
+
+    @Test
+    void Z22_memberLeavesIfALargerClusterServesInItsRing() {
+        ScriptedMember member = empty(seats(3).voters());
+        List.of(2, 3).forEach(node -> member.peer(node).cluster = "other");
+        member.start(2).peer(2).lead(1);
+        assertFalse(member.status().state().isFinal());
+
+        member.setPeers(2, 3);
+
+        assertEquals(State.REJECTED, member.status().state());
+        assertTrue(member.replica().isInOtherCluster());
+    }
+
+    @Test
+    void smallestHeapIncludesAnAbsentVoterButNoOtherMember() {
+        ScriptedMember member = stored(1, 2, first(3), entry(1));
+        member.peer(3).heapBytes = 32 << 20;
+        member.peer(4).heapBytes = 16 << 20;
+
+        member.start(2, 3, 4).setPeers(2, 4);
+
+        assertEquals(32 << 20, member.replica().smallestHeapBytes());
+    }
+}
