@@ -4,6 +4,7 @@ import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.cfg.Cfg;
 import carousel.api.cmap.Cmap;
+import carousel.api.config.ConfigurationReader;
 import carousel.api.cpg.Cpg;
 import carousel.api.knet.LinkStatus;
 import carousel.api.loop.EventLoop;
@@ -25,6 +26,7 @@ import carousel.blocks.Subscription;
 import carousel.blocks.Transaction;
 import carousel.blocks.admin.Administration;
 import carousel.blocks.internal.host.HostedCoordinator;
+import carousel.common.log.Futures;
 import carousel.embedded.internal.ClassPathBundles;
 import carousel.embedded.internal.Deadline;
 import carousel.embedded.internal.Interrupts;
@@ -37,10 +39,16 @@ import carousel.framework.NodeFramework;
 import carousel.framework.NodeServices;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -79,6 +87,9 @@ public final class ClusterNode implements AutoCloseable {
     /** Null if the node was started from a configuration file. */
     private volatile @Nullable MemberChanges changes;
 
+    /** The names of the nodes in the last status that {@link #names} has received. */
+    private volatile Map<Integer, String> knownNames = Map.of();
+
     private ClusterNode(NodeFramework framework, OptionalProviders providers, NodeHome home, Duration timeout) {
         this.framework = framework;
         this.providers = providers;
@@ -87,9 +98,18 @@ public final class ClusterNode implements AutoCloseable {
         services = new NodeServices(framework::context);
     }
 
-    /** Starts a node and blocks until it is in a ring. Closes {@code home} when the node closes or fails to start. */
+    /**
+     * Starts a node and blocks until it is in a ring. Closes {@code home} when the node closes or fails to start.
+     *
+     * @param check can reject the configuration with an exception, before the node exchanges any data
+     */
     static ClusterNode start(
-            @Nullable String name, Path configuration, NodeHome home, Deadline deadline, boolean closeAtExit) {
+            @Nullable String name,
+            Path configuration,
+            NodeHome home,
+            Deadline deadline,
+            boolean closeAtExit,
+            Consumer<ConfigurationReader> check) {
         CountDownLatch inRing = new CountDownLatch(1);
         OptionalProviders providers = new OptionalProviders();
         NodeFramework framework = run(name, configuration, home, deadline, providers, inRing);
@@ -99,6 +119,7 @@ public final class ClusterNode implements AutoCloseable {
             node.framework.await(inRing, deadline.remaining().toMillis(), "The node did not join a ring");
             NodeStatus status = node.awaitStatus(deadline);
             checkAddresses(status);
+            check.accept(node.service(ConfigurationReader.class));
             node.openCoordinator(status);
             if (closeAtExit) {
                 Runtime.getRuntime().addShutdownHook(node.exitHook);
@@ -126,7 +147,12 @@ public final class ClusterNode implements AutoCloseable {
             NettyPreload preload = new NettyPreload();
             ClassPathBundles bundles = new ClassPathBundles(Carousel.class.getClassLoader());
             NodeFramework framework = NodeFramework.start(
-                    new NodeFramework.Identity(name, configuration, home.directory(), NodeFramework.PACKAGES),
+                    new NodeFramework.Identity(
+                            name,
+                            configuration,
+                            home.directory(),
+                            home.dataDirectory().isEmpty(),
+                            NodeFramework.PACKAGES),
                     bundles.parts(),
                     bundles,
                     context -> {
@@ -162,10 +188,17 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     private void openCoordinator(NodeStatus status) {
+        knownNames = status.nodeNames();
         Coordinator opened = NodeCoordination.open(cpg(), status, home);
         coordinator = opened;
         HostedCoordinator hosted = HostedCoordinator.of(opened);
         hosted.watchdog().watchNode(this::isAlive, framework::abort);
+        // The node must not stay in the other cluster's ring, where it would count toward the quorum.
+        Futures.ignore(hosted.replica().closed().thenRun(() -> {
+            if (hosted.replica().isInOtherCluster()) {
+                framework.abort();
+            }
+        }));
         RingMembers ring = home.members().orElse(null);
         if (ring == null) {
             NodeCoordination.warnOfChanges(hosted);
@@ -262,6 +295,30 @@ public final class ClusterNode implements AutoCloseable {
     /** Reports whether locks and maps are available now, and then each change. Does not block. */
     public Subscription onAvailabilityChange(AvailabilityListener listener) {
         return coordinator().onAvailabilityChange(listener);
+    }
+
+    /**
+     * Reports the live members now, and then each change. Does not block.
+     *
+     * <p>All available members arrive at the same list, which includes those that do not vote. A member is dropped when its
+     * locks pass on: when it closes, or after its lease if it fails. A node that is cut off reports an empty list. The
+     * members learn of a change at different moments, so also take a lock for work that must never run twice.
+     *
+     * @param listener runs on the {@linkplain NodeBuilder#executor executor}. If it is slow, it skips to the latest list
+     */
+    public Subscription onMembersChange(MemberListener listener) {
+        return HostedCoordinator.of(coordinator()).onNodesChange(ids -> listener.membersChanged(names(ids)));
+    }
+
+    private SortedMap<Integer, String> names(List<Integer> ids) {
+        try {
+            knownNames = ids.isEmpty() ? knownNames : status().nodeNames();
+        } catch (IllegalStateException e) {
+            LOG.debug("Using the last known names of the members: {}", e.getMessage());
+        }
+        SortedMap<Integer, String> names = new TreeMap<>();
+        ids.forEach(id -> names.put(id, knownNames.getOrDefault(id, Integer.toUnsignedString(id))));
+        return Collections.unmodifiableSortedMap(names);
     }
 
     /**
@@ -400,6 +457,10 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     private IllegalStateException unavailable(String problem) {
+        Coordinator opened = coordinator;
+        if (opened != null && HostedCoordinator.of(opened).replica().isInOtherCluster()) {
+            return new IllegalStateException(opened.status().reason());
+        }
         if (framework.exitStatus().isPresent()) {
             return new IllegalStateException("The node exited with status "
                     + framework.exitStatus().getAsInt() + ". See its SLF4J log for the reason.");
@@ -486,19 +547,33 @@ public final class ClusterNode implements AutoCloseable {
      * notifies the other nodes and releases its resources. It also does so on a thread whose interrupt status is set, and
      * keeps that status. Further calls do nothing.
      *
+     * <p>While the JVM exits, as in any shutdown hook, a lock that is still in use after that timeout does not pass on. The
+     * method then returns and leaves the node running. The lock passes on when its holder has finished, or as after a crash.
+     *
      * @throws IllegalStateException if the node does not stop in time, which is 15 seconds or more
      */
     @Override
     public void close() {
         boolean isFirst = !isClosing.getAndSet(true);
         Coordinator opened = coordinator;
-        if (opened != null) {
-            if (!isFirst && HostedCoordinator.of(opened).isInCallback()) {
-                return; // The first caller waits for this callback, and stops the node afterwards.
-            }
-            opened.close(); // This waits for callbacks, which may call this method, so it must not hold the monitor.
+        List<Coordinator> all = opened == null ? List.of() : withOthersOnThisNode(opened);
+        if (!isFirst && all.stream().map(HostedCoordinator::of).anyMatch(HostedCoordinator::isInCallback)) {
+            return; // The first caller waits for this callback, and stops the node afterwards.
         }
-        stop();
+        all.forEach(
+                Coordinator::close); // This waits for callbacks, which may call this method, so it holds no monitor.
+        if (all.stream().map(HostedCoordinator::of).noneMatch(HostedCoordinator::keepsLockUntilExit)) {
+            stop();
+        }
+    }
+
+    /** Adds the coordinators that the application has opened. They come first, because their holders may use the node's. */
+    private List<Coordinator> withOthersOnThisNode(Coordinator own) {
+        Cpg cpg = services.find(Cpg.class);
+        List<Coordinator> all = new ArrayList<>(cpg == null ? List.of() : HostedCoordinator.openOn(cpg));
+        all.remove(own);
+        all.add(own);
+        return all;
     }
 
     /** The shutdown hook stays until now, so that a JVM that exits during a close still waits for the callbacks. */

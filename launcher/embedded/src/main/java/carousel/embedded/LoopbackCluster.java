@@ -57,6 +57,7 @@ public final class LoopbackCluster implements AutoCloseable {
                 NodeBuilder builder = Carousel.cluster("loopback")
                         .members(addresses)
                         .localAddress(address)
+                        .inMemory()
                         .links(LoopbackNetwork.LINK_KEYS)
                         .failureTimeout(Duration.ofSeconds(1))
                         .awaitMajority(false);

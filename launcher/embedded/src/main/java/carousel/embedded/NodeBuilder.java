@@ -3,6 +3,7 @@ package carousel.embedded;
 import carousel.api.crypto.CryptoSettings;
 import carousel.embedded.internal.Deadline;
 import carousel.embedded.internal.NaturalOrder;
+import carousel.embedded.internal.RequiredSettings;
 import carousel.embedded.internal.StateOptions;
 import carousel.embedded.internal.members.ClusterView;
 import carousel.embedded.internal.members.Discovery;
@@ -37,14 +38,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All members must use the same settings, except for {@link #localAddress}, {@link #dataDirectory}, {@link #executor},
  * {@link #timeout}, {@link #awaitMajority} and {@link #closeAtExit}.
- * By default, traffic is unencrypted and votequorum gives each member one vote. Other settings have
- * Corosync's defaults.
+ * Votequorum gives each member one vote, and other settings have Corosync's defaults.
+ *
+ * <p>A node needs a {@link #dataDirectory}, unless it is to run {@link #inMemory}. It also needs a {@link #sharedSecret},
+ * unless all members have loopback addresses or it is to run {@link #unencrypted}.
  *
  * <pre>{@code
  * ClusterNode node = Carousel.cluster("orders")
  *         .member(1, "10.0.0.1", "192.168.7.1")
  *         .member(2, "10.0.0.2", "192.168.7.2")
  *         .sharedSecret(Path.of("/etc/orders/authkey"))
+ *         .dataDirectory(Path.of("/var/lib/orders"))
  *         .start();
  * }</pre>
  */
@@ -69,7 +73,9 @@ public final class NodeBuilder {
     private int port = DEFAULT_PORT;
     private @Nullable String local;
     private byte @Nullable [] key;
+    private boolean isUnencrypted;
     private @Nullable Path dataDirectory;
+    private boolean isInMemory;
     private @Nullable Executor executor;
     private @Nullable SortedSet<Integer> voters;
     private @Nullable Duration operationTimeout;
@@ -161,17 +167,6 @@ public final class NodeBuilder {
     }
 
     /**
-     * Calls {@link #localAddress}.
-     *
-     * @deprecated Use {@link #localAddress}.
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public NodeBuilder local(String address) {
-        return localAddress(address);
-    }
-
-    /**
      * Sets the port of all links. The default is 5405. Clusters that share a machine need different ports. Nodes also
      * fetch each other's member lists over TCP: on this port if the transport is UDP, and otherwise on the next port.
      *
@@ -186,8 +181,7 @@ public final class NodeBuilder {
     }
 
     /**
-     * Encrypts and authenticates all cluster traffic with aes256 and sha256, or with {@link Transport#TLS}. By default,
-     * traffic is unencrypted.
+     * Encrypts and authenticates all cluster traffic with aes256 and sha256, or with {@link Transport#TLS}.
      *
      * @param secret the shared key, 128 to 4096 bytes; the array is copied
      * @throws IllegalArgumentException if the key is too short or too long
@@ -221,25 +215,12 @@ public final class NodeBuilder {
     }
 
     /**
-     * Calls {@link #sharedSecret(byte[])}.
-     *
-     * @deprecated Use {@link #sharedSecret(byte[])}.
+     * Starts without a key. Any machine that takes a member's address can then read and change all data, and so can any
+     * machine on the path between two members.
      */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public NodeBuilder key(byte[] secret) {
-        return sharedSecret(secret);
-    }
-
-    /**
-     * Calls {@link #sharedSecret(Path)}.
-     *
-     * @deprecated Use {@link #sharedSecret(Path)}.
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public NodeBuilder key(Path file) {
-        return sharedSecret(file);
+    public NodeBuilder unencrypted() {
+        isUnencrypted = true;
+        return this;
     }
 
     /**
@@ -256,8 +237,8 @@ public final class NodeBuilder {
 
     /**
      * Sets the directory for the data that outlives the node: the replicated state, the member list, the last ring number
-     * and the key. Each node needs its own directory. The default is a temporary directory that is deleted when the node
-     * closes, so all data is lost if all members stop.
+     * and the key. Each node needs its own directory, on a disk or volume that outlives its container. The node creates it,
+     * and takes all rights to it from other users.
      */
     public NodeBuilder dataDirectory(Path directory) {
         dataDirectory = directory;
@@ -265,14 +246,13 @@ public final class NodeBuilder {
     }
 
     /**
-     * Calls {@link #dataDirectory}.
-     *
-     * @deprecated Use {@link #dataDirectory}.
+     * Keeps all data in memory, instead of a {@link #dataDirectory}. The cluster then stops if a majority of the voters
+     * restarts, and begins with empty maps and counters if all of them do. This suits tests, members that do not vote, and
+     * applications that use only process groups.
      */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public NodeBuilder state(Path directory) {
-        return dataDirectory(directory);
+    public NodeBuilder inMemory() {
+        isInMemory = true;
+        return this;
     }
 
     /**
@@ -332,8 +312,9 @@ public final class NodeBuilder {
     }
 
     /**
-     * Sets the limit on the replicated state, which every member keeps in memory. The default is 64 MiB. The start logs
-     * a warning if the heap is smaller than four times the limit.
+     * Sets the limit on the replicated state, which every member keeps in memory. The default is a quarter of the
+     * smallest heap among this node and the voters, and at most 64 MiB. The start logs a warning if the heap is smaller
+     * than four times the limit that is set here.
      *
      * @throws IllegalArgumentException if the limit is not positive
      */
@@ -374,11 +355,12 @@ public final class NodeBuilder {
      * Sets whether the cluster continues without an operator after a majority of the voters has restarted without data.
      * The default is false. A member that still has the state waits until all old leases have ended, and then acts as
      * {@link carousel.blocks.Coordinator#continueAfterLoss} does. Completed writes to maps and counters may be
-     * undone, so pass true only if the application uses nothing but locks and elections.
+     * undone, so pass true only if the application uses nothing but locks and elections. If no member has the state any
+     * more, the cluster still waits for {@link carousel.blocks.Coordinator#startEmpty} or a restart of all members.
      *
      * <p>Locks stay exclusive only if the earlier processes of the restarted voters have stopped. If they still run
-     * in another partition, both sides grant locks, and only the fencing tokens tell them apart. Without a {@link
-     * #dataDirectory}, every restart loses the data, so the start logs a warning.
+     * in another partition, both sides grant locks, and only the fencing tokens tell them apart. With {@link
+     * #inMemory}, every restart loses the data, so the start logs a warning.
      */
     public NodeBuilder autoContinueAfterLoss(boolean continues) {
         continuesAfterLoss = continues;
@@ -396,19 +378,9 @@ public final class NodeBuilder {
     }
 
     /**
-     * Calls {@link #timeout}.
-     *
-     * @deprecated Use {@link #timeout}.
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public NodeBuilder patience(Duration duration) {
-        return timeout(duration);
-    }
-
-    /**
      * Sets whether a shutdown hook closes the node when the JVM exits. The default is true. Shutdown hooks run
-     * concurrently, so pass false if another hook, such as Spring's, still uses the node and then closes it.
+     * concurrently, so pass false if another hook, such as Spring's, still uses the node and then closes it. A lock
+     * that is still in use does not pass on; see {@link ClusterNode#close}.
      */
     public NodeBuilder closeAtExit(boolean closes) {
         closeAtExit = closes;
@@ -426,34 +398,23 @@ public final class NodeBuilder {
      * needs a majority of the voters, and all of them at the cluster's first start.
      *
      * @return the running node
-     * @throws IllegalStateException if the node cannot start or the {@link #timeout} expires. The node is then closed,
-     *     and the message gives the reason
+     * @throws IllegalStateException if the node lacks a data directory or a key, if it cannot start, or if the {@link
+     *     #timeout} expires. The node is then closed, and the message gives the reason
      */
     public ClusterNode start() {
-        return start(awaitsMajority);
-    }
-
-    /**
-     * Starts the node and blocks until it is in a ring, in which it may be alone.
-     *
-     * @deprecated Use {@link #start}, with {@link #awaitMajority} if the node should not wait for other members.
-     */
-    @Deprecated
-    public ClusterNode join() {
-        return start(false);
-    }
-
-    private ClusterNode start(boolean withMajority) {
+        RequiredSettings.checkStorage(dataDirectory, isInMemory);
+        byte[] clusterKey = clusterKey();
+        RequiredSettings.checkKey(clusterKey != null, isUnencrypted, discovery == null ? allAddresses() : null);
         Deadline deadline = new Deadline(timeout);
         String address = local;
         for (int attempt = 1; ; attempt++) {
-            NodeHome home = prepare(address, withMajority, deadline);
+            NodeHome home = prepare(address, clusterKey, deadline);
             RingMembers ring = home.members().orElseThrow();
             address = ring.self().name();
             Path configuration = home.directory().resolve(NodeFiles.CONFIGURATION);
-            ClusterNode node = ClusterNode.start(address, configuration, home, deadline, closeAtExit);
+            ClusterNode node = ClusterNode.start(address, configuration, home, deadline, closeAtExit, reader -> {});
             try {
-                if (!withMajority || Availability.await(node, ring, deadline, attempt < MAX_START_ATTEMPTS)) {
+                if (!awaitsMajority || Availability.await(node, ring, deadline, attempt < MAX_START_ATTEMPTS)) {
                     return node;
                 }
             } catch (RuntimeException e) {
@@ -464,9 +425,12 @@ public final class NodeBuilder {
         }
     }
 
+    private List<String> allAddresses() {
+        return members.addresses().values().stream().flatMap(List::stream).toList();
+    }
+
     /** Reserves the local address, determines the members and writes the node's files. */
-    private NodeHome prepare(@Nullable String address, boolean withMajority, Deadline deadline) {
-        byte[] clusterKey = clusterKey();
+    private NodeHome prepare(@Nullable String address, byte @Nullable [] clusterKey, Deadline deadline) {
         MemberList configured = members;
         // A TCP link occupies the port itself.
         int listPort = transport == Transport.UDP ? port : port % MAX_PORT + 1;
@@ -489,7 +453,7 @@ public final class NodeBuilder {
                 Optional.ofNullable(operationTimeout),
                 revocationTimeout,
                 maxStateBytes,
-                withMajority,
+                awaitsMajority,
                 continuesAfterLoss);
         NodeHome home;
         try {

@@ -32,8 +32,9 @@ final class NodeCoordination {
                 .revocationTimeout(options.revocationTimeout());
         String owner = "node " + Integer.toUnsignedString(node.nodeId()) + " of cluster \"" + node.clusterName() + "\"";
         home.dataDirectory()
-                .ifPresent(
-                        directory -> builder.dataDirectory(directory.resolve(NodeFiles.COORDINATOR_DIRECTORY), owner));
+                .ifPresentOrElse(
+                        directory -> builder.dataDirectory(directory.resolve(NodeFiles.COORDINATOR_DIRECTORY), owner),
+                        builder::inMemory);
         options.executor().ifPresent(builder::executor);
         options.operationTimeout().ifPresent(builder::operationTimeout);
         options.maxStateBytes().ifPresent(builder::maxStateBytes);

@@ -1,5 +1,6 @@
 package carousel.embedded;
 
+import carousel.common.file.AtomicFiles;
 import carousel.embedded.internal.StateOptions;
 import carousel.embedded.internal.members.LocalMember;
 import carousel.embedded.internal.members.RingMembers;
@@ -24,11 +25,6 @@ final class NodeHome implements AutoCloseable {
     private @Nullable LocalMember local;
     private @Nullable RingMembers members;
 
-    /** Creates the home of a node that has no builder. */
-    NodeHome(@Nullable Path chosen) {
-        this(chosen, StateOptions.DEFAULTS);
-    }
-
     /**
      * Creates the directory.
      *
@@ -39,13 +35,14 @@ final class NodeHome implements AutoCloseable {
         this.options = options;
         temporary = chosen == null;
         try {
-            // A temporary directory is accessible only to its owner, which matters because it may hold the key.
-            directory = chosen == null
-                    ? Files.createTempDirectory("carousel")
-                    : Files.createDirectories(chosen).toAbsolutePath();
+            directory = chosen == null ? Files.createTempDirectory("carousel") : chosen.toAbsolutePath();
+            // This can fail for a volume that root owns. The key and the stores have their own protection.
+            AtomicFiles.makePrivateDirectory(directory);
         } catch (IOException e) {
             throw new IllegalStateException(
-                    "Cannot create the data directory: " + e + ". Choose another with NodeBuilder.dataDirectory.", e);
+                    "Cannot create the data directory: " + e + ". Create it for the user "
+                            + System.getProperty("user.name") + ", or choose another with dataDirectory.",
+                    e);
         }
     }
 

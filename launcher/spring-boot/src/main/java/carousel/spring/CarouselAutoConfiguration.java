@@ -38,6 +38,7 @@ public final class CarouselAutoConfiguration {
     @ConditionalOnMissingBean
     ClusterNode carouselNode(
             CarouselProperties properties, Environment environment, ObjectProvider<NodeBuilderCustomizer> customizers) {
+        UnknownProperties.check(environment);
         List<NodeBuilderCustomizer> ordered = customizers.orderedStream().toList();
         NodeBuilder builder =
                 NodeBuilders.create(properties, environment.getProperty("spring.application.name"), !ordered.isEmpty());

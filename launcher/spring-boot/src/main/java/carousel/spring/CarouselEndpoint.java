@@ -81,12 +81,13 @@ final class CarouselEndpoint {
             case "backup" -> backup(file);
             case "restore" -> restore(file);
             case "continue" -> change(administration::continueAfterLoss);
+            case "start-empty" -> change(administration::startEmpty);
             case "recover" -> change(administration::forceRecovery);
             default ->
                 throw new Rejection(
                         NOT_FOUND,
-                        "POST has only the paths release, add-member, remove-member, backup, restore, continue and"
-                                + " recover.");
+                        "POST has only the paths release, add-member, remove-member, backup, restore, continue,"
+                                + " start-empty and recover.");
         });
     }
 

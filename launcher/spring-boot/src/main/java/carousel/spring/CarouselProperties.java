@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
@@ -22,17 +21,20 @@ import org.springframework.util.unit.DataSize;
  * @param transport Protocol of all links.
  * @param sharedSecret Key that encrypts and authenticates cluster traffic: 128 to 4096 bytes in Base64.
  * @param sharedSecretFile File that contains the key as raw bytes, as written by corosync-keygen.
- * @param dataDirectory Directory for the data that outlives the node. The default is a temporary directory.
+ * @param dataDirectory Directory for the data that outlives the node. Required, unless in-memory is true.
  * @param voters Ids of the members that vote when the cluster first starts. The default is all members.
  * @param failureTimeout How long a member may be silent before the others continue without it.
  * @param operationTimeout How long an operation on a lock, map or counter may take. The default is 30 seconds.
  * @param startTimeout How long the whole start may take. The default is 60 seconds.
  * @param awaitMajority Whether the application's start waits for a majority of the voters.
- * @param maxStateSize Limit on the replicated state, which every member keeps in memory. The default is 64 MB.
+ * @param maxStateSize Limit on the replicated state, which every member keeps in memory. The default is a quarter of
+ *     the smallest heap, and at most 64 MB.
  * @param settings Further keys of corosync.conf, such as [totem.token_retransmits_before_loss_const].
  * @param revocationTimeout How long a release waits for the holder's callback. The default is 10 seconds.
  * @param autoContinueAfterLoss Whether to continue after a majority has restarted without data. Only for applications
  *     that use nothing but locks, because writes may be undone.
+ * @param inMemory Whether to keep all data in memory, instead of a data directory. A restart of the members loses it.
+ * @param unencrypted Whether to start without a key. Any machine with a member's address can then read and change the data.
  */
 @ConfigurationProperties("carousel")
 public record CarouselProperties(
@@ -54,93 +56,9 @@ public record CarouselProperties(
         @Nullable DataSize maxStateSize,
         @DefaultValue Map<String, String> settings,
         @Nullable Duration revocationTimeout,
-        @DefaultValue("false") boolean autoContinueAfterLoss) {
-    /** Creates the properties. Spring binds through this constructor. */
-    @ConstructorBinding
-    public CarouselProperties {}
-
-    /** Creates the properties of a node that does not continue after a loss by itself. */
-    public CarouselProperties(
-            @Nullable String clusterName,
-            List<String> members,
-            Map<Integer, List<String>> nodes,
-            @Nullable Discovery discovery,
-            @Nullable String localAddress,
-            int port,
-            Transport transport,
-            @Nullable String sharedSecret,
-            @Nullable String sharedSecretFile,
-            @Nullable String dataDirectory,
-            List<Integer> voters,
-            @Nullable Duration failureTimeout,
-            @Nullable Duration operationTimeout,
-            @Nullable Duration startTimeout,
-            boolean awaitMajority,
-            @Nullable DataSize maxStateSize,
-            Map<String, String> settings,
-            @Nullable Duration revocationTimeout) {
-        this(
-                clusterName,
-                members,
-                nodes,
-                discovery,
-                localAddress,
-                port,
-                transport,
-                sharedSecret,
-                sharedSecretFile,
-                dataDirectory,
-                voters,
-                failureTimeout,
-                operationTimeout,
-                startTimeout,
-                awaitMajority,
-                maxStateSize,
-                settings,
-                revocationTimeout,
-                false);
-    }
-
-    /** Creates the properties with the default revocation timeout. */
-    public CarouselProperties(
-            @Nullable String clusterName,
-            List<String> members,
-            Map<Integer, List<String>> nodes,
-            @Nullable Discovery discovery,
-            @Nullable String localAddress,
-            int port,
-            Transport transport,
-            @Nullable String sharedSecret,
-            @Nullable String sharedSecretFile,
-            @Nullable String dataDirectory,
-            List<Integer> voters,
-            @Nullable Duration failureTimeout,
-            @Nullable Duration operationTimeout,
-            @Nullable Duration startTimeout,
-            boolean awaitMajority,
-            @Nullable DataSize maxStateSize,
-            Map<String, String> settings) {
-        this(
-                clusterName,
-                members,
-                nodes,
-                discovery,
-                localAddress,
-                port,
-                transport,
-                sharedSecret,
-                sharedSecretFile,
-                dataDirectory,
-                voters,
-                failureTimeout,
-                operationTimeout,
-                startTimeout,
-                awaitMajority,
-                maxStateSize,
-                settings,
-                null);
-    }
-
+        @DefaultValue("false") boolean autoContinueAfterLoss,
+        @DefaultValue("false") boolean inMemory,
+        @DefaultValue("false") boolean unencrypted) {
     /**
      * The StatefulSet whose pods are the members.
      *

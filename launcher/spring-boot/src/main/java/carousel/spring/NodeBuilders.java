@@ -29,6 +29,12 @@ final class NodeBuilders {
                 .transport(properties.transport())
                 .awaitMajority(properties.awaitMajority())
                 .autoContinueAfterLoss(properties.autoContinueAfterLoss());
+        if (properties.inMemory()) {
+            builder.inMemory();
+        }
+        if (properties.unencrypted()) {
+            builder.unencrypted();
+        }
         addMembers(builder, properties, isCustomized);
         addSecret(builder, properties);
         apply("local-address", properties.localAddress(), builder::localAddress);
@@ -110,6 +116,9 @@ final class NodeBuilders {
     private static Path path(String name) {
         if (name.isBlank()) {
             throw new IllegalArgumentException("The path is empty.");
+        }
+        if (name.contains("${")) { // Spring leaves a placeholder as it is if its variable is not set.
+            throw new IllegalArgumentException("The path " + name + " refers to a variable that is not set.");
         }
         return Path.of(name);
     }
