@@ -114,7 +114,7 @@ public final class SimulatedSingletons {
                 throw violation("G-1: node " + nodeId + " starts the singleton while it runs on node " + otherId);
             }
         });
-        if (token <= lastToken && !mayHaveMissedATakeover(nodeId)) {
+        if ((double) token <= (double) lastToken && !mayHaveMissedATakeover(nodeId)) {
             throw violation(
                     "G-2: node " + nodeId + " starts the singleton with token " + token + " after " + lastToken);
         }

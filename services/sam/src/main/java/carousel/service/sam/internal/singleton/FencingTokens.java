@@ -17,6 +17,9 @@ import java.util.function.LongSupplier;
  *
  * <p>A cluster that was rebuilt from a backup does not know how far its sequence number had risen. It continues in the
  * last range, as if that number were 2^36.
+ *
+ * <p>Lua and JavaScript compare tokens as doubles, which hold only some of the integers above 2^53. Tokens skip the
+ * others, so there each token uses up to 256 seconds of the first floor, or 512 milliseconds of the second.
  */
 public final class FencingTokens {
     /** The highest token that all releases accept in a {@link PlacementReport}. */
@@ -80,13 +83,31 @@ public final class FencingTokens {
     }
 
     boolean isExhausted() {
-        return highest() >= MAX_TOKEN;
+        return successor(highest()) > MAX_TOKEN;
     }
 
     /** Returns a new token. The tokens must not be {@linkplain #isExhausted exhausted}. */
     long next() {
-        observe(isLarge() ? largeFloor() : startOfRing() + clockMillis() / 1000);
+        observeClock();
+        return highest.updateAndGet(FencingTokens::successor);
+    }
+
+    /**
+     * Returns a number that orders a maintenance change among the tokens. It skips no integer, because no resource sees
+     * it, and the clocks may have to order the changes of two partitions. The tokens must not be exhausted.
+     */
+    long nextRevision() {
+        observeClock();
         return highest.incrementAndGet();
+    }
+
+    private void observeClock() {
+        observe(isLarge() ? largeFloor() : startOfRing() + clockMillis() / 1000);
+    }
+
+    /** Returns the first integer that a double holds exactly, and that exceeds this one even after its rounding. */
+    private static long successor(long token) {
+        return Math.max(token + 1, (long) Math.nextUp((double) token));
     }
 
     /** Returns whether this node would issue only higher tokens after a restart. */

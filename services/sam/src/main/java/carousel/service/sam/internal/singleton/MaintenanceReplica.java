@@ -102,7 +102,7 @@ public final class MaintenanceReplica {
 
     /** Changes a mode on this node. The tokens must not be exhausted. */
     Setting set(Mode mode, int value) {
-        Setting setting = new Setting(value, tokens.next());
+        Setting setting = new Setting(value, tokens.nextRevision());
         merge(MaintenanceModes.of(mode, setting));
         return setting;
     }

@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.totem.RingId;
+import carousel.itest.doubles.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +39,7 @@ class FencingTokensTest {
         for (int bit = 3; bit <= 64; bit++) {
             long power = bit == 64 ? 0 : 1L << bit;
             for (long sequence : bit == 64 ? List.of(-1L) : List.of(power - 1, power, power + 4)) {
-                epochMillis += 10;
+                epochMillis += 1000;
                 long token = firstToken(sequence, epochMillis);
                 assertTrue(token > last && token < FencingTokens.MAX_TOKEN, sequence + " has the token " + token);
                 last = token;
@@ -72,12 +74,61 @@ class FencingTokensTest {
         FencingTokens tokens = new FencingTokens(new AtomicLong(1L << 61), 0, () -> 5000);
 
         assertFalse(tokens.isDurable(1L << 61));
-        assertEquals((1L << 61) + 5001, tokens.next());
+        assertEquals((1L << 61) + 5001, tokens.nextRevision());
     }
 
     @Test
     void noTokenFollowsTheHighestOneThatAllReleasesAccept() {
         assertTrue(new FencingTokens(new AtomicLong(FencingTokens.MAX_TOKEN), 0, () -> 0).isExhausted());
+    }
+
+    @Test
+    void tokensAreExhaustedWhenNoHigherDoubleIsAccepted() {
+        FencingTokens tokens = new FencingTokens(new AtomicLong(FencingTokens.MAX_TOKEN - 512), 0, () -> 0);
+
+        assertFalse(tokens.isExhausted());
+        assertEquals(FencingTokens.MAX_TOKEN, tokens.next());
+        assertTrue(new FencingTokens(new AtomicLong(FencingTokens.MAX_TOKEN - 1), 0, () -> 0).isExhausted());
+    }
+
+    @Test
+    void eachTokenIsAnExactDoubleAboveAllEarlierOnes() {
+        for (int seed : Seeds.range(1, 2000)) {
+            Random random = new Random(seed);
+            AtomicLong clockMillis = new AtomicLong(NOW_MILLIS);
+            long last = random.nextBoolean() ? 0 : ofAnyMagnitude(random, 61);
+            FencingTokens tokens = new FencingTokens(new AtomicLong(), last, clockMillis::get);
+            for (int step = 0; step < 50; step++) {
+                switch (random.nextInt(16)) {
+                    case 0 -> clockMillis.set(ofAnyMagnitude(random, 45) - HOUR_MILLIS);
+                    case 1 -> clockMillis.addAndGet(random.nextInt(2000));
+                    case 2 -> tokens.observeRing(new RingId(1, ofAnyMagnitude(random, 40)));
+                    case 3 -> last = tokens.nextRevision();
+                    case 4 -> { // A node of an earlier release issues any higher number.
+                        last = tokens.highest() + 1 + random.nextInt(1024);
+                        tokens.observe(last);
+                    }
+                    case 5 -> tokens = new FencingTokens(new AtomicLong(), last, clockMillis::get);
+                    case 6 -> {
+                        if (random.nextInt(10) == 0) {
+                            tokens.observe(FencingTokens.afterRestoreAt(clockMillis.get()));
+                        }
+                    }
+                    default -> {
+                        long token = tokens.next();
+                        String context = "seed " + seed + ": " + token + " after " + last;
+                        assertTrue((double) token > (double) last, context);
+                        assertEquals(token, (long) (double) token, context);
+                        assertEquals(token, tokens.highest(), context);
+                        last = token;
+                    }
+                }
+            }
+        }
+    }
+
+    private static long ofAnyMagnitude(Random random, int maxBits) {
+        return random.nextLong(1L << (maxBits - random.nextInt(24)));
     }
 
     @Test

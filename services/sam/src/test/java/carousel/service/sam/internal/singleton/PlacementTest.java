@@ -85,6 +85,7 @@ class PlacementTest {
         int seeds = 100;
         simulate(seeds, each -> each.guarantee = Guarantee.LEASE);
         simulate(seeds, each -> each.guarantee = Guarantee.TIMEOUTS);
+        simulate(seeds, each -> each.node(1).storedSequence = 1L << 28);
         simulate(seeds, each -> each.node(1).storedSequence = 1L << 62);
     }
 
@@ -95,8 +96,9 @@ class PlacementTest {
         int seeds = 33;
         simulate(seeds, each -> each.guarantee = Guarantee.LEASE);
         simulate(seeds, each -> each.guarantee = Guarantee.TIMEOUTS);
+        simulate(seeds, each -> each.node(1).storedSequence = 1L << 62);
         if (Seeds.areComplete()) {
-            assertTrue(completedRequests > 2L * seeds, completedRequests + " requests have completed");
+            assertTrue(completedRequests > 3L * seeds, completedRequests + " requests have completed");
             assertTrue(frozenStarts > seeds / 4, frozenStarts + " frozen singletons have started");
         }
     }

@@ -41,8 +41,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs real placements on a {@link SimulatedGroup} in virtual time, and checks at each start that no other instance runs
- * and that the token has risen. Each side of a partition receives its own last messages, and keeps its old quorum and
- * group for a while. Events reach each node with their own delays, and applications use any part of their stop timeout.
+ * and that the token has risen, even as a double. Each side of a partition receives its own last messages, and keeps its
+ * old quorum and group for a while. Events reach each node with their own delays, and applications use any part of their
+ * stop timeout.
  *
  * <p>With leases, a quorate ring forms only after the leases of the other nodes have ended, and a guard kills each
  * instance at the end of its stop time.
@@ -570,7 +571,10 @@ final class SimulatedCluster {
                         displacedEndNanos.getOrDefault(name, loop.nanoTime()) - loop.nanoTime() <= 0,
                         "Node " + node.id + " starts a second instance of " + name
                                 + " next to that of a displaced machine");
-                assertTrue(token > lastTokens.getOrDefault(name, 0L), "The token of " + name + " has not risen");
+                long last = lastTokens.getOrDefault(name, 0L);
+                assertTrue(
+                        (double) token > (double) last,
+                        "The token " + token + " of " + name + " does not exceed " + last + " as a double");
                 Progress before = node.progress.remove(name);
                 oracle.starting(name, node.id, before != null && before.isStartRequested());
                 loop.newTimer(() -> {
