@@ -31,6 +31,7 @@ import carousel.embedded.internal.ClassPathBundles;
 import carousel.embedded.internal.Deadline;
 import carousel.embedded.internal.Interrupts;
 import carousel.embedded.internal.JdkCrypto;
+import carousel.embedded.internal.LifecycleLog;
 import carousel.embedded.internal.OptionalProviders;
 import carousel.embedded.internal.OsgiLog;
 import carousel.embedded.internal.members.MemberChanges;
@@ -120,6 +121,7 @@ public final class ClusterNode implements AutoCloseable {
             NodeStatus status = node.awaitStatus(deadline);
             checkAddresses(status);
             check.accept(node.service(ConfigurationReader.class));
+            LifecycleLog.open(status, node.quorum(), framework);
             node.openCoordinator(status);
             if (closeAtExit) {
                 Runtime.getRuntime().addShutdownHook(node.exitHook);

@@ -1,5 +1,6 @@
 package carousel.api.cpg;
 
+import carousel.api.internal.SubsystemLog;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -7,7 +8,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends messages in order without exceeding {@link CpgSession#MAX_PENDING_MESSAGES}. It is meant for messages that must
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * <p>All methods are thread-safe and do not block.
  */
 public final class SendQueue {
-    private static final Logger LOG = LoggerFactory.getLogger("CPG");
+    private static final Logger LOG = SubsystemLog.of("CPG");
 
     /** The maximum number of messages passed to the session at a time, which is enough to saturate the ring. */
     static final int MAX_IN_FLIGHT = 64;

@@ -1,12 +1,12 @@
 package carousel.api.loop;
 
+import carousel.api.internal.SubsystemLog;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Submits tasks to an event loop that may have terminated. */
 final class LoopTasks {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = SubsystemLog.of("MAIN");
 
     private LoopTasks() {}
 

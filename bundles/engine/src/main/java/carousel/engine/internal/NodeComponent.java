@@ -5,6 +5,7 @@ import carousel.api.config.ConfigurationReader;
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.ProblemSource;
 import carousel.api.internal.ServiceAttachments;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.knet.ConnectivityView;
 import carousel.api.knet.DirectLinksFactory;
 import carousel.api.knet.KnetFactory;
@@ -40,7 +41,6 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Starts the node when all its required services are available, and stops it when one of them goes away. The framework
@@ -58,7 +58,7 @@ import org.slf4j.LoggerFactory;
         attribute = "objectClass:List<String>=\"carousel.api.node.Node\"",
         effective = "active")
 public final class NodeComponent implements Node, ProblemSource, ServiceAttachments {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = SubsystemLog.of("MAIN");
 
     private final BundleContext bundle;
     private final NodeLifecycle lifecycle;

@@ -7,6 +7,7 @@ import carousel.api.crypto.CryptoSettings;
 import carousel.api.diagnosis.Problem;
 import carousel.api.internal.RingProgress;
 import carousel.api.internal.ServiceAttachments.Attachment;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.knet.Channel;
 import carousel.api.knet.ChannelListener;
 import carousel.api.knet.CompressionSettings;
@@ -52,14 +53,13 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs one node: connects the ring and its links ({@link RingOverLinks}) with the cluster services, which access the
  * node through {@link EngineServiceContext}. Call all methods on the event loop.
  */
 final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = SubsystemLog.of("MAIN");
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
     /** The delay before the ring starts, which lets services and links initialise (protocol rule A-3). */

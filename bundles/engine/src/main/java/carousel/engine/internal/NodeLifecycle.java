@@ -10,6 +10,7 @@ import carousel.api.config.ConfigurationProblem;
 import carousel.api.config.ConfigurationReader;
 import carousel.api.config.LoggingConfiguration;
 import carousel.api.internal.ServiceAttachments.Attachment;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.knet.DirectLinksFactory;
 import carousel.api.knet.KnetFactory;
 import carousel.api.log.Priority;
@@ -45,7 +46,6 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceReference;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Starts and stops the node, and exits the process after a fatal error. */
 final class NodeLifecycle implements NodeEngine.Owner {
@@ -61,7 +61,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
         ENDED
     }
 
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = SubsystemLog.of("MAIN");
 
     /** The features listed in Corosync's "built-in features" log line. "systemd" means {@code sd_notify} support. */
     private static final String FEATURES = "systemd";

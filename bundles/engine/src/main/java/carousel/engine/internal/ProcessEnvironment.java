@@ -2,6 +2,7 @@ package carousel.engine.internal;
 
 import carousel.api.config.LoggingConfiguration;
 import carousel.api.config.SystemConfiguration;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.log.FlightRecorder;
 import carousel.api.log.LogTargets;
 import carousel.api.loop.EventLoop;
@@ -29,7 +30,6 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Applies the configuration to the log, the operating system and the service manager. The services behind these are
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = ProcessEnvironment.class)
 public final class ProcessEnvironment {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = SubsystemLog.of("MAIN");
 
     private static final long FLIGHT_DATA_SECONDS = 2;
 

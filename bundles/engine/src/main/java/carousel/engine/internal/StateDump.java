@@ -1,5 +1,6 @@
 package carousel.engine.internal;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.api.knet.LinkStatus;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
@@ -14,7 +15,6 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Logs the state of the ring, links and services when an operator requests it with a signal. */
 @Component(
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
         service = Runnable.class,
         property = "carousel.dump:Boolean=true")
 public final class StateDump implements Runnable {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = SubsystemLog.of("MAIN");
 
     private static final long TIMEOUT_SECONDS = 5;
 

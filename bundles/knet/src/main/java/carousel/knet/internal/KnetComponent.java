@@ -6,6 +6,7 @@ import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.ProblemSource;
 import carousel.api.internal.ProviderLosses;
 import carousel.api.internal.ProviderTrials;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.knet.Knet;
 import carousel.api.knet.KnetFactory;
 import carousel.api.knet.KnetListener;
@@ -46,7 +47,6 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Opens link managers and passes them the available transport, crypto and compression providers. Providers can change
@@ -59,7 +59,7 @@ import org.slf4j.LoggerFactory;
         },
         immediate = true)
 public final class KnetComponent implements KnetFactory, ProviderUse, ProviderTrials, ProviderLosses, ProblemSource {
-    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final Logger LOG = SubsystemLog.of("KNET");
 
     private final RankedProviders<TransportProvider> transports = new RankedProviders<>();
     private final RankedProviders<CompressionProvider> compressions = new RankedProviders<>();

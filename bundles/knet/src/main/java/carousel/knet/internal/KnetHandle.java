@@ -3,6 +3,7 @@ package carousel.knet.internal;
 import carousel.api.crypto.CryptoProvider;
 import carousel.api.crypto.CryptoSettings;
 import carousel.api.diagnosis.Problem;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.knet.AccessRule;
 import carousel.api.knet.Channel;
 import carousel.api.knet.ChannelListener;
@@ -52,13 +53,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Implements the link manager: owns the hosts and links, and the send and receive paths. Use it on the event loop only.
  */
 public final class KnetHandle implements Knet {
-    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final Logger LOG = SubsystemLog.of("KNET");
     private static final long TRIAL_POLL_NANOS = 20_000_000L;
 
     private final int nodeId;

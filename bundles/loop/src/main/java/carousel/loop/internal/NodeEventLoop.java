@@ -1,5 +1,6 @@
 package carousel.loop.internal;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.os.SuspendClock;
@@ -36,7 +37,6 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The node's event loop on one Netty thread, using epoll where available. It also works without OSGi: construct it, use
@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
         immediate = true,
         service = {EventLoop.class, NettyEventLoop.class})
 public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
-    private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOGGER = SubsystemLog.of("MAIN");
     private static final String THREAD_NAME = "carousel-loop";
     /** How long {@link #close} waits for a stuck task, not counting time in which the process waits for a CPU. */
     private static final long STOP_TIMEOUT_SECONDS = 3;

@@ -1,16 +1,16 @@
 package carousel.totem.internal;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.common.log.LogLimiter;
 import carousel.totem.internal.wire.ValidationResult;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Counts malformed datagrams by reason and logs them at a limited rate. */
 final class DropLog {
-    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final Logger LOG = SubsystemLog.of("TOTEM");
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     private final Map<ValidationResult, Count> counts = new EnumMap<>(ValidationResult.class);

@@ -54,7 +54,7 @@ final class PauseDetection {
         if (pausedMillis <= context.settings.tokenMillis() / 2) {
             return;
         }
-        RingContext.LOG.info(
+        RingContext.PROBLEM_LOG.info(
                 Priority.NOTICE, "Process pause detected for {} ms, flushing membership messages.", pausedMillis);
         isFlushing = true;
     }

@@ -1,5 +1,6 @@
 package carousel.totem.internal;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.totem.RingCounter;
@@ -17,15 +18,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The dependencies, settings and protocol variables that all parts of a member share (totem-protocol 2). The ring state
  * is in {@link RingStates}.
  */
 public final class RingContext {
-    public static final Logger LOG = LoggerFactory.getLogger("TOTEM");
-    public static final Logger MAIN_LOG = LoggerFactory.getLogger("MAIN");
+    public static final Logger LOG = SubsystemLog.of("TOTEM");
+    public static final Logger PROBLEM_LOG = SubsystemLog.ofProblems("TOTEM");
+    public static final Logger MAIN_LOG = SubsystemLog.of("MAIN");
 
     /** The current settings. No other class caches them, so a change takes effect by assigning this field. */
     public TotemSettings settings;

@@ -203,7 +203,7 @@ final class RingStates implements RingTransitions {
         context.statistics.count(lost(current));
         switch (current) {
             case OPERATIONAL -> {
-                RingContext.LOG.info(
+                RingContext.PROBLEM_LOG.info(
                         Priority.NOTICE,
                         "A processor failed, forming new configuration: token timed out ({}ms), waiting {}ms for consensus.",
                         context.settings.tokenMillis(),

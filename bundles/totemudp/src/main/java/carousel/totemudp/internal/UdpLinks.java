@@ -4,6 +4,7 @@ import static carousel.totemudp.internal.LinkAddresses.text;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.NodeConfiguration;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.knet.KnetListener;
 import carousel.api.knet.LinkSettings;
 import carousel.api.knet.LinkStatistics;
@@ -24,11 +25,10 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Sends the ring's datagrams without knet framing or heartbeats, so only Totem's timeouts detect a failed peer. */
 final class UdpLinks implements Links {
-    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final Logger LOG = SubsystemLog.of("TOTEM");
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**

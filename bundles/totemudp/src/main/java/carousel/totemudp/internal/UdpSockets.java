@@ -1,6 +1,7 @@
 package carousel.totemudp.internal;
 
 import carousel.api.config.AddressText;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.loop.EventLoop;
 import carousel.api.process.ThreadPools;
 import carousel.api.transport.SocketMarks;
@@ -19,11 +20,10 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The node's unicast socket and, if configured, its multicast or broadcast socket. A dedicated thread reads them. */
 final class UdpSockets implements DatagramSockets {
-    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final Logger LOG = SubsystemLog.of("TOTEM");
     private static final int MAX_DATAGRAM_BYTES = 65_536;
 
     /** The socket buffer size, which absorbs traffic while the event loop is busy. The kernel may grant less. */

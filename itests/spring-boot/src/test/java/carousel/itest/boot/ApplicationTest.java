@@ -111,7 +111,6 @@ class ApplicationTest {
                         "--carousel.data-directory=" + directory,
                         "--carousel.settings.[totem.max_messages]=19",
                         "--logging.level.carousel=trace",
-                        "--logging.level.MAIN=trace",
                         "--management.endpoints.web.exposure.include=*",
                         "--management.endpoint.carousel.allow-changes=true",
                         "--management.endpoint.carousel.backup-directory=" + directory.resolve("backups"),

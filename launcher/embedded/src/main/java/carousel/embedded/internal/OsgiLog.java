@@ -1,5 +1,6 @@
 package carousel.embedded.internal;
 
+import carousel.api.internal.SubsystemLog;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
@@ -9,11 +10,10 @@ import org.osgi.service.log.LogListener;
 import org.osgi.service.log.LogReaderService;
 import org.osgi.util.tracker.ServiceTracker;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Forwards errors and warnings from the OSGi log service to SLF4J. */
 public final class OsgiLog extends ServiceTracker<LogReaderService, LogReaderService> implements LogListener {
-    private static final Logger LOG = LoggerFactory.getLogger("OSGI");
+    private static final Logger LOG = SubsystemLog.of("OSGI");
 
     public OsgiLog(BundleContext context) {
         super(context, LogReaderService.class, null);

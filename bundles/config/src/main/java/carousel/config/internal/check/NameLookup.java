@@ -1,5 +1,6 @@
 package carousel.config.internal.check;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.api.os.HostNames;
 import carousel.api.process.ThreadPools;
 import java.io.IOException;
@@ -15,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Resolves the missing entries of a {@link NameTable} concurrently, each on its own thread. A resolver call cannot be
@@ -27,7 +27,7 @@ public final class NameLookup {
 
     private static final long IDLE_SECONDS = 1;
 
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = SubsystemLog.of("MAIN");
 
     private final Supplier<HostNames> resolver;
     private final long timeoutMillis;

@@ -1,5 +1,6 @@
 package carousel.config.internal.host;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.api.os.HostNames;
 import carousel.api.os.JvmResolver;
 import java.io.IOException;
@@ -10,7 +11,6 @@ import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.LoggerFactory;
 
 /** Resolves host names with the JVM's resolver, for a process that cannot call the C library. */
 final class JvmHostNames implements HostNames {
@@ -25,7 +25,7 @@ final class JvmHostNames implements HostNames {
             disableDnsCache();
         }
         if (JvmResolver.cachesForever() && !hasWarned.getAndSet(true)) {
-            LoggerFactory.getLogger("MAIN")
+            SubsystemLog.of("MAIN")
                     .warn("The JVM caches host names forever, so this node cannot find a member's new address."
                             + " Set networkaddress.cache.ttl and networkaddress.cache.negative.ttl to 0 or more");
         }

@@ -13,6 +13,7 @@ import carousel.api.diagnosis.HealthReport;
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.ProblemSource;
 import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.knet.LinkStatus;
 import carousel.api.node.Node;
 import carousel.api.node.NodeNames;
@@ -50,7 +51,6 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Provides {@link ClusterHealth}. It has no timer, and holds threads only during and shortly after a query.
@@ -63,7 +63,7 @@ import org.slf4j.LoggerFactory;
         service = {ClusterHealth.class, ClusterAssessment.Source.class, HealthComponent.class},
         immediate = true)
 public final class HealthComponent implements ClusterHealth, ClusterAssessment.Source {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = SubsystemLog.of("MAIN");
 
     private static final String MANAGED_KEY = "runtime.config.cluster_managed";
 

@@ -7,6 +7,7 @@ import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.InternalGroup;
 import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.PendingRequests;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.totem.Departure;
 import carousel.common.group.RejoiningSession;
 import carousel.common.log.Futures;
@@ -25,7 +26,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Asks the other nodes for their problems, and responds to their queries. It keeps no shared state and sends nothing
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * bytes). A response continues with a {@link NodeHealth}. Unknown types are ignored.
  */
 final class HealthGroup implements InternalGroupListener, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = SubsystemLog.of("MAIN");
     private static final int QUERY = 1;
     private static final int RESPONSE = 2;
     private static final long SYNCHRONISATION_MILLIS = 3000;

@@ -6,6 +6,7 @@ import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.Icmap;
 import carousel.api.diagnosis.ProblemChange;
 import carousel.api.diagnosis.ProblemListener;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.node.Node;
 import carousel.api.process.ThreadPools;
 import carousel.common.log.Futures;
@@ -29,7 +30,6 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Calls each {@link ProblemListener}. A problem source can only be queried, so this class takes samples: soon after a
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
         service = {},
         immediate = true)
 public final class ProblemWatch {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = SubsystemLog.of("MAIN");
     private static final long IDLE_PERIOD_MILLIS = 10_000;
     private static final long SETTLING_PERIOD_MILLIS = 2500;
 

@@ -2,6 +2,7 @@ package carousel.engine.internal.process;
 
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.ProblemSource;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.loop.EventLoop;
 import carousel.api.process.DaemonThreads;
 import carousel.api.process.ThreadPools;
@@ -28,7 +29,6 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Looks for {@link HostProblems} periodically and on request, on a thread that may wait for the disk. The same thread
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = ProblemSource.class, immediate = true)
 public final class HostWatch implements ProblemSource {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = SubsystemLog.of("MAIN");
     private static final long INTERVAL_SECONDS = 10;
     private static final long BLOCKED_LOOP_SECONDS = 3;
     private static final long DISK_TIMEOUT_MILLIS = 500;

@@ -2,6 +2,7 @@ package carousel.engine.internal.process;
 
 import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationProblem;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.log.Priority;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -9,11 +10,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Exits the process. After a failure it first logs Corosync's exit message. */
 public final class ProcessExit {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = SubsystemLog.of("MAIN");
 
     /** Far longer than the services need to stop and the flight data need to be written. */
     private static final long DEADLINE_SECONDS = 15;
@@ -70,7 +70,7 @@ public final class ProcessExit {
     }
 
     private static void log(ConfigurationProblem problem) {
-        Logger log = LoggerFactory.getLogger(problem.subsystem().name());
+        Logger log = SubsystemLog.of(problem.subsystem().name());
         switch (problem.subsystem()) {
             case MAIN, SERV -> log.error("{}", problem);
             case QUORUM -> log.error(Priority.CRIT, "{}", problem);

@@ -2,20 +2,20 @@ package carousel.engine.internal.process;
 
 import carousel.api.config.SystemConfiguration;
 import carousel.api.config.SystemConfiguration.MoveToRootCgroup;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.loop.EventLoop;
 import carousel.api.os.ProcessControl;
 import carousel.api.os.ProcessControl.MemoryLimitException;
 import carousel.api.os.ProcessControl.SchedulingRefusedException;
 import java.io.IOException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Applies the scheduling and memory settings that keep token handling from being delayed. The order and the log
  * messages are Corosync's (corosync.conf(5), section system).
  */
 public final class RealTimeSetup {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = SubsystemLog.of("MAIN");
     private static final int MIN_NICE = -20;
     private static final int MAX_NICE = 19;
 

@@ -1,5 +1,6 @@
 package carousel.engine.internal.process;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.service.NodeStatistics;
@@ -10,14 +11,13 @@ import java.util.Locale;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Warns when the event loop has not run for so long that the ring may consider the node failed, for example because the
  * machine was suspended or overloaded. Corosync logs the same warning (logging reference, section 8).
  */
 public final class SchedulingMonitor {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = SubsystemLog.of("MAIN");
     private static final long NANOS_PER_MILLISECOND = 1_000_000;
     private static final int CHECKS_PER_PAUSE = 3;
     private static final double THRESHOLD = 0.8;

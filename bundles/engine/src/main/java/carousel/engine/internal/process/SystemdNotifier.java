@@ -1,5 +1,6 @@
 package carousel.engine.internal.process;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.api.os.LocalDatagrams;
 import carousel.api.os.LocalDatagrams.LocalDatagramSocket;
 import java.io.IOException;
@@ -8,7 +9,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reports the node's state to systemd (sd_notify(3)) if the environment names a notification socket. Like Corosync, the
@@ -18,7 +18,7 @@ public final class SystemdNotifier {
     /** The environment variable that holds the socket's address. */
     public static final String ADDRESS_VARIABLE = "NOTIFY_SOCKET";
 
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = SubsystemLog.of("MAIN");
 
     /** The time in which a stopping node must report again or exit. It equals the unit's {@code TimeoutStopSec}. */
     private static final long EXTENSION_MICROS = 60_000_000;

@@ -1,5 +1,6 @@
 package carousel.engine.internal.reload;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.api.loop.EventLoop;
 import carousel.api.process.ThreadPools;
 import java.time.Duration;
@@ -11,7 +12,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the file operations of a configuration change in order, on another thread. Call it only on the event loop.
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * that the ring tolerates, so that a stalled disk does not get the node evicted.
  */
 public final class FileOperations {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = SubsystemLog.of("MAIN");
     private static final long IDLE_SECONDS = 5;
 
     /**

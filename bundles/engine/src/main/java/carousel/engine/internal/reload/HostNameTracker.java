@@ -5,6 +5,7 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ConfigurationException;
 import carousel.api.config.NodeConfiguration;
 import carousel.api.config.ReloadPlan;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.knet.LinkStatus;
 import carousel.api.log.Priority;
 import carousel.api.loop.EventLoop;
@@ -24,14 +25,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Resolves the host names of links that are down, and moves those links to the new addresses. A working link is never
  * moved, so a name server that fails or has outdated records cannot break a ring. Use it on the event loop only.
  */
 public final class HostNameTracker {
-    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final Logger LOG = SubsystemLog.of("TOTEM");
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final RunningConfiguration live;

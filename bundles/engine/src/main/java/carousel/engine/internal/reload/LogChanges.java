@@ -1,16 +1,16 @@
 package carousel.engine.internal.reload;
 
 import carousel.api.config.LoggingConfiguration;
+import carousel.api.internal.SubsystemLog;
 import carousel.common.log.Futures;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Applies new logging settings outside the event loop, because that opens log files. */
 public final class LogChanges implements RunningConfiguration.Log {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = SubsystemLog.of("MAIN");
 
     private final FileOperations files;
     private final RunningConfiguration.Log targets;

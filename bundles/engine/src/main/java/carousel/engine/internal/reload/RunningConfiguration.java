@@ -13,6 +13,7 @@ import carousel.api.config.ReloadPlan.LinkChange;
 import carousel.api.crypto.ClusterSecret;
 import carousel.api.crypto.CryptoSettings;
 import carousel.api.internal.LoopbackAddresses;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.knet.Knet;
 import carousel.api.knet.KnetSettings;
 import carousel.api.knet.LinkSettings;
@@ -29,14 +30,13 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Holds the running configuration and applies changes to the links and the ring (config reference 9). A change is
  * atomic: if one step fails, the earlier steps are rolled back.
  */
 public final class RunningConfiguration {
-    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final Logger LOG = SubsystemLog.of("TOTEM");
 
     /** Applies new logging settings. */
     @FunctionalInterface

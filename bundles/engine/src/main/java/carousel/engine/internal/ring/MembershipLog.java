@@ -1,16 +1,16 @@
 package carousel.engine.internal.ring;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.api.log.Priority;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Logs the ring's members and the nodes that joined and left, in the wording of Corosync's quorum service. */
 public final class MembershipLog {
-    private static final Logger LOG = LoggerFactory.getLogger("QUORUM");
+    private static final Logger LOG = SubsystemLog.of("QUORUM");
 
     private List<Integer> members = List.of();
 

@@ -1,6 +1,7 @@
 package carousel.engine.internal.ring;
 
 import carousel.api.internal.OpenPromises;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.os.FileErrors;
 import carousel.common.file.AtomicFiles;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.zip.CRC32;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Passes the open promises from a clean stop to the next start (protocol rule O-16). The file names the ring sequence of
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  */
 record PromisesFile(Path file) {
-    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final Logger LOG = SubsystemLog.ofProblems("TOTEM");
     private static final byte VERSION = 1;
     private static final int EMPTY_BYTES = 61;
     private static final int HOLDER_BYTES = 12;

@@ -4,6 +4,7 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.FailureDetection;
 import carousel.api.internal.OpenPromises;
 import carousel.api.internal.PromiseStore;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.os.FileErrors;
 import carousel.api.process.ThreadPools;
 import carousel.common.file.AtomicFiles;
@@ -29,7 +30,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores the ring sequence number in the file {@code ringid_NODEID} of the state directory. The format is Corosync's, 8
@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * the node runs, as an embedded node's temporary directory can, it is created again.
  */
 public final class RingIdFile implements PromiseStore, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final Logger LOG = SubsystemLog.of("TOTEM");
     private static final int LENGTH = Long.BYTES;
 
     /**

@@ -3,6 +3,7 @@ package carousel.engine.internal.ring;
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.knet.Connectivity;
 import carousel.api.knet.Knet;
 import carousel.api.knet.KnetFactory;
@@ -19,11 +20,10 @@ import carousel.api.totem.TotemNetwork;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Connects the ring to the link manager and passes datagrams between them. */
 public final class RingOverLinks implements KnetListener, TotemNetwork {
-    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final Logger LOG = SubsystemLog.of("TOTEM");
 
     /**
      * The datagram size that the kernel can still send in one system call (64 KiB): 44 packets at an MTU of 1500 with

@@ -4,6 +4,7 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ServiceAttachments.Attachment;
 import carousel.api.internal.ServiceAttachments.State;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.log.Priority;
 import carousel.api.process.ThreadStartException;
 import carousel.api.service.BuiltInServiceIds;
@@ -29,7 +30,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The attached services, by id. Use it only on the event loop. An exception from one service is logged and does not
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * before the old one is removed.
  */
 public final class ServiceTable {
-    private static final Logger LOG = LoggerFactory.getLogger("SERV");
+    private static final Logger LOG = SubsystemLog.of("SERV");
     private static final int DROPS_PER_LOG_LINE = 1000;
     private static final int VOTE_QUORUM = 5;
     static final int MAX_COROSYNC_ID = 7;

@@ -1,5 +1,6 @@
 package carousel.engine.internal.service;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.node.NodeNames;
@@ -23,14 +24,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Synchronises the services after each ring change (totem-protocol 13). The members exchange their lists of services.
  * Each service in turn then sends its state, waits at a barrier and is activated.
  */
 public final class Synchronisation {
-    private static final Logger LOG = LoggerFactory.getLogger("SYNC");
+    private static final Logger LOG = SubsystemLog.of("SYNC");
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
     /** A synchronisation has no timeout (protocol rule S-7), so the nodes that block it are logged at this interval. */

@@ -2,6 +2,7 @@ package carousel.knet.internal.compression;
 
 import carousel.api.compression.CompressionProvider;
 import carousel.api.compression.Compressor;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.knet.CompressionSettings;
 import carousel.api.knet.Knet;
 import carousel.api.loop.EventLoop;
@@ -18,7 +19,6 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Compresses outgoing messages with the configured model, and decompresses incoming ones with the model that they name
@@ -42,7 +42,7 @@ public final class Compression {
 
     private static final int DEFAULT_THRESHOLD_BYTES = 100;
     private static final long VERIFICATION_INTERVAL_NANOS = 100_000_000L;
-    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final Logger LOG = SubsystemLog.of("KNET");
 
     private final EventLoop loop;
     private final HandleCounters counters;

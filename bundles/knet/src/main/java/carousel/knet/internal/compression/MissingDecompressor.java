@@ -1,9 +1,9 @@
 package carousel.knet.internal.compression;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.api.loop.EventLoop;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects that this node cannot decompress its peers' messages because the provider of the cluster's compression model
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 final class MissingDecompressor {
     private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(600);
-    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final Logger LOG = SubsystemLog.of("KNET");
 
     private final EventLoop loop;
     private boolean isMissing;

@@ -1,6 +1,7 @@
 package carousel.knet.internal.connectivity;
 
 import carousel.api.diagnosis.Problem;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.node.NodeNames;
 import java.util.HashMap;
 import java.util.List;
@@ -8,11 +9,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Detects two machines with one node id, whose reports alternate. Only {@link #problems} is thread-safe. */
 final class DuplicateHosts {
-    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final Logger LOG = SubsystemLog.of("KNET");
 
     /** For this long after a restart, a report of the earlier process may merely have been delayed. */
     private static final long MAX_DELAY_NANOS = TimeUnit.SECONDS.toNanos(10);

@@ -1,5 +1,6 @@
 package carousel.knet.internal.connectivity;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.knet.internal.link.ControlSender;
 import carousel.knet.internal.link.HostTable;
 import carousel.knet.internal.link.Link;
@@ -8,14 +9,14 @@ import carousel.knet.internal.link.PeerHost;
 import carousel.knet.internal.link.PingHistory;
 import carousel.knet.internal.link.RelayPath;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Moves a peer's traffic from a failing link to another link or to a relay, and back (knet-connectivity 5, 6). Traffic
  * moves only to a path on which the peer responds, so a peer that is paused or dead changes no route.
  */
 final class Router {
-    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final Logger LOG = SubsystemLog.of("KNET");
+    private static final Logger PROBLEM_LOG = SubsystemLog.ofProblems("KNET");
     private static final int CANDIDATES_PER_TICK = 3;
 
     /**
@@ -167,7 +168,7 @@ final class Router {
                 continue;
             }
             if (!link.isAvoided && link.isFailing(now) && hasWorkingLinkOtherThan(link, now)) {
-                LOG.info("link: host: {} link: {} is failing; using another link", host.id, link.number);
+                PROBLEM_LOG.info("link: host: {} link: {} is failing; using another link", host.id, link.number);
                 link.avoid();
                 linkStates.routeChanged(host);
             } else if (link.isAvoided && hasRecovered(link, now)) {

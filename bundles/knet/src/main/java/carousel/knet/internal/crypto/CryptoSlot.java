@@ -2,6 +2,7 @@ package carousel.knet.internal.crypto;
 
 import carousel.api.crypto.CryptoProvider;
 import carousel.api.crypto.CryptoSettings;
+import carousel.api.internal.SubsystemLog;
 import carousel.knet.internal.provider.CodecChoice;
 import carousel.knet.internal.provider.ProviderFailures;
 import java.nio.ByteBuffer;
@@ -10,11 +11,10 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** One crypto configuration and the provider that currently implements it. */
 final class CryptoSlot {
-    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final Logger LOG = SubsystemLog.of("KNET");
 
     private final CryptoSettings settings;
     private final CodecChoice<CryptoProvider, CryptoCodec> choice;

@@ -1,5 +1,6 @@
 package carousel.knet.internal.data;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.api.knet.ChannelListener;
 import carousel.api.knet.DropReason;
 import carousel.api.knet.Knet;
@@ -32,14 +33,13 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Processes packets from the transports, with the checks in the order of knet-wire 3.1. No packet causes an exception.
  */
 public final class PacketReceiver {
     private static final int MIN_DECRYPTED_CAPACITY_BYTES = 2048;
-    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final Logger LOG = SubsystemLog.of("KNET");
 
     private final int nodeId;
     private final EventLoop loop;

@@ -1,6 +1,7 @@
 package carousel.knet.internal.endpoint;
 
 import carousel.api.config.AddressText;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.transport.LinkKeys;
@@ -28,7 +29,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One local address of one transport, and the links that share it. The links are down while the transport's provider is
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SharedEndpoint implements LinkEndpoint, TransportListener {
     private static final long POLL_INTERVAL_NANOS = 1_000_000_000L;
-    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final Logger LOG = SubsystemLog.of("KNET");
 
     private final PacketReceiver receiver;
     private final LinkStates linkStates;

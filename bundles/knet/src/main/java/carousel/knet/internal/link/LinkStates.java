@@ -1,5 +1,6 @@
 package carousel.knet.internal.link;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.api.knet.KnetListener;
 import carousel.api.knet.LinkPolicy;
 import carousel.api.loop.EventLoop;
@@ -7,11 +8,11 @@ import carousel.knet.internal.CurrentSettings;
 import carousel.knet.internal.crypto.CryptoSlots;
 import carousel.knet.internal.wire.Data;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Brings links up and down, and updates the active links, reachability and data MTU (knet-wire 4.4, 5.2). */
 public final class LinkStates {
-    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final Logger LOG = SubsystemLog.of("KNET");
+    private static final Logger ROUTINE_LOG = SubsystemLog.ofRoutine("KNET");
 
     private final EventLoop loop;
     private final CurrentSettings settings;
@@ -181,7 +182,7 @@ public final class LinkStates {
             host.reset();
             // A host that was just added has no active links either, and neither has one that this node removes.
             if (reachableBefore && host.hasEnabledLink()) {
-                LOG.warn("host: host: {} has no active links", host.id);
+                ROUTINE_LOG.warn("host: host: {} has no active links", host.id);
             } else {
                 LOG.info("host: host: {} has no active links", host.id);
             }

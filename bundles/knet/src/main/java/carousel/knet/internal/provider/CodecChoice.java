@@ -1,12 +1,12 @@
 package carousel.knet.internal.provider;
 
+import carousel.api.internal.SubsystemLog;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Selects the provider for one key or compression model. A provider must first exchange messages with a reference,
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  */
 @SuppressWarnings("ReferenceEquality") // Services are compared by identity.
 public final class CodecChoice<P, C extends Codec> {
-    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final Logger LOG = SubsystemLog.of("KNET");
     private static final List<Integer> SAMPLE_BYTES = List.of(128, 1001, 16_000);
 
     /** Limits the work that a flood of damaged packets causes. */

@@ -2,6 +2,7 @@ package carousel.common.lifecycle;
 
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.ProblemSource;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.process.DaemonThreads;
 import carousel.api.process.ThreadStartException;
 import java.io.File;
@@ -25,7 +26,6 @@ import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.ServiceRegistration;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Interrupts the current thread if a deployed bundle blocks it for too long. Open it around each call that can start or
@@ -47,7 +47,7 @@ public final class TimedCall implements AutoCloseable {
     /** A file in the data area of a distribution's bundle, which exists while an update has replaced its content. */
     private static final String REPLACED = "carousel.replaced";
 
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = SubsystemLog.of("MAIN");
 
     private final BundleContext framework;
     private final @Nullable Bundle subject;

@@ -144,7 +144,7 @@ public final class RingInstallation {
         RingContext.LOG.info(Priority.NOTICE, "{}", text);
         silent.setToDifference(left, context.leavers);
         if (!silent.isEmpty()) {
-            RingContext.LOG.info(Priority.NOTICE, "Failed to receive the leave message. failed: {}", silent);
+            RingContext.PROBLEM_LOG.info(Priority.NOTICE, "Failed to receive the leave message. failed: {}", silent);
         }
     }
 }

@@ -128,7 +128,7 @@ public final class TokenTimers {
 
     private void warn() {
         long silentMillis = TimeUnit.NANOSECONDS.toMillis(context.loop.nanoTime() - tokenSeenNanos);
-        RingContext.LOG.info(Priority.NOTICE, "Token has not been received in {} ms ", silentMillis);
+        RingContext.PROBLEM_LOG.info(Priority.NOTICE, "Token has not been received in {} ms ", silentMillis);
         startWarning();
     }
 

@@ -1,12 +1,12 @@
 package carousel.compression.lz4.internal;
 
+import carousel.api.internal.SubsystemLog;
 import net.jpountz.lz4.LZ4Factory;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Selects the implementation of lz4-java: native code if it is available for this platform, otherwise Java. */
 record Lz4Library(LZ4Factory factory, boolean isNative) {
-    private static final Logger LOGGER = LoggerFactory.getLogger("KNET");
+    private static final Logger LOGGER = SubsystemLog.of("KNET");
 
     /**
      * Returns the fastest implementation. {@code LZ4Factory.fastestInstance()} is not used, because it never selects

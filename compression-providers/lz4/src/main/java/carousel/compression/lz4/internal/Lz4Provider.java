@@ -3,18 +3,18 @@ package carousel.compression.lz4.internal;
 import carousel.api.compression.CompressionProvider;
 import carousel.api.compression.Compressor;
 import carousel.api.compression.Decompressor;
+import carousel.api.internal.SubsystemLog;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The model {@code lz4}: one raw LZ4 block, without a frame or a size field. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
 @Capability(namespace = CompressionProvider.NAMESPACE, attribute = "model=lz4")
 public final class Lz4Provider implements CompressionProvider {
-    private static final Logger LOGGER = LoggerFactory.getLogger("KNET");
+    private static final Logger LOGGER = SubsystemLog.of("KNET");
 
     private final Lz4Library library;
 

@@ -3,18 +3,18 @@ package carousel.compression.zlib.internal;
 import carousel.api.compression.CompressionProvider;
 import carousel.api.compression.Compressor;
 import carousel.api.compression.Decompressor;
+import carousel.api.internal.SubsystemLog;
 import java.util.zip.Deflater;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The model {@code zlib}: zlib streams of RFC 1950. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
 @Capability(namespace = CompressionProvider.NAMESPACE, attribute = "model=zlib")
 public final class ZlibProvider implements CompressionProvider {
-    private static final Logger LOGGER = LoggerFactory.getLogger("KNET");
+    private static final Logger LOGGER = SubsystemLog.of("KNET");
 
     @Override
     public String model() {

@@ -3,11 +3,11 @@ package carousel.compression.zstd.internal;
 import carousel.api.compression.CompressionProvider;
 import carousel.api.compression.Compressor;
 import carousel.api.compression.Decompressor;
+import carousel.api.internal.SubsystemLog;
 import com.github.luben.zstd.util.Native;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
-import org.slf4j.LoggerFactory;
 
 /** The model {@code zstd}: one zstd frame with its content size, without checksum or dictionary. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
@@ -18,7 +18,7 @@ public final class ZstdProvider implements CompressionProvider {
         try {
             Native.load();
         } catch (LinkageError e) {
-            LoggerFactory.getLogger("KNET")
+            SubsystemLog.of("KNET")
                     .warn(
                             "compress: The native library of zstd cannot be loaded, so zstd is unusable: {}",
                             e.toString());

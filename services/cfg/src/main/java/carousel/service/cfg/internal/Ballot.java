@@ -4,6 +4,7 @@ import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.cfg.ShutdownListener;
 import carousel.api.cfg.ShutdownMode;
+import carousel.api.internal.SubsystemLog;
 import carousel.common.log.Futures;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -14,14 +15,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One vote on a shutdown. It ends when all listeners have responded, when it times out, or when its result is
  * cancelled.
  */
 final class Ballot {
-    private static final Logger LOG = LoggerFactory.getLogger("CFG");
+    private static final Logger LOG = SubsystemLog.of("CFG");
 
     private final Executor executor;
     private final ShutdownMode mode;

@@ -12,6 +12,7 @@ import carousel.api.cfg.ShutdownMode;
 import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.Icmap;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.log.LogTargets;
 import carousel.api.process.ThreadPools;
 import carousel.api.service.ClusterService;
@@ -33,13 +34,12 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Publishes the {@link Cfg} service and registers it with the engine as Corosync's service id 1. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = Cfg.class, immediate = true)
 @Capability(namespace = ClusterService.NAMESPACE, attribute = "name=cfg")
 public final class CfgComponent implements Cfg {
-    private static final Logger LOG = LoggerFactory.getLogger("CFG");
+    private static final Logger LOG = SubsystemLog.of("CFG");
     private static final String SHUTDOWN_TIMEOUT = "cfg.shutdown_timeout";
     private static final long SHUTDOWN_TIMEOUT_MILLIS = 5000;
 

@@ -6,6 +6,7 @@ import carousel.api.cfg.ReloadResult;
 import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationProblem;
 import carousel.api.config.ReloadPlan;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.log.Priority;
 import carousel.api.node.NodeNames;
 import carousel.api.service.AbstractClusterService;
@@ -25,12 +26,12 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The cfg service (id 1). It carries reload, kill and shutdown requests and has no state to synchronise. */
 final class CfgService extends AbstractClusterService {
     private static final int FUNCTIONS = 5;
-    private static final Logger LOG = LoggerFactory.getLogger("CFG");
+    private static final Logger LOG = SubsystemLog.of("CFG");
+    private static final Logger PROBLEM_LOG = SubsystemLog.ofProblems("CFG");
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
     private static final int MAX_QUEUED = 64;
     private static final int KILLED_EXIT_STATUS = 255;
@@ -194,7 +195,7 @@ final class CfgService extends AbstractClusterService {
 
     private static void killed(ServiceContext ring, int sender, ByteBuffer message) {
         if (CfgMessages.nodeId(message) == ring.nodeId()) {
-            LOG.info(
+            PROBLEM_LOG.info(
                     Priority.NOTICE,
                     "Killed by node {} : {}",
                     Integer.toUnsignedString(sender),

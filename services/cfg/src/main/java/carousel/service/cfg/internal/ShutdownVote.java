@@ -4,6 +4,7 @@ import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.cfg.ShutdownListener;
 import carousel.api.cfg.ShutdownMode;
+import carousel.api.internal.SubsystemLog;
 import carousel.common.log.Futures;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -12,11 +13,10 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Asks all registered listeners whether the node may shut down (services reference 7, ipc-wire 8). Thread-safe. */
 final class ShutdownVote {
-    private static final Logger LOG = LoggerFactory.getLogger("CFG");
+    private static final Logger LOG = SubsystemLog.of("CFG");
     /** Calls the listeners and completes the results. */
     private final Executor executor;
 

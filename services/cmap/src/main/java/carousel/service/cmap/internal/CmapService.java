@@ -1,6 +1,7 @@
 package carousel.service.cmap.internal;
 
 import carousel.api.config.ReloadPlan;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.service.AbstractClusterService;
 import carousel.api.service.ServiceContext;
 import carousel.api.totem.Lease;
@@ -10,7 +11,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The cmap service (id 0): maintains the node's keys and exchanges {@code totem.config_version} (config reference 9.5).
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 final class CmapService extends AbstractClusterService implements LeaseListener {
     private static final int FUNCTIONS = 1;
-    private static final Logger LOG = LoggerFactory.getLogger("CMAP");
+    private static final Logger LOG = SubsystemLog.of("CMAP");
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
     private static final String VERSION_KEY = "totem.config_version";
 

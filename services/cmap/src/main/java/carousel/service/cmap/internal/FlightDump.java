@@ -1,18 +1,18 @@
 package carousel.service.cmap.internal;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.api.log.FlightRecorder;
 import carousel.common.log.Futures;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes the flight data (blackbox) when a client changes {@code runtime.blackbox.dump_flight_data}. Corosync finishes
  * the file before it responds, and {@code corosync-blackbox} reads the file immediately after the response.
  */
 final class FlightDump {
-    private static final Logger LOG = LoggerFactory.getLogger("CMAP");
+    private static final Logger LOG = SubsystemLog.of("CMAP");
 
     private final NodeAccess node;
     private volatile @Nullable FlightRecorder recorder;

@@ -10,6 +10,7 @@ import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
 import carousel.api.config.ConfigurationException;
+import carousel.api.internal.SubsystemLog;
 import carousel.common.concurrent.SerialExecutor;
 import java.util.List;
 import java.util.NavigableMap;
@@ -21,11 +22,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Implements client access to the maps: write protection, status codes, and keys that take effect immediately. */
 final class MapAccess implements Cmap {
-    private static final Logger LOG = LoggerFactory.getLogger("CMAP");
+    private static final Logger LOG = SubsystemLog.of("CMAP");
     private static final String CLEAR = "stats.clear.";
     private static final Set<String> CLEAR_NAMES = Set.of("knet", "ipc", "totem", "schedmiss", "all");
 

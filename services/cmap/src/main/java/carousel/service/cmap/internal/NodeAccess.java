@@ -2,6 +2,7 @@ package carousel.service.cmap.internal;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.service.NodeControl;
 import carousel.api.service.ServiceContext;
 import carousel.common.log.Futures;
@@ -11,11 +12,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Gives other threads access to the node that the service is attached to. */
 final class NodeAccess {
-    private static final Logger LOG = LoggerFactory.getLogger("CMAP");
+    private static final Logger LOG = SubsystemLog.of("CMAP");
     /** Completes the futures, so that their callbacks do not run on the event loop. */
     private final Executor results;
 

@@ -6,6 +6,7 @@ import carousel.api.cmap.CmapEvent;
 import carousel.api.cmap.CmapListener;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.CmapValue;
+import carousel.api.internal.SubsystemLog;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
@@ -14,14 +15,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Polls counters and reports the differences, because their sources do not announce changes. As in Corosync, a
  * modification event carries the new value as its old value too.
  */
 final class SourcePoller implements CmapTrack {
-    private static final Logger LOG = LoggerFactory.getLogger("CMAP");
+    private static final Logger LOG = SubsystemLog.of("CMAP");
 
     private final String keyOrPrefix;
     private final Set<CmapEvent.Kind> kinds;

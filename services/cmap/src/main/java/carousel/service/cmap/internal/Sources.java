@@ -6,6 +6,7 @@ import carousel.api.cmap.CmapMap;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.StatisticsSource;
+import carousel.api.internal.SubsystemLog;
 import carousel.common.log.Futures;
 import java.util.List;
 import java.util.Map;
@@ -16,11 +17,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The thread-safe registry of the statistics sources whose counters appear in the maps. */
 final class Sources {
-    private static final Logger LOG = LoggerFactory.getLogger("CMAP");
+    private static final Logger LOG = SubsystemLog.of("CMAP");
 
     private final List<StatisticsSource> sources = new CopyOnWriteArrayList<>();
 

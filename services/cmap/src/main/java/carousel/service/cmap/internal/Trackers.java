@@ -5,6 +5,7 @@ import carousel.api.CorosyncStatus;
 import carousel.api.cmap.CmapEvent;
 import carousel.api.cmap.CmapListener;
 import carousel.api.cmap.CmapTrack;
+import carousel.api.internal.SubsystemLog;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -13,14 +14,13 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The registry of key trackers. A change goes first to trackers of the exact key, then to prefix trackers from the
  * longest prefix to the shortest (services reference 5.3).
  */
 final class Trackers {
-    private static final Logger LOG = LoggerFactory.getLogger("CMAP");
+    private static final Logger LOG = SubsystemLog.of("CMAP");
 
     /** The trackers, in the order in which they are notified. Guarded by this. */
     private final List<Tracker> trackers = new ArrayList<>();

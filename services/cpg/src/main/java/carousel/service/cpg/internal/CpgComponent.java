@@ -9,6 +9,7 @@ import carousel.api.cpg.GroupName;
 import carousel.api.cpg.GroupRelay;
 import carousel.api.cpg.JoinRequest;
 import carousel.api.cpg.RingListener;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.loop.EventLoop;
 import carousel.api.os.SharedMemory;
 import carousel.api.process.ThreadPools;
@@ -39,13 +40,12 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Implements the {@link Cpg} service (id 2), and joins listeners registered as OSGi services to their groups. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = CpgComponent.class, immediate = true)
 @Capability(namespace = ClusterService.NAMESPACE, attribute = "name=cpg")
 public final class CpgComponent implements Cpg {
-    private static final Logger LOG = LoggerFactory.getLogger("CPG");
+    private static final Logger LOG = SubsystemLog.of("CPG");
 
     private final ExecutorService pool = ThreadPools.cached("carousel-cpg");
     /** Futures complete on the shared executor, which adds threads when a callback blocks on another future. */

@@ -12,6 +12,7 @@ import carousel.api.cpg.InternalGroup;
 import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.JoinRequest;
 import carousel.api.cpg.RingListener;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.loop.LoopTimer;
 import carousel.api.service.ClusterService;
 import carousel.api.service.ServiceContext;
@@ -31,7 +32,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The cpg service (id 2): applies the ordered messages to the groups. Sessions survive a restart of the node: they wait
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 final class CpgService implements ClusterService {
     private static final int FUNCTIONS = 7;
-    private static final Logger LOG = LoggerFactory.getLogger("CPG");
+    private static final Logger LOG = SubsystemLog.of("CPG");
 
     private final Executor results;
     private final ListenerBacklog backlog;

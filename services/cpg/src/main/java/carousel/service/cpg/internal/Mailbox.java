@@ -1,5 +1,6 @@
 package carousel.service.cpg.internal;
 
+import carousel.api.internal.SubsystemLog;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
@@ -7,14 +8,13 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Queues callbacks from the event loop for one listener. They run on the listener's executor, in order and one at a
  * time. The mailbox counts its queued bytes so that a slow listener throttles local senders.
  */
 final class Mailbox {
-    private static final Logger LOG = LoggerFactory.getLogger("CPG");
+    private static final Logger LOG = SubsystemLog.of("CPG");
 
     /**
      * The heap overhead that is added to each entry's size, so that many short messages also count as a large backlog.

@@ -1,5 +1,6 @@
 package carousel.service.cpg.internal;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.api.loop.EventLoop;
 import carousel.api.os.RegionPool;
 import carousel.api.os.SharedMemory.Region;
@@ -7,7 +8,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Provides the memory in which large messages wait. On the heap, they would survive young collections and fill the old
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * The callers limit the amount. Use it on the event loop unless a method states otherwise.
  */
 final class MessageMemory {
-    private static final Logger LOG = LoggerFactory.getLogger("CPG");
+    private static final Logger LOG = SubsystemLog.of("CPG");
 
     /** Smaller blocks come from the heap. For them, the additional copy would cost more than the collector's work. */
     static final int MIN_POOLED_BYTES = 128 << 10;

@@ -6,13 +6,13 @@ import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.InternalGroup;
 import carousel.api.cpg.InternalGroupChange;
+import carousel.api.internal.SubsystemLog;
 import java.util.List;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Separates the nodes' own services (participants) in an internal group from other members. Event loop only. */
 final class ParticipantView {
-    private static final Logger LOG = LoggerFactory.getLogger("CPG");
+    private static final Logger LOG = SubsystemLog.of("CPG");
 
     private final InternalGroup group;
     private final Participants participants;

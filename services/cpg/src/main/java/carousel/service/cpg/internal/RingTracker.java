@@ -1,16 +1,16 @@
 package carousel.service.cpg.internal;
 
 import carousel.api.cpg.RingListener;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.totem.RingId;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A listener that watches ring changes without joining a group. */
 final class RingTracker {
-    private static final Logger LOG = LoggerFactory.getLogger("CPG");
+    private static final Logger LOG = SubsystemLog.of("CPG");
 
     private final Executor executor;
     private final RingListener listener;

@@ -3,6 +3,7 @@ package carousel.service.cpg.internal;
 import carousel.api.cpg.FragmentListener;
 import carousel.api.cpg.FragmentType;
 import carousel.api.cpg.GroupMember;
+import carousel.api.internal.SubsystemLog;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
@@ -11,14 +12,13 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Delivers messages to the local sessions of their groups. Fragments are passed on as they arrive to the listeners that
  * accept them, and reassembled for the others. Use it on the event loop only.
  */
 final class SessionDelivery {
-    private static final Logger LOG = LoggerFactory.getLogger("CPG");
+    private static final Logger LOG = SubsystemLog.of("CPG");
 
     private final GroupTable groups;
     private final ListenerBacklog backlog;

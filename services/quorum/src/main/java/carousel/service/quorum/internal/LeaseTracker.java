@@ -1,5 +1,6 @@
 package carousel.service.quorum.internal;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.api.loop.EventLoop;
 import carousel.api.totem.Lease;
 import carousel.api.totem.LeaseListener;
@@ -8,14 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Holds the node's lease, answers from any thread whether it covers a ring, and signals when that may have changed
  * (protocol rule O-3). An answer depends only on the clock, so it is right even while the event loop does not run.
  */
 final class LeaseTracker {
-    private static final Logger LOG = LoggerFactory.getLogger("QUORUM");
+    private static final Logger LOG = SubsystemLog.of("QUORUM");
 
     private final Runnable changed;
 

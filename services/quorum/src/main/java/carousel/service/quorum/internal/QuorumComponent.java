@@ -4,6 +4,7 @@ import carousel.api.cmap.CmapEvent;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.Icmap;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.process.ThreadPools;
 import carousel.api.quorum.NodeVotes;
 import carousel.api.quorum.Quorum;
@@ -37,7 +38,6 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Publishes the {@link Quorum} (id 3) and {@link Votequorum} (id 5) services, and notifies the listeners that are
@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
 @Capability(namespace = ClusterService.NAMESPACE, attribute = "name=votequorum")
 public final class QuorumComponent implements Quorum, Votequorum {
     private static final String CANCEL_WAIT_FOR_ALL = "quorum.cancel_wait_for_all";
-    private static final Logger LOG = LoggerFactory.getLogger("VOTEQ");
+    private static final Logger LOG = SubsystemLog.of("VOTEQ");
     private static final CmapValue OFF = CmapValue.unsigned8(0);
 
     private final QuorumService quorum;
@@ -78,8 +78,7 @@ public final class QuorumComponent implements Quorum, Votequorum {
     /** Creates the component outside OSGi, with the executor that calls listeners and completes futures. */
     public QuorumComponent(Executor callbacks) {
         quorum = new QuorumService(callbacks);
-        OrderedListeners<VotequorumListener> listeners =
-                new OrderedListeners<>(callbacks, LoggerFactory.getLogger("QUORUM"));
+        OrderedListeners<VotequorumListener> listeners = new OrderedListeners<>(callbacks, SubsystemLog.of("QUORUM"));
         LoopCalls loopCalls = new LoopCalls(callbacks, VotequorumCalls.NOT_RUNNING);
         votequorum = new VotequorumService(
                 loopCalls,

@@ -2,6 +2,7 @@ package carousel.service.quorum.internal;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.quorum.QuorumDevice;
@@ -13,14 +14,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The state of this node's quorum device: its name, whether it is alive, and its vote (services reference 4.5). Use it
  * on the event loop only.
  */
 final class QuorumDeviceState {
-    private static final Logger LOG = LoggerFactory.getLogger("VOTEQ");
+    private static final Logger LOG = SubsystemLog.of("VOTEQ");
 
     private static final String DISABLED =
             "The quorum device is disabled because the reloaded configuration conflicts with it. See the log for details.";

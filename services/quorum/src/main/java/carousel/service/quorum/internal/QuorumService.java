@@ -3,6 +3,7 @@ package carousel.service.quorum.internal;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.QuorumConfiguration;
 import carousel.api.config.ReloadPlan;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.log.Priority;
 import carousel.api.loop.EventLoop;
 import carousel.api.quorum.MembershipChange;
@@ -26,7 +27,6 @@ import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Service 3: notifies applications of membership and quorum changes. The quorum provider makes the decision; without a
@@ -35,7 +35,8 @@ import org.slf4j.LoggerFactory;
  * node that was paused tries to renew its lease, notifications and the responses to clients wait (protocol rule O-10).
  */
 final class QuorumService extends AbstractClusterService implements NodeFailureListener, GroupService, LeaseListener {
-    private static final Logger LOG = LoggerFactory.getLogger("QUORUM");
+    private static final Logger LOG = SubsystemLog.of("QUORUM");
+    private static final Logger ROUTINE_LOG = SubsystemLog.ofRoutine("QUORUM");
     private static final int SERVICE_ID = 3;
 
     /** Also guards changes of {@link #state} and {@link #membership}, so that a new listener misses no change. */
@@ -189,7 +190,8 @@ final class QuorumService extends AbstractClusterService implements NodeFailureL
             return;
         }
         if (!next.quorate()) {
-            LOG.warn("The quorum lease has ended: this node has no current promises from a majority of the votes.");
+            ROUTINE_LOG.warn(
+                    "The quorum lease has ended: this node has no current promises from a majority of the votes.");
         } else if (isUnsettled) {
             LOG.info("The quorum lease ended during a pause of this node, and has been renewed in time.");
         }

@@ -1,13 +1,13 @@
 package carousel.service.quorum.internal;
 
 import carousel.api.config.QuorumConfiguration.TieBreakerNode;
+import carousel.api.internal.SubsystemLog;
 import java.util.function.IntPredicate;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Decides whether this half of an even split stays quorate (services reference 4.4). */
 final class TieBreaker {
-    private static final Logger LOG = LoggerFactory.getLogger("VOTEQ");
+    private static final Logger LOG = SubsystemLog.of("VOTEQ");
 
     private TieBreaker() {}
 

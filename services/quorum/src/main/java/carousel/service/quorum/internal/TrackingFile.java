@@ -1,5 +1,6 @@
 package carousel.service.quorum.internal;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.api.process.ThreadPools;
 import carousel.common.concurrent.SerialExecutor;
 import carousel.common.file.AtomicFiles;
@@ -13,7 +14,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores the highest expected votes that this node has seen, in the file {@code ev_tracking} in the state directory.
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * the file. This class writes it outside the event loop.
  */
 final class TrackingFile {
-    private static final Logger LOG = LoggerFactory.getLogger("VOTEQ");
+    private static final Logger LOG = SubsystemLog.of("VOTEQ");
 
     private final Path file;
     private final Executor writes;

@@ -1,6 +1,7 @@
 package carousel.service.quorum.internal;
 
 import carousel.api.config.QuorumConfiguration.TieBreakerNode;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.log.Priority;
 import carousel.api.quorum.NodeVotes;
 import carousel.api.totem.RingId;
@@ -12,7 +13,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Counts votes and decides whether this node's partition is quorate (services reference 4.2 to 4.4). It has no timers
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * <p>Votes have 32 bits, whereas Corosync 3.1.7 keeps the quorum in 8 bits.
  */
 final class VoteCount {
-    private static final Logger LOG = LoggerFactory.getLogger("VOTEQ");
+    private static final Logger LOG = SubsystemLog.of("VOTEQ");
 
     /** Receives the results of a count. */
     interface Observer {

@@ -2,6 +2,7 @@ package carousel.service.quorum.internal;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.quorum.NodeVotes;
 import carousel.api.quorum.QuorumDevice;
 import carousel.api.quorum.VotequorumInfo;
@@ -22,11 +23,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs the votequorum calls of applications on the event loop (services reference 4.5 and 4.6). Thread-safe. */
 final class VotequorumCalls implements QuorumDevice {
-    private static final Logger LOG = LoggerFactory.getLogger("VOTEQ");
+    private static final Logger LOG = SubsystemLog.of("VOTEQ");
     /** The error message while the service is detached. */
     static final String NOT_RUNNING =
             "Votequorum is not available: the node is not running, or quorum.provider is not corosync_votequorum.";

@@ -3,6 +3,7 @@ package carousel.service.quorum.internal;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.QuorumConfiguration;
 import carousel.api.config.ReloadPlan;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.loop.LoopTimer;
 import carousel.api.quorum.NodeVotes;
 import carousel.api.quorum.VotequorumListener;
@@ -20,14 +21,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The votequorum service (id 5): exchanges votes between nodes and reports the results to listeners. Use it on the
  * event loop only. Listeners are called on other threads.
  */
 final class VotequorumService extends AbstractClusterService implements VoteCount.Observer, QuorumDeviceState.Cluster {
-    private static final Logger LOG = LoggerFactory.getLogger("VOTEQ");
+    private static final Logger LOG = SubsystemLog.of("VOTEQ");
     private static final String KEYS = "quorum.";
 
     /** The state of the service while it is attached. */

@@ -1,5 +1,6 @@
 package carousel.service.quorum.internal;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.api.log.Priority;
 import carousel.api.service.GroupService;
 import carousel.api.totem.RingId;
@@ -18,7 +19,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The provider {@code corosync_ykd}: dynamic voting by Yeger-Lotem, Keidar and Dolev ("Dynamic Voting for Consistent
@@ -31,7 +31,7 @@ final class Ykd {
         void decided(boolean quorate, RingId ring, List<Integer> members);
     }
 
-    private static final Logger LOG = LoggerFactory.getLogger("YKD");
+    private static final Logger LOG = SubsystemLog.of("YKD");
 
     private enum Step {
         STATES,

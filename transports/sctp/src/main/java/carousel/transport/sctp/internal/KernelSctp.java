@@ -1,5 +1,6 @@
 package carousel.transport.sctp.internal;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.api.loop.EventLoop;
 import carousel.api.process.ThreadPools;
 import carousel.loop.PacketBatches;
@@ -20,14 +21,13 @@ import java.nio.channels.Selector;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Implements SCTP with the JDK's channels. The event loop opens associations and sends. A separate socket thread
  * selects and reads, because the event loop can wait only for Netty's channels.
  */
 final class KernelSctp implements Sctp {
-    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final Logger LOG = SubsystemLog.of("KNET");
 
     /** The maximum number of messages read from one association before the others are served. */
     private static final int MAX_MESSAGES_PER_READ = 64;

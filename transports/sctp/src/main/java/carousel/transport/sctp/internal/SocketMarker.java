@@ -1,5 +1,6 @@
 package carousel.transport.sctp.internal;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.api.transport.SocketMarks;
 import carousel.api.transport.TransportSettings;
 import java.io.IOException;
@@ -8,11 +9,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Applies {@code totem.ip_dscp} and the socket priority, for which the JDK's SCTP has no options. Thread-safe. */
 final class SocketMarker {
-    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final Logger LOG = SubsystemLog.of("KNET");
     private static final int TOS_LOW_DELAY = 0x10;
     private static final int DSCP_SHIFT = 2;
 

@@ -1,6 +1,7 @@
 package carousel.transport.tcp.internal;
 
 import carousel.api.crypto.ClusterSecret;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.transport.LinkKeys;
 import carousel.tls.ClusterTls;
 import io.netty.handler.ssl.SslHandler;
@@ -11,11 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** TLS with the cluster key, for the connections of one endpoint. Used only on the event loop; never blocks. */
 final class ClusterTlsContext implements ConnectionSecurity {
-    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final Logger LOG = SubsystemLog.of("KNET");
 
     private final CompletableFuture<ClusterTls> template;
     private LinkKeys keys = LinkKeys.NONE;

@@ -1,5 +1,6 @@
 package carousel.transport.tcp.internal;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.api.loop.EventLoop;
 import carousel.common.log.LogLimiter;
 import carousel.common.log.LogLimiters;
@@ -7,7 +8,6 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Logs why an endpoint rejects connections, at most once per minute for each cause. Use it only on the event loop. */
 final class RejectionLog {
@@ -35,7 +35,7 @@ final class RejectionLog {
         }
     }
 
-    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final Logger LOG = SubsystemLog.of("KNET");
 
     /** The number of rate limiters: one per cause, plus one per nodelist address that presents a wrong key. */
     private static final int MAX_KEYS = 1024;

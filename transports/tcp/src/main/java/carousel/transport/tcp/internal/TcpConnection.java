@@ -1,5 +1,6 @@
 package carousel.transport.tcp.internal;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.api.loop.LoopTimer;
 import carousel.api.transport.LinkKeys;
 import carousel.common.log.Futures;
@@ -21,7 +22,6 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A connection on a TCP socket. Both ends first send a greeting, inside TLS if that is used. The connection is closed
@@ -36,7 +36,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements LinkCo
      */
     private static final int FLUSH_BYTES = 32 << 10;
 
-    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final Logger LOG = SubsystemLog.of("KNET");
 
     private final NettySockets owner;
     private final SocketChannel channel;

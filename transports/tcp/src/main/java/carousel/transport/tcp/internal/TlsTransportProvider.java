@@ -2,6 +2,7 @@ package carousel.transport.tcp.internal;
 
 import carousel.api.crypto.ClusterSecret;
 import carousel.api.crypto.CryptoSettings;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.loop.EventLoop;
 import carousel.api.process.ThreadPools;
 import carousel.api.transport.LinkKeys;
@@ -21,7 +22,6 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The transport {@code tls}: the {@code tcp} transport inside TLS 1.3, authenticated with the cluster key. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
@@ -30,7 +30,7 @@ public final class TlsTransportProvider implements TransportProvider {
     /** The overhead of a TLS record: its header, content type and authentication tag. */
     private static final int RECORD_BYTES = 22;
 
-    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final Logger LOG = SubsystemLog.of("KNET");
     private static final String PURPOSE = "carousel link";
 
     private final OpenEndpoints endpoints = new OpenEndpoints(this::newSecurity);

@@ -1,5 +1,6 @@
 package carousel.transport.udp.internal;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.api.transport.TransportListener;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -7,11 +8,10 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DatagramPacket;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Passes received packets to the listener without copying them. Netty has already split coalesced packets. */
 final class DatagramReceiver extends ChannelInboundHandlerAdapter {
-    private static final Logger LOGGER = LoggerFactory.getLogger("KNET");
+    private static final Logger LOGGER = SubsystemLog.of("KNET");
 
     private final TransportListener listener;
     private final ReceiveBuffer buffer;

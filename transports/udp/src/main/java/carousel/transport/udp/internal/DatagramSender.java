@@ -1,5 +1,6 @@
 package carousel.transport.udp.internal;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.api.loop.EventLoop;
 import carousel.common.log.LogLimiter;
 import io.netty.buffer.ByteBuf;
@@ -10,7 +11,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends the packets of an endpoint's links. Packets sent during one event loop iteration are copied and passed to the
@@ -46,7 +46,7 @@ final class DatagramSender {
      */
     private static final int MAX_FAILURES = 8;
 
-    private static final Logger LOGGER = LoggerFactory.getLogger("KNET");
+    private static final Logger LOGGER = SubsystemLog.of("KNET");
 
     private final Channel channel;
     private final EventLoop loop;

@@ -1,5 +1,6 @@
 package carousel.transport.udp.internal;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.api.os.SocketError;
 import carousel.api.os.SocketErrors;
 import io.netty.channel.ChannelException;
@@ -8,7 +9,6 @@ import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.unix.IntegerUnixChannelOption;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Drains the kernel's error queue of one epoll socket (knet-wire 6.2), which Netty does not support. While the queue
@@ -39,7 +39,7 @@ final class ErrorQueue implements PendingErrors {
             new IntegerUnixChannelOption("IPV6_RECVERR", IPPROTO_IPV6, 25);
     private static final IntegerUnixChannelOption SO_ERROR = new IntegerUnixChannelOption("SO_ERROR", 1, 4);
 
-    private static final Logger LOGGER = LoggerFactory.getLogger("KNET");
+    private static final Logger LOGGER = SubsystemLog.of("KNET");
 
     private final EpollDatagramChannel channel;
     private final ChannelOption<Integer> receiveErrors;

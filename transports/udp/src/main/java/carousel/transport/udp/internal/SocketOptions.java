@@ -1,5 +1,6 @@
 package carousel.transport.udp.internal;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.api.transport.TransportSettings;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelException;
@@ -11,7 +12,6 @@ import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.netty.channel.unix.UnixChannel;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sets the same socket options as libknet (knet-wire 6.1), except those for error reporting, which {@link ErrorQueue}
@@ -28,7 +28,7 @@ final class SocketOptions {
     /** Maximum bytes queued in Netty while the socket's send buffer is full. Further packets are dropped. */
     static final int QUEUE_LIMIT_BYTES = 16 << 20;
 
-    private static final Logger LOGGER = LoggerFactory.getLogger("KNET");
+    private static final Logger LOGGER = SubsystemLog.of("KNET");
 
     private static final int MIN_BUFFER_BYTES = 131_072;
     private static final int SOL_SOCKET = 1;

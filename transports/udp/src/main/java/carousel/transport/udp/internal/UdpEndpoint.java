@@ -1,5 +1,6 @@
 package carousel.transport.udp.internal;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.api.os.SocketErrors;
 import carousel.api.transport.TransportEndpoint;
 import carousel.api.transport.TransportLink;
@@ -18,11 +19,10 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** One bound socket. Links to any number of hosts share it (knet-wire 6.2). */
 final class UdpEndpoint implements TransportEndpoint {
-    private static final Logger LOGGER = LoggerFactory.getLogger("KNET");
+    private static final Logger LOGGER = SubsystemLog.of("KNET");
 
     private final DatagramChannel channel;
     private final boolean ipv6;

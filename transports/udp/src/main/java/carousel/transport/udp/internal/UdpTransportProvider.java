@@ -1,5 +1,6 @@
 package carousel.transport.udp.internal;
 
+import carousel.api.internal.SubsystemLog;
 import carousel.api.loop.EventLoop;
 import carousel.api.os.SocketErrors;
 import carousel.api.transport.TransportEndpoint;
@@ -27,7 +28,6 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The transport {@code udp}. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
@@ -36,7 +36,7 @@ public final class UdpTransportProvider implements TransportProvider {
     private static final int UDP_HEADER_BYTES = 8;
     private static final int EADDRINUSE = 98;
     private static final int EADDRNOTAVAIL = 99;
-    private static final Logger LOGGER = LoggerFactory.getLogger("KNET");
+    private static final Logger LOGGER = SubsystemLog.of("KNET");
 
     private final Set<UdpEndpoint> endpoints = ConcurrentHashMap.newKeySet();
     private volatile @Nullable SocketErrors socketErrors;

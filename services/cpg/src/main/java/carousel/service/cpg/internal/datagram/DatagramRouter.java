@@ -4,6 +4,7 @@ import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.CpgWireFormat;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
+import carousel.api.internal.SubsystemLog;
 import carousel.api.knet.Channel;
 import carousel.api.service.ServiceContext;
 import java.nio.ByteBuffer;
@@ -14,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Carries datagrams between the local sessions, the links and this node's satellites. On a satellite, the channel leads
@@ -41,7 +41,7 @@ public final class DatagramRouter {
         boolean forwardDatagram(int nodeId, ByteBuffer datagram);
     }
 
-    private static final Logger LOG = LoggerFactory.getLogger("CPG");
+    private static final Logger LOG = SubsystemLog.of("CPG");
 
     /** The limit of the datagrams that wait for the event loop. Further ones are dropped. */
     private static final int MAX_QUEUED_BYTES = 4 << 20;
