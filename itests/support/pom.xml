@@ -14,6 +14,5 @@
     <!-- optional, so that users depend only on the test framework that they use -->
     <dependency><groupId>org.ops4j.pax.exam</groupId><artifactId>pax-exam</artifactId><version>${pax.exam.version}</version><optional>true</optional></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><optional>true</optional></dependency>
-    <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.itest.doubles</artifactId><version>${project.version}</version><scope>test</scope></dependency>
   </dependencies>
 </project>

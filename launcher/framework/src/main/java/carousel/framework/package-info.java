@@ -1,4 +1,7 @@
-/** Runs a node inside another application's JVM: its OSGi framework, its configuration and its loopback addresses. */
+/**
+ * Runs a node inside another application's JVM: its OSGi framework, its configuration, and for tests its loopback
+ * addresses and network faults.
+ */
 @NullMarked
 package carousel.framework;
 

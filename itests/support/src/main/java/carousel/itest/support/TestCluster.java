@@ -6,16 +6,17 @@ import carousel.api.node.NodeStatus;
 import carousel.api.quorum.QuorumState;
 import carousel.api.totem.RingId;
 import carousel.api.totem.RingState;
+import carousel.framework.Directories;
+import carousel.framework.FaultInjector;
 import carousel.framework.LoopbackNetwork;
+import carousel.framework.NetworkFaults;
 import carousel.framework.NodeFramework;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,10 +28,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -208,16 +207,15 @@ public final class TestCluster implements AutoCloseable {
         }
         stopFramework(node); // A node that exited by itself may still be stopping.
         try {
-            AtomicBoolean killed = new AtomicBoolean();
+            FaultInjector injector = new FaultInjector(network, faults);
             NodeFramework started = NodeFramework.start(
                     new NodeFramework.Identity(
                             node.name(), node.configuration(), node.state(), false, plan.sharedPackages()),
                     bundles.parts(),
                     null,
-                    context -> HiddenServices.hide(
-                            context, real -> new FaultInjectingTransport(real, network, faults, killed::get)),
+                    injector::install,
                     plan.timeout());
-            node.framework(started, killed);
+            node.framework(started, injector);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("Interrupted while starting " + node + ".", e);
@@ -522,11 +520,11 @@ public final class TestCluster implements AutoCloseable {
     private void deleteDirectories() throws IOException {
         for (TestNode node : nodes) {
             if (!plan.external().contains(node.id())) {
-                deleteRecursively(directory.resolve(node.name()));
+                Directories.deleteRecursively(directory.resolve(node.name()));
             }
         }
         if (plan.external().isEmpty()) {
-            deleteRecursively(directory);
+            Directories.deleteRecursively(directory);
         } else {
             Runtime.getRuntime().addShutdownHook(new Thread(this::deleteAtExit, "carousel-test-cleanup"));
         }
@@ -534,19 +532,9 @@ public final class TestCluster implements AutoCloseable {
 
     private void deleteAtExit() {
         try {
-            deleteRecursively(directory);
+            Directories.deleteRecursively(directory);
         } catch (IOException e) {
             System.err.println("Cannot delete the directory " + directory + ": " + e.getMessage());
-        }
-    }
-
-    private static void deleteRecursively(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(file);
-            }
-        } catch (UncheckedIOException e) {
-            throw e.getCause(); // A file was added or removed while the directory was being listed.
         }
     }
 }

@@ -2,13 +2,13 @@ package carousel.itest.support;
 
 import carousel.api.node.NodeStatus;
 import carousel.api.quorum.QuorumState;
+import carousel.framework.FaultInjector;
 import carousel.framework.LoopbackNetwork;
 import carousel.framework.NodeFramework;
 import carousel.framework.NodeServices;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 
@@ -22,8 +22,8 @@ public final class TestNode {
     private volatile @Nullable NodeFramework framework;
     private volatile @Nullable BundleContext attached;
 
-    /** Set to drop all packets to and from the running node. */
-    private AtomicBoolean killed = new AtomicBoolean();
+    /** Belongs to the latest run of the node. */
+    private @Nullable FaultInjector faults;
 
     TestNode(int id, Path directory, LoopbackNetwork network, Duration timeout) {
         this.id = id;
@@ -146,19 +146,17 @@ public final class TestNode {
         return framework;
     }
 
-    /**
-     * Records that the node has started.
-     *
-     * @param killedFlag the flag that disconnects the node from the network when set
-     */
-    void framework(NodeFramework running, AtomicBoolean killedFlag) {
-        killed = killedFlag;
+    /** Records that the node has started. */
+    void framework(NodeFramework running, FaultInjector injector) {
+        faults = injector;
         framework = running;
     }
 
     /** Drops all further packets to and from the node. */
     void disconnect() {
-        killed.set(true);
+        if (faults != null) {
+            faults.disconnect();
+        }
     }
 
     void markStopped() {

@@ -1,11 +1,10 @@
-package carousel.itest.support;
+package carousel.framework;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.framework.LoopbackNetwork;
 import carousel.framework.LoopbackNetwork.Place;
 import java.util.List;
 import java.util.Set;

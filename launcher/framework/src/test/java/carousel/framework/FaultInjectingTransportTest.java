@@ -1,4 +1,4 @@
-package carousel.itest.support;
+package carousel.framework;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -10,7 +10,6 @@ import carousel.api.transport.TransportLink;
 import carousel.api.transport.TransportListener;
 import carousel.api.transport.TransportProvider;
 import carousel.api.transport.TransportSettings;
-import carousel.framework.LoopbackNetwork;
 import carousel.itest.doubles.DirectLoop;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -27,7 +26,7 @@ class FaultInjectingTransportTest {
     private final List<String> events = new ArrayList<>();
     private final NetworkFaults faults = new NetworkFaults();
     private final RecordingTransport real = new RecordingTransport();
-    private boolean killed;
+    private FaultInjector injector;
     private LoopbackNetwork network;
     private TransportEndpoint endpoint;
     private TransportLink link;
@@ -35,7 +34,8 @@ class FaultInjectingTransportTest {
     @BeforeEach
     void open() throws Exception {
         network = LoopbackNetwork.reserve(2, 1);
-        FaultInjectingTransport transport = new FaultInjectingTransport(real, network, faults, () -> killed);
+        injector = new FaultInjector(network, faults);
+        FaultInjectingTransport transport = new FaultInjectingTransport(real, network, injector);
         endpoint = transport.open(new DirectLoop(), address(1), TransportSettings.DEFAULT, new RecordingListener());
         link = endpoint.connect(address(2));
     }
@@ -81,7 +81,7 @@ class FaultInjectingTransportTest {
 
     @Test
     void killedNodeDropsAllTraffic() throws Exception {
-        killed = true;
+        injector.disconnect();
         exchange();
         real.listener.received(ByteBuffer.allocate(4), new InetSocketAddress(InetAddress.getByName("192.0.2.1"), 5405));
         assertEquals(List.of(), events);

@@ -1,4 +1,4 @@
-package carousel.itest.support;
+package carousel.framework;
 
 import carousel.api.loop.EventLoop;
 import carousel.api.transport.LinkKeys;
@@ -7,13 +7,11 @@ import carousel.api.transport.TransportLink;
 import carousel.api.transport.TransportListener;
 import carousel.api.transport.TransportProvider;
 import carousel.api.transport.TransportSettings;
-import carousel.framework.LoopbackNetwork;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,20 +21,12 @@ import org.jspecify.annotations.Nullable;
 final class FaultInjectingTransport implements TransportProvider {
     private final TransportProvider real;
     private final LoopbackNetwork network;
-    private final NetworkFaults faults;
-    private final BooleanSupplier killed;
+    private final FaultInjector faults;
 
-    /**
-     * Wraps the transport of one node.
-     *
-     * @param killed whether the node has been killed, in which case all packets are dropped
-     */
-    FaultInjectingTransport(
-            TransportProvider real, LoopbackNetwork network, NetworkFaults faults, BooleanSupplier killed) {
+    FaultInjectingTransport(TransportProvider real, LoopbackNetwork network, FaultInjector faults) {
         this.real = real;
         this.network = network;
         this.faults = faults;
-        this.killed = killed;
     }
 
     @Override
@@ -56,12 +46,6 @@ final class FaultInjectingTransport implements TransportProvider {
         Endpoint endpoint = new Endpoint(network.place(local), listener);
         endpoint.real = real.open(loop, local, settings, endpoint);
         return endpoint;
-    }
-
-    /** Returns whether to drop a packet. An address outside the cluster (null) is cut only if the node is killed. */
-    private boolean isCut(LoopbackNetwork.@Nullable Place localPlace, LoopbackNetwork.@Nullable Place remotePlace) {
-        return killed.getAsBoolean()
-                || (localPlace != null && remotePlace != null && faults.isCut(localPlace, remotePlace));
     }
 
     private final class Endpoint implements TransportEndpoint, TransportListener {
@@ -108,7 +92,7 @@ final class FaultInjectingTransport implements TransportProvider {
 
         @Override
         public void received(ByteBuffer packet, InetSocketAddress source) {
-            if (!isCut(localPlace, network.place(source))) {
+            if (!faults.isCut(localPlace, network.place(source))) {
                 listener.received(packet, source);
             }
         }
@@ -120,7 +104,7 @@ final class FaultInjectingTransport implements TransportProvider {
 
         @Override
         public void authenticationFailed(InetSocketAddress peer) {
-            if (!isCut(localPlace, network.place(peer))) {
+            if (!faults.isCut(localPlace, network.place(peer))) {
                 listener.authenticationFailed(peer);
             }
         }
@@ -136,7 +120,7 @@ final class FaultInjectingTransport implements TransportProvider {
         @Override
         public void unreachable(TransportLink link, String reason) {
             Link known = find(link);
-            if (known != null && !isCut(localPlace, known.remotePlace)) {
+            if (known != null && !faults.isCut(localPlace, known.remotePlace)) {
                 listener.unreachable(known, reason);
             }
         }
@@ -144,7 +128,7 @@ final class FaultInjectingTransport implements TransportProvider {
         @Override
         public void portClosed(TransportLink link, String reason) {
             Link known = find(link);
-            if (known != null && !isCut(localPlace, known.remotePlace)) {
+            if (known != null && !faults.isCut(localPlace, known.remotePlace)) {
                 listener.portClosed(known, reason);
             }
         }
@@ -191,7 +175,7 @@ final class FaultInjectingTransport implements TransportProvider {
 
         @Override
         public void send(ByteBuffer packets, int packetSizeBytes) {
-            if (!isCut(endpoint.localPlace, remotePlace)) {
+            if (!faults.isCut(endpoint.localPlace, remotePlace)) {
                 real.send(packets, packetSizeBytes);
             }
         }

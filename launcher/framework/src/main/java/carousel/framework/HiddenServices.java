@@ -1,4 +1,4 @@
-package carousel.itest.support;
+package carousel.framework;
 
 import carousel.api.os.ProcessControl;
 import carousel.api.transport.TransportProvider;

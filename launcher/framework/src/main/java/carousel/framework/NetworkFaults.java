@@ -1,6 +1,5 @@
-package carousel.itest.support;
+package carousel.framework;
 
-import carousel.framework.LoopbackNetwork;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -10,7 +9,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** The simulated partitions and link failures of a cluster, checked for every packet. Thread-safe. */
-final class NetworkFaults {
+public final class NetworkFaults {
     private static final Snapshot NONE = new Snapshot(List.of(), Set.of());
 
     /**
@@ -26,7 +25,7 @@ final class NetworkFaults {
      *
      * @throws IllegalArgumentException if a node is on two sides
      */
-    void partition(Collection<? extends Set<Integer>> sides) {
+    public void partition(Collection<? extends Set<Integer>> sides) {
         Set<Integer> seen = new HashSet<>();
         List<Set<Integer>> copies = new ArrayList<>();
         for (Set<Integer> side : sides) {
@@ -43,20 +42,20 @@ final class NetworkFaults {
         }
     }
 
-    synchronized void cutLink(int node, int link) {
+    public synchronized void cutLink(int node, int link) {
         Set<LoopbackNetwork.Place> links = new HashSet<>(cut.links);
         links.add(new LoopbackNetwork.Place(node, link));
         cut = new Snapshot(cut.sides, Set.copyOf(links));
     }
 
-    synchronized void restoreLink(int node, int link) {
+    public synchronized void restoreLink(int node, int link) {
         Set<LoopbackNetwork.Place> links = new HashSet<>(cut.links);
         links.remove(new LoopbackNetwork.Place(node, link));
         cut = new Snapshot(cut.sides, Set.copyOf(links));
     }
 
     /** Removes the partition and restores all links. */
-    synchronized void heal() {
+    public synchronized void heal() {
         cut = NONE;
     }
 
