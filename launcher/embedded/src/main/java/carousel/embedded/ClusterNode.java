@@ -162,6 +162,7 @@ public final class ClusterNode implements AutoCloseable {
                         new OsgiLog(context).open();
                         new JdkCrypto(context).open();
                         providers.register(context);
+                        home.members().ifPresent(members -> members.injectFaults(context));
                         awaitReady(context, inRing);
                     },
                     deadline.remaining());
@@ -216,6 +217,11 @@ public final class ClusterNode implements AutoCloseable {
     private boolean isAlive() {
         EventLoop loop = services.find(EventLoop.class);
         return framework.exitStatus().isEmpty() && loop != null && loop.tryExecute(() -> {});
+    }
+
+    /** Returns false once the node has begun to close, or has stopped by itself. */
+    boolean isRunning() {
+        return !isClosing.get() && framework.context() != null;
     }
 
     /** Throws an exception with the reason if the node has stopped by itself. */

@@ -15,6 +15,7 @@ import carousel.embedded.internal.members.NodeIdFile;
 import carousel.embedded.internal.members.NodeIds;
 import carousel.embedded.internal.members.RingMembers;
 import carousel.framework.ConfigurationText;
+import carousel.framework.FaultInjector;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -69,6 +70,7 @@ public final class NodeBuilder {
     private MemberList members;
     private boolean hasAutomaticIds;
     private @Nullable Discovery discovery;
+    private @Nullable FaultInjector faults;
     private Transport transport = Transport.UDP;
     private int port = DEFAULT_PORT;
     private @Nullable String local;
@@ -393,6 +395,12 @@ public final class NodeBuilder {
         return this;
     }
 
+    /** Subjects all traffic of the node to simulated faults. */
+    NodeBuilder faults(FaultInjector injector) {
+        faults = injector;
+        return this;
+    }
+
     /**
      * Starts the node and blocks until its locks and maps are available, unless {@link #awaitMajority} is false. That
      * needs a majority of the voters, and all of them at the cluster's first start.
@@ -480,6 +488,7 @@ public final class NodeBuilder {
                     files,
                     listPort,
                     new ListFrames(clusterKey),
+                    faults,
                     deadline);
             home.hold(ring);
             if (key != null) {

@@ -262,7 +262,7 @@ class ClusterNodeTest {
         assertEquals(Map.of(), remainingThreads());
     }
 
-    private static Map<String, String> remainingThreads() {
+    static Map<String, String> remainingThreads() {
         Map<String, String> left = new TreeMap<>();
         Thread.getAllStackTraces().forEach((thread, stack) -> {
             String name = thread.getName();

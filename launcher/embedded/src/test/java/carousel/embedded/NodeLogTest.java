@@ -5,8 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.internal.SubsystemLog;
+import carousel.api.knet.LinkStatus;
 import carousel.api.log.Priority;
 import carousel.embedded.RecordedLog.Line;
+import carousel.framework.FaultInjector;
+import carousel.framework.LoopbackNetwork;
+import carousel.framework.NetworkFaults;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -14,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,6 +28,9 @@ import org.slf4j.event.Level;
 /** Tests what embedded nodes write to the application's log. */
 class NodeLogTest {
     private static final int MAX_INFO_LINES_PER_START = 8;
+
+    @TempDir
+    Path data;
 
     @BeforeEach
     void record() {
@@ -55,7 +63,7 @@ class NodeLogTest {
     }
 
     @Test
-    void healthyStartRestartAndStopLogAFewLinesAndNoProblem(@TempDir Path data) {
+    void healthyStartRestartAndStopLogAFewLinesAndNoProblem() {
         try (LoopbackNodes nodes = new LoopbackNodes(3)) {
             IntFunction<NodeBuilder> builders =
                     id -> nodes.builder(id, 3).sharedSecret(new byte[128]).dataDirectory(data.resolve("node" + id));
@@ -73,7 +81,8 @@ class NodeLogTest {
             await("node 3 has no quorum", () -> !nodes.node(3).quorum().state().quorate());
             nodes.stop(3);
 
-            assertEquals(" is starting at " + nodes.address(1) + ":5405", eventsOf(1).get(0));
+            assertEquals(
+                    " is starting at " + nodes.address(1) + ":5405", eventsOf(1).get(0));
         }
         List<Line> info = RecordedLog.lines(Level.INFO);
         assertTrue(info.size() <= 4 * MAX_INFO_LINES_PER_START, info.toString());
@@ -94,6 +103,48 @@ class NodeLogTest {
                         .filter(name -> !name.startsWith("carousel.") && !name.startsWith("io.netty."))
                         .distinct()
                         .toList());
+    }
+
+    @Test
+    void crashOfAMemberIsAWarning() {
+        try (LoopbackCluster cluster = Carousel.loopback(3)) {
+            cluster.kill(3);
+
+            assertTrue(isLogged(Level.WARN, "carousel.TOTEM", "Failed to receive the leave message. failed: 3"));
+        }
+    }
+
+    @Test
+    void failureOfARedundantLinkIsAWarning() throws IOException {
+        NetworkFaults faults = new NetworkFaults();
+        try (LoopbackNetwork network = LoopbackNetwork.reserve(2, 2);
+                ClusterNode first = startWithTwoLinks(1, network, faults);
+                ClusterNode second = startWithTwoLinks(2, network, faults)) {
+            await(
+                    "all links are up",
+                    () -> Stream.of(first, second)
+                            .flatMap(node -> node.status().links().stream().filter(link -> link.hostId() != node.id()))
+                            .allMatch(LinkStatus::connected));
+            first.awaitAvailable(Carousel.DEFAULT_TIMEOUT);
+            faults.cutLink(2, 0);
+
+            await("the link is reported", () -> isLogged(Level.WARN, "carousel.KNET", "link: 0 is failing"));
+        }
+    }
+
+    private ClusterNode startWithTwoLinks(int id, LoopbackNetwork network, NetworkFaults faults) {
+        NodeBuilder builder = Carousel.cluster("test");
+        for (int member = 1; member <= 2; member++) {
+            builder.member(
+                    member,
+                    network.address(member, 0).getHostAddress(),
+                    network.address(member, 1).getHostAddress());
+        }
+        return builder.localAddress(network.address(id, 0).getHostAddress())
+                .dataDirectory(data.resolve("node" + id))
+                .faults(new FaultInjector(network, faults))
+                .awaitMajority(false)
+                .start();
     }
 
     private static long count(List<Line> lines, String text) {

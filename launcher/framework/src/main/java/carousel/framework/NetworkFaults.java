@@ -60,7 +60,7 @@ public final class NetworkFaults {
     }
 
     /** Returns whether packets between two endpoints are dropped. The result is the same in both directions. */
-    boolean isCut(LoopbackNetwork.Place one, LoopbackNetwork.Place other) {
+    public boolean isCut(LoopbackNetwork.Place one, LoopbackNetwork.Place other) {
         Snapshot now = cut;
         return now.links.contains(one) || now.links.contains(other) || side(now, one.node()) != side(now, other.node());
     }

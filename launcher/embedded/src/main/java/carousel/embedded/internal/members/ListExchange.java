@@ -7,6 +7,7 @@ import carousel.api.os.JvmResolver;
 import carousel.api.process.ThreadPools;
 import carousel.embedded.internal.LibraryLog;
 import carousel.embedded.internal.members.Announcement.Contact;
+import carousel.framework.FaultInjector;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -53,6 +54,7 @@ final class ListExchange implements AutoCloseable {
     private final String cluster;
     private final int port;
     private final ListFrames frames;
+    private final @Nullable FaultInjector faults;
     private final Supplier<Announcement> own;
     private final BiConsumer<String, Contact> receiver;
     private final ExecutorService threads = ThreadPools.cached("carousel-lists");
@@ -72,6 +74,7 @@ final class ListExchange implements AutoCloseable {
     private volatile long listenEndNanos = System.nanoTime();
 
     /**
+     * @param faults the simulated faults of a test, or null
      * @param own returns this node's current announcement
      * @param receiver gets the host that was called, or the caller's name, and the contact, on any thread
      */
@@ -79,6 +82,7 @@ final class ListExchange implements AutoCloseable {
             String cluster,
             int port,
             ListFrames frames,
+            @Nullable FaultInjector faults,
             Supplier<Announcement> own,
             BiConsumer<String, Contact> receiver) {
         this.own = own;
@@ -86,6 +90,7 @@ final class ListExchange implements AutoCloseable {
         this.cluster = cluster;
         this.port = port;
         this.frames = frames;
+        this.faults = faults;
     }
 
     /** Responds to requests until the socket is closed. */
@@ -109,7 +114,8 @@ final class ListExchange implements AutoCloseable {
     }
 
     private void dispatch(Socket client) throws IOException {
-        if (!admit(client.getInetAddress())) {
+        if (isCut(new InetSocketAddress(client.getInetAddress(), client.getPort()))
+                || !admit(client.getInetAddress())) {
             client.close();
             return;
         }
@@ -118,6 +124,11 @@ final class ListExchange implements AutoCloseable {
         } catch (RejectedExecutionException e) {
             client.close(); // The node is closing.
         }
+    }
+
+    private boolean isCut(InetSocketAddress peer) {
+        InetSocketAddress local = ownAddress;
+        return faults != null && local != null && faults.isCut(local, peer);
     }
 
     /** The limit per address keeps one host from occupying all connections. */
@@ -190,7 +201,7 @@ final class ListExchange implements AutoCloseable {
             // The calls run concurrently, so that an outdated address does not delay the others.
             CompletableFuture.allOf(JvmResolver.addresses(host).stream()
                             .map(address -> LoopbackAddresses.usable(address, port))
-                            .filter(address -> !address.equals(ownAddress))
+                            .filter(address -> !address.equals(ownAddress) && !isCut(address))
                             .map(address -> inBackground(() -> callAddress(host, address, responded)))
                             .toArray(CompletableFuture[]::new))
                     .join();

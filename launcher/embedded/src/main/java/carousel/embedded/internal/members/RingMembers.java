@@ -18,6 +18,7 @@ import carousel.embedded.internal.StateOptions;
 import carousel.embedded.internal.members.Announcement.Contact;
 import carousel.embedded.internal.members.NodeIds.Assignment;
 import carousel.framework.ConfigurationText.Member;
+import carousel.framework.FaultInjector;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
 import org.slf4j.Logger;
 
 /**
@@ -60,6 +62,7 @@ public final class RingMembers implements AutoCloseable {
     private final StateOptions options;
     private final @Nullable Discovery discovery;
     private final NodeFiles files;
+    private final @Nullable FaultInjector faults;
     private final Deadline start;
     private final OwnName ownName = new OwnName();
     private final ClusterView view;
@@ -99,17 +102,26 @@ public final class RingMembers implements AutoCloseable {
             NodeFiles files,
             int listPort,
             ListFrames frames,
+            @Nullable FaultInjector faults,
             Deadline start) {
         this.ids = ids;
         this.options = options;
         this.files = files;
+        this.faults = faults;
         this.start = start;
         discovery = settings.discovery();
         Assignment own = ids.preliminary();
         String cluster = own.members().cluster();
         view = new ClusterView(
                 settings, own, files.load(cluster), files.lineage(), () -> System.nanoTime() / 1_000_000);
-        exchange = new ListExchange(cluster, listPort, frames, this::announcement, this::learn);
+        exchange = new ListExchange(cluster, listPort, frames, faults, this::announcement, this::learn);
+    }
+
+    /** Applies a test's faults, if any, to the ring as well as to the exchange of lists. Call it before the node starts. */
+    public void injectFaults(BundleContext system) {
+        if (faults != null) {
+            faults.install(system);
+        }
     }
 
     /**

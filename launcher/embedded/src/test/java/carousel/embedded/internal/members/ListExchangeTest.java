@@ -35,7 +35,8 @@ class ListExchangeTest {
     private final List<Contact> callers = new CopyOnWriteArrayList<>();
 
     private ListExchange server(byte @Nullable [] key) {
-        return new ListExchange("orders", 0, new ListFrames(key), () -> OWN, (host, contact) -> callers.add(contact));
+        return new ListExchange(
+                "orders", 0, new ListFrames(key), null, () -> OWN, (host, contact) -> callers.add(contact));
     }
 
     private static List<Contact> call(ServerSocket server, String cluster, byte @Nullable [] key, Announcement own) {
@@ -44,6 +45,7 @@ class ListExchangeTest {
                 cluster,
                 server.getLocalPort(),
                 new ListFrames(key),
+                null,
                 () -> own,
                 (host, contact) -> contacts.add(contact))) {
             client.call(List.of(server.getInetAddress().getHostAddress())).join();
