@@ -3,6 +3,7 @@ package carousel.blocks;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,6 +20,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests maps and counters, and the failures and limits that they share. */
@@ -227,5 +229,76 @@ class DistributedMapTest {
         }
         Set<Class<?>> outcomes = Set.of(Long.class, NotAppliedException.class, OutcomeUnknownException.class);
         assertTrue(Seeds.areComplete() ? outcomes.equals(seen) : outcomes.containsAll(seen), seen::toString);
+    }
+
+    private static List<String> watchWithInitialization(DistributedMap<String> map) {
+        List<String> calls = new ArrayList<>();
+        map.watch("", new MapListener<>() {
+            @Override
+            public void changed(MapEvent<String> event) {
+                calls.add(event.key());
+            }
+
+            @Override
+            public void initialized() {
+                calls.add("initialized");
+            }
+        });
+        return calls;
+    }
+
+    @Test
+    void watchReportsOnceThatItHasAllCompletedWrites() {
+        List<String> ofEmptyMap = watchWithInitialization(cluster.map(2));
+        cluster.settle();
+        cluster.await(cluster.map(1).putAsync("a", ""));
+        cluster.isolateNodeThree();
+        cluster.await(cluster.map(1).putAsync("b", ""));
+
+        List<String> ofStaleCopy = watchWithInitialization(cluster.map(3));
+        cluster.group.advance(60_000);
+        assertEquals(List.of("a"), ofStaleCopy);
+        cluster.heal();
+
+        assertEquals(List.of("a", "b", "initialized"), ofStaleCopy);
+        assertEquals(List.of("initialized", "a", "b"), ofEmptyMap);
+    }
+
+    @Test
+    void defaultLimitFitsTheSmallestVotersHeap() {
+        TimedGroup group = new TimedGroup(1, 2);
+        List<Coordinator> members = IntStream.of(1, 2)
+                .mapToObj(node -> Coordinator.builder(group.cpg(node))
+                        .voters(1, 2)
+                        .open(
+                                null,
+                                group.threads().newProcess(node == 1 ? 1L << 30 : 4 << 20),
+                                SimulatedCallbacks.of(group)))
+                .toList();
+        group.advance(3000);
+        DistributedMap<byte[]> map = members.get(0).map("large", Codec.BYTES);
+
+        List<CompletableFuture<?>> writes = IntStream.range(0, 11)
+                .<CompletableFuture<?>>mapToObj(key -> map.putAsync("" + key, new byte[100_000]))
+                .toList();
+        group.advance(3000);
+
+        assertEquals(1 << 20, members.get(0).status().maxStateBytes());
+        assertEquals(10, map.getLocalByPrefix("").size());
+        assertInstanceOf(
+                LimitExceededException.class,
+                assertThrows(CompletionException.class, () -> writes.get(10).getNow(null))
+                        .getCause());
+    }
+
+    @Test
+    void statusNamesTheWaitForAnOldLease() {
+        cluster.group.change(List.of(Set.of(1, 2, 4), Set.of(3)));
+        cluster.group.advance(1500);
+        assertTrue(
+                cluster.node(1).status().reason().contains("The locks of the nodes [3] pass on when their leases"),
+                cluster.node(1).status()::toString);
+        cluster.group.advance(10_000);
+        assertFalse(cluster.node(1).status().reason().contains("lease"));
     }
 }

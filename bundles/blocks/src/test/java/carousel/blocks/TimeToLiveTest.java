@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,6 +72,56 @@ class TimeToLiveTest {
         assertEquals(Set.of("permanent", "ephemeral", "endless", "extended", "transaction"), keys(2));
         cluster.group.advance(MINUTE.toMillis());
         assertEquals(Set.of("permanent", "ephemeral", "endless"), keys(2));
+    }
+
+    @Test
+    void conditionalUpdateKeepsTheTimeOrTheOwner() {
+        DistributedMap<String> map = cluster.map(1);
+        List.of("swapped", "compared", "overwritten")
+                .forEach(key -> Futures.ignore(map.putAsync(key, "first", MINUTE)));
+        cluster.await(cluster.map(3).putEphemeralAsync("owned", "first"));
+        cluster.group.advance(30_000);
+
+        assertTrue(cluster.await(map.compareAndSetAsync("swapped", "first", "second")));
+        assertTrue(cluster.await(map.compareAndSetAsync("owned", "first", "second")));
+        assertTrue(cluster.await(cluster.node(1)
+                .transaction()
+                .ifEquals(map, "compared", "first")
+                .put(map, "compared", "second")
+                .put(map, "overwritten", "second")
+                .commitAsync()));
+
+        assertEquals(Set.of("swapped", "compared", "overwritten", "owned"), keys(2));
+        cluster.group.advance(30_000);
+        assertEquals(Set.of("overwritten", "owned"), keys(2));
+        cluster.isolateNodeThree();
+        assertEquals(Set.of("overwritten"), keys(2));
+    }
+
+    @Test
+    void massExpiryLetsOtherWritesThrough() {
+        DistributedMap<String> map = cluster.map(1);
+        int count = 12_000;
+        for (int first = 0; first < count; first += 1000) {
+            Transaction batch = cluster.node(1).transaction();
+            IntStream.range(first, first + 1000).forEach(key -> batch.put(map, "" + key, "", MINUTE));
+            Futures.ignore(batch.commitAsync());
+        }
+        cluster.settle();
+        List<Integer> sizesAtWrites = new ArrayList<>();
+        map.watch("", event -> {
+            if (event.key().equals("0") && event.value().isEmpty()) {
+                Futures.ignore(cluster.node(1)
+                        .counter("other")
+                        .addAndGetAsync(1)
+                        .thenRun(() -> sizesAtWrites.add(keys(1).size())));
+            }
+        });
+
+        cluster.group.advance(MINUTE.toMillis());
+
+        assertEquals(Set.of(), keys(2));
+        assertTrue(sizesAtWrites.get(0) > 0, "the write completes before the last entry has expired");
     }
 
     @Test

@@ -45,6 +45,35 @@ class TransactionTest {
     }
 
     @Test
+    void counterChangesTogetherWithTheEntries() {
+        DistributedCounter invoices = one.counter("invoices");
+        assertTrue(
+                commit(one.transaction().ifEquals(invoices, 0).add(invoices, 1).put(map, "1", "first")));
+        assertFalse(
+                commit(one.transaction().ifEquals(invoices, 0).add(invoices, 1).put(map, "1", "second")));
+        assertTrue(commit(one.transaction().add(invoices, 5).add(invoices, -6)));
+        assertTrue(commit(one.transaction().ifEquals(invoices, 0).add(invoices, 2)));
+
+        assertEquals(3, cluster.await(cluster.node(2).counter("invoices").addAndGetAsync(1)));
+        assertEquals(Optional.of("first"), map.getLocal("1"));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> cluster.node(2).transaction().add(invoices, 1));
+    }
+
+    @Test
+    void ephemeralWriteLeavesWithItsMember() {
+        DistributedMap<String> third = cluster.map(3);
+        assertTrue(commit(
+                cluster.node(3).transaction().putEphemeral(third, "claim", "3").put(third, "job", "taken")));
+        assertEquals(Map.of("claim", "3", "job", "taken"), map.getLocalByPrefix(""));
+
+        cluster.isolateNodeThree();
+
+        assertEquals(Map.of("job", "taken"), map.getLocalByPrefix(""));
+    }
+
+    @Test
     void watchReceivesEachChangedKeyOnce() {
         commit(one.transaction().put(map, "same", "0").put(map, "gone", "0"));
         List<String> events = new ArrayList<>();

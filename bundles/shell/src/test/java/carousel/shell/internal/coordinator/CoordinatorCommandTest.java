@@ -69,6 +69,8 @@ public class CoordinatorCommandTest {
 
         void continueAfterLoss(long thisNodeId);
 
+        void startEmpty(long thisNodeId);
+
         void forceRecovery(long thisNodeId);
     }
 
@@ -126,6 +128,11 @@ public class CoordinatorCommandTest {
         @Override
         public void continueAfterLoss(long thisNodeId) {
             calls.add("continue " + thisNodeId);
+        }
+
+        @Override
+        public void startEmpty(long thisNodeId) {
+            calls.add("start empty " + thisNodeId);
         }
 
         @Override
@@ -213,7 +220,7 @@ public class CoordinatorCommandTest {
     @Test
     void destructiveSubcommandsNeedForce() throws Exception {
         open("office", 1, "AVAILABLE");
-        List<String> lines = List.of("release 007 " + TOKEN, "restore 'a b'", "continue", "recover");
+        List<String> lines = List.of("release 007 " + TOKEN, "restore 'a b'", "continue", "start-empty", "recover");
         for (String line : lines) {
             TestShell.Outcome outcome = shell.run("coordinator " + line);
             assertTrue(outcome.status() == 1 && outcome.errors().endsWith("with --force to confirm."), line);
@@ -222,7 +229,7 @@ public class CoordinatorCommandTest {
         for (String line : lines) {
             assertEquals(0, shell.run("coordinator " + line + " --force").status(), line);
         }
-        assertEquals(List.of("release 007", "restore /caller/a b", "continue 2", "recover 2"), calls);
+        assertEquals(List.of("release 007", "restore /caller/a b", "continue 2", "start empty 2", "recover 2"), calls);
     }
 
     @Test

@@ -580,7 +580,7 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
         }
         if (++ticks % TICKS_PER_SECOND == 0) {
             configurationRequests.resend();
-            recovery.repeat(diagnosis);
+            recovery.repeat();
         }
         // The heartbeats keep the timer running, so a member that works normally saves most of the reviews.
         boolean isSteady = activation.isAvailable()

@@ -1,5 +1,6 @@
 package carousel.blocks.internal.replication.raft;
 
+import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.ReplicationException;
 import carousel.blocks.internal.replication.ReplicationException.Kind;
@@ -11,6 +12,7 @@ import carousel.blocks.internal.replication.raft.RaftPeers.Peer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +29,6 @@ final class Recovery {
         FORCE,
         START_EMPTY
     }
-
-    private static final long RETRY_MILLIS = 1000;
 
     private static final class Request {
         final PendingOperation<Void> operation;
@@ -52,8 +52,16 @@ final class Recovery {
     /** Whether the application has accepted every loss in advance. */
     boolean isAutomatic;
 
-    /** When the leases of the lost majority have ended, or null unless this member waits for that. */
-    private @Nullable Long leasesEndMillis;
+    /** The voters' nodes that have been together without a majority, or null while the group can work. */
+    private @Nullable List<Integer> witnesses;
+
+    /** When every lease has ended that one of the witnesses can have confirmed. */
+    private long leasesEndMillis;
+
+    private boolean hadLeasesEnded;
+
+    /** Whether this member is to accept the present loss by itself. */
+    private boolean continuesByItself;
 
     Recovery(Consensus consensus, Roles roles, PendingOperations operations) {
         this.consensus = consensus;
@@ -80,7 +88,7 @@ final class Recovery {
         operations.awaitAvailability(operation);
         requests.add(new Request(operation, goal));
         observe();
-        repeat(diagnosis);
+        repeat();
         consensus.requestReview();
     }
 
@@ -102,11 +110,15 @@ final class Recovery {
                         + " continueAfterLoss() to continue with it, or restart those members without their data.";
     }
 
-    /** Two majorities of the voters' nodes overlap, so only one side of a partition can recover. */
-    private @Nullable String lackOfVoters() {
-        Voters voters = consensus.configuration().isNone()
+    private Voters voters() {
+        return consensus.configuration().isNone()
                 ? consensus.founders
                 : consensus.configuration().voters();
+    }
+
+    /** Two majorities of the voters' nodes overlap, so only one side of a partition can recover. */
+    private @Nullable String lackOfVoters() {
+        Voters voters = voters();
         long nodes = consensus.peers.countNodes(voters);
         return !roles.hasLeader() && voters.count() > 0 && nodes < voters.majority()
                 ? "The group has " + voters + ", but members run on only " + nodes + " of those nodes. Start "
@@ -131,27 +143,38 @@ final class Recovery {
     }
 
     /**
-     * Accepts a loss for the application, when no holder can still believe in a lease. A lease needs the confirmation of
-     * a majority, so none has been renewed since this member saw the loss. The next leader's own wait is not enough,
-     * because its log may lack sessions.
+     * Notes since when no lease can have been renewed. A lease needs the confirmation of a majority, which overlaps the
+     * nodes that a recovery needs. The next leader's own wait is not enough, because its log may lack sessions.
      *
-     * <p>A member without state never accepts. It cannot know whether the voters have changed, so a majority of the
-     * real ones could be running elsewhere.
+     * <p>A member without state never accepts a loss by itself. It cannot know whether the voters have changed, so a
+     * majority of the real ones could be running elsewhere.
      */
     void review(ReplicaDiagnosis diagnosis) {
-        long nowMillis = consensus.environment.monotonicMillis();
-        if (!isAutomatic || diagnosis.state() != State.STATE_LOST || !consensus.hasState()) {
-            leasesEndMillis = null;
-        } else if (leasesEndMillis == null) {
-            leasesEndMillis = nowMillis + SessionLog.withDrift(roles.heartbeats.longestLeaseMillis());
-        } else if (nowMillis >= leasesEndMillis) {
-            leasesEndMillis = nowMillis + RETRY_MILLIS;
-            roles.acceptLoss(LogPosition.NONE);
+        List<Integer> present = diagnosis.rejectsOperations()
+                ? consensus.peers.addresses().stream()
+                        .map(GroupMember::nodeId)
+                        .filter(voters()::allows)
+                        .distinct()
+                        .toList()
+                : null;
+        if (!Objects.equals(present, witnesses)) {
+            witnesses = present;
+            leasesEndMillis = consensus.environment.monotonicMillis()
+                    + SessionLog.withDrift(roles.heartbeats.longestLeaseMillis());
         }
+        continuesByItself = isAutomatic && diagnosis.state() == State.STATE_LOST && consensus.hasState();
+        if (haveLeasesEnded() && !hadLeasesEnded) {
+            repeat();
+        }
+        hadLeasesEnded = haveLeasesEnded();
+    }
+
+    private boolean haveLeasesEnded() {
+        return witnesses != null && consensus.environment.monotonicMillis() >= leasesEndMillis;
     }
 
     boolean isWaiting() {
-        return leasesEndMillis != null;
+        return continuesByItself;
     }
 
     /** Records the newest copy for each call. Call this before the member's availability can complete the calls. */
@@ -180,9 +203,12 @@ final class Recovery {
                 .orElse(null);
     }
 
-    /** Renews the decisions. They expire, so that a later loss is not accepted without the application. */
-    void repeat(ReplicaDiagnosis diagnosis) {
-        if (!diagnosis.rejectsOperations()) {
+    /**
+     * Announces the decisions when no holder can still believe in a lease, and renews them. They expire, so that a later
+     * loss is not accepted without the application.
+     */
+    void repeat() {
+        if (!haveLeasesEnded()) {
             return;
         }
         List<Request> pending =
@@ -198,6 +224,8 @@ final class Recovery {
             consensus.outbox.multicast(consensus.envelope(new Continue(LogPosition.NONE, true)));
         } else if (!newest.equals(LogPosition.NONE)) {
             consensus.outbox.multicast(consensus.envelope(new Continue(newest, false)));
+        } else if (continuesByItself) {
+            roles.acceptLoss(LogPosition.NONE);
         }
     }
 }

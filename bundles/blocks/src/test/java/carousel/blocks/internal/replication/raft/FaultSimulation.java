@@ -170,6 +170,7 @@ final class FaultSimulation {
             start(node);
         }
         interruptAndHeal(() -> {});
+        cluster.group.advance(1000); // A member that was stalled has yet to notice the end of its lease.
         assertAllAvailable();
         long kept = cluster.nextCommand();
         CompletableFuture<byte[]> write = cluster.submit(1, kept);

@@ -47,7 +47,7 @@ class FaultSimulationTest {
 
     @Test
     void recoversFromAnInterruptedFoundingOrContinuation() {
-        for (int seed : Seeds.range(1, 100, 36, 66, 1922684434, 293192534, 1862733635)) {
+        for (int seed : Seeds.range(1, 100, 36, 66, 1922684434, 293192534, 1862733635, 1589607844)) {
             assertDoesNotThrow(new FaultSimulation(seed)::runWithInterruptions, "Seed " + seed);
         }
     }

@@ -56,11 +56,11 @@ class FoundingRulesTest {
     @Test
     void Z9_memberThatHasSeenAStateFoundsOnlyForAnEmptyStart() {
         ScriptedMember member = witness();
-        assertEquals("INVALID", outcome(member.call(Replica::continueAfterLoss)));
+        assertEquals("INVALID", outcome(member.recover(Replica::continueAfterLoss)));
         member.peer(2).send(new Continue(LogPosition.NONE, false));
         assertFalse(campaigns(member));
 
-        var unused = member.call(Replica::startEmpty);
+        var unused = member.recover(Replica::startEmpty);
 
         assertTrue(campaigns(member));
     }
@@ -94,11 +94,11 @@ class FoundingRulesTest {
 
     @Test
     void Z9_emptyStartNeedsAMajorityAndNeverDiscardsAReachableState() {
-        assertEquals("INVALID", outcome(empty(seats(3).voters()).start().call(Replica::startEmpty)));
+        assertEquals("INVALID", outcome(empty(seats(3).voters()).start().recover(Replica::startEmpty)));
         ScriptedMember member = empty(seats(3).voters());
         member.peer(4).inGeneration(LINEAGE, seats(3)).last = new LogPosition(1, 3);
 
-        assertEquals("INVALID", outcome(member.start(2, 3, 4).call(Replica::startEmpty)));
+        assertEquals("INVALID", outcome(member.start(2, 3, 4).recover(Replica::startEmpty)));
     }
 
     @Test

@@ -172,7 +172,7 @@ class LineageRulesTest {
         List<ReplicaMember> departed = new ArrayList<>();
         member.start(2, 3).journal().onDeparture = departed::add;
 
-        var unused = member.call(Replica::continueAfterLoss);
+        var unused = member.recover(Replica::continueAfterLoss);
         member.elect().commitAll();
 
         assertTrue(member.lineage().supersedes(LINEAGE));
@@ -240,17 +240,17 @@ class LineageRulesTest {
     void Z11_continuingNeedsAMajorityOfTheVotersNodes() {
         ScriptedMember member = survivor(5, 2).start(2);
 
-        assertEquals("INVALID", outcome(member.call(Replica::continueAfterLoss)));
+        assertEquals("INVALID", outcome(member.recover(Replica::continueAfterLoss)));
         member.peer(2).send(new Continue(LogPosition.NONE, false));
         assertFalse(campaigns(member));
-        assertEquals("INVALID", outcome(empty(seats(3).voters()).start().call(Replica::continueAfterLoss)));
-        assertEquals("pending", outcome(survivor(3, 2).start(2).call(Replica::continueAfterLoss)));
+        assertEquals("INVALID", outcome(empty(seats(3).voters()).start().recover(Replica::continueAfterLoss)));
+        assertEquals("pending", outcome(survivor(3, 2).start(2).recover(Replica::continueAfterLoss)));
     }
 
     @Test
     void Z11_callThatHasTimedOutAcceptsNoLaterLoss() {
         ScriptedMember member = survivor(3, 2, 3).start(2, 3);
-        CompletableFuture<Void> call = member.call(Replica::continueAfterLoss);
+        CompletableFuture<Void> call = member.recover(Replica::continueAfterLoss);
 
         member.advance(ReplicaSettings.DEFAULT_TIMEOUT.toMillis() + 2000);
 
@@ -262,13 +262,26 @@ class LineageRulesTest {
     void Z11_callDoesNotAcceptAnOlderLogThanTheNewestThatItHasSeen() {
         ScriptedMember member = survivor(3, 2, 3);
         member.peer(4).last = new LogPosition(1, 3);
-        var unused = member.start(2, 3, 4).call(Replica::continueAfterLoss);
+        var unused = member.start(2, 3, 4).recover(Replica::continueAfterLoss);
         member.setPeers(2, 3);
 
         member.advance(5000);
 
         assertEquals(new Continue(new LogPosition(1, 3), false), member.peer(2).takeLast(Continue.class));
         assertFalse(campaigns(member));
+    }
+
+    @Test
+    void Z11_callWaitsForTheLeasesThatItsVotersCanHaveConfirmed() {
+        ScriptedMember member = survivor(3, 2, 3).start(2);
+        member.advance(60_000);
+        member.setPeers(3);
+        var unused = member.call(Replica::continueAfterLoss);
+
+        member.advance(ScriptedMember.LEASE_MILLIS * 122 / 100);
+        assertFalse(member.peer(3).hasReceived(Continue.class));
+        member.advance(300);
+        assertTrue(member.peer(3).hasReceived(Continue.class));
     }
 
     @Test
@@ -279,7 +292,7 @@ class LineageRulesTest {
         member.peer(3).loseData();
         member.start(2, 3).advance(6000);
 
-        assertEquals("INVALID", outcome(member.call(Replica::continueAfterLoss)));
+        assertEquals("INVALID", outcome(member.recover(Replica::continueAfterLoss)));
     }
 
     @Test
@@ -341,7 +354,7 @@ class LineageRulesTest {
     void Z11_forcedRecoveryMakesThisMemberTheOnlyVoter() {
         ScriptedMember member = survivor(3).start();
 
-        assertEquals("done", outcome(member.call(Replica::forceRecovery)));
+        assertEquals("done", outcome(member.recover(Replica::forceRecovery)));
         assertEquals(Voters.of(List.of(1)), member.configuration().voters());
         assertEquals(1, member.configuration().version());
         assertTrue(member.lineage().supersedes(LINEAGE));
@@ -354,7 +367,7 @@ class LineageRulesTest {
 
         for (ScriptedMember member :
                 List.of(survivor(3).start(2), empty(seats(3).voters()).start(), outdated.start(2))) {
-            assertEquals("INVALID", outcome(member.call(Replica::forceRecovery)));
+            assertEquals("INVALID", outcome(member.recover(Replica::forceRecovery)));
         }
     }
 
@@ -487,7 +500,7 @@ class LineageRulesTest {
 
         member.offerElection();
         assertEquals(List.of(2L, false), List.of(member.term(), member.isLeader()));
-        assertEquals("NOT_APPLIED", outcome(member.call(Replica::continueAfterLoss)));
+        assertEquals("NOT_APPLIED", outcome(member.recover(Replica::continueAfterLoss)));
     }
 
     @ParameterizedTest

@@ -28,6 +28,10 @@ class RecoveryTest {
         }
     }
 
+    private static boolean stepOrWait(SimulatedCluster cluster) {
+        return cluster.group.step() || cluster.group.threads().runNextTimer(cluster.group.clockMillis() + 1000);
+    }
+
     private static long lastStamp(SimulatedCluster cluster, int node) {
         List<Journal.Event> events = cluster.run(node).journal().events;
         return events.get(events.size() - 1).stamp();
@@ -44,7 +48,7 @@ class RecoveryTest {
             cluster.expect(State.NO_MAJORITY, 1, 2);
             assertTrue(cluster.replica(1).status().reason().contains("may have one"));
             assertEquals("INVALID", cluster.outcome(cluster.replica(1).continueAfterLoss()));
-            assertEquals("done", cluster.outcome(cluster.replica(1).startEmpty()));
+            assertEquals("done", cluster.recover(cluster.replica(1).startEmpty()));
             cluster.group.restart(3);
             cluster.write(2, 50);
             cluster.start(THREE, 3);
@@ -100,6 +104,18 @@ class RecoveryTest {
     }
 
     @Test
+    void restartedMemberNamesTheWaitForItsOldLease() {
+        forEachSeed(cluster -> {
+            startWithDisks(cluster);
+            cluster.kill(3);
+            cluster.start(THREE, 3);
+            cluster.group.advance(1500);
+            assertTrue(
+                    cluster.replica(3).status().reason().contains("lease of its previous session"), cluster::describe);
+        });
+    }
+
+    @Test
     void lossOfMajorityIsReportedAndNeedsExplicitCall() {
         forEachSeed(cluster -> {
             cluster.start(THREE, 1, 2, 3);
@@ -122,7 +138,7 @@ class RecoveryTest {
             cluster.expect(State.STATE_LOST, 2, 3);
             cluster.isolate();
             cluster.group.settle();
-            assertEquals("done", cluster.outcome(cluster.replica(3).continueAfterLoss()));
+            assertEquals("done", cluster.recover(cluster.replica(3).continueAfterLoss()));
             long next = cluster.write(2, 1);
             assertEquals(List.of(kept, next), cluster.commands(3));
             assertTrue(lastStamp(cluster, 3) > stamp);
@@ -141,7 +157,7 @@ class RecoveryTest {
             cluster.isolate(1);
             cluster.start(THREE, 2);
             cluster.group.settle();
-            assertEquals("done", cluster.outcome(cluster.replica(2).continueAfterLoss()));
+            assertEquals("done", cluster.recover(cluster.replica(2).continueAfterLoss()));
             long only = cluster.write(2, 1);
             cluster.isolate();
             cluster.expect(State.AVAILABLE, 1, 2, 3);
@@ -161,7 +177,7 @@ class RecoveryTest {
     private static void killLeaderOfNewGeneration(SimulatedCluster cluster, int caller, int leader, int steps) {
         var unused = cluster.replica(caller).continueAfterLoss();
         while (cluster.replica(leader).status().leader() != leader) {
-            assertTrue(cluster.group.step(), cluster::describe);
+            assertTrue(stepOrWait(cluster), cluster::describe);
         }
         for (int i = 0; i < steps && cluster.group.step(); i++) {}
         cluster.kill(leader);
@@ -181,7 +197,7 @@ class RecoveryTest {
 
         killLeaderOfNewGeneration(cluster, 4, 4, steps);
         cluster.group.advance(20_000);
-        var unused = cluster.replica(3).continueAfterLoss();
+        cluster.recover(cluster.replica(3).continueAfterLoss());
 
         cluster.expect(State.AVAILABLE, 1, 2, 3);
         assertTrue(cluster.commands(1).contains(kept), () -> voters + ", after " + steps + " steps");
@@ -202,7 +218,7 @@ class RecoveryTest {
             killLeaderOfNewGeneration(cluster, 3, 1, steps);
             cluster.start(five, 1, 4, 5);
             cluster.group.advance(60_000);
-            var unused = cluster.replica(3).continueAfterLoss();
+            cluster.recover(cluster.replica(3).continueAfterLoss());
 
             cluster.expect(State.AVAILABLE, 1, 2, 3, 4, 5);
             assertEquals(60, cluster.commands(1).size(), "After " + steps + " steps");
@@ -222,7 +238,7 @@ class RecoveryTest {
             CompletableFuture<Void> call = cluster.replica(2).continueAfterLoss();
             while (cluster.replica(2).status().leader() != 1
                     || cluster.replica(3).status().leader() != 1) {
-                assertTrue(cluster.group.step(), cluster::describe);
+                assertTrue(stepOrWait(cluster), cluster::describe);
             }
 
             cluster.kill(1);
@@ -232,7 +248,7 @@ class RecoveryTest {
 
             cluster.start(THREE, 1);
             cluster.group.settle();
-            var unused = cluster.replica(2).continueAfterLoss();
+            cluster.recover(cluster.replica(2).continueAfterLoss());
             cluster.expect(State.AVAILABLE, 1, 2, 3);
             assertEquals(List.of(kept), cluster.commands(2));
         });
@@ -281,7 +297,7 @@ class RecoveryTest {
             cluster.start(THREE, 2, 3);
             cluster.group.advance(60_000);
             cluster.expect(State.NO_MAJORITY, 2, 3);
-            assertEquals("done", cluster.outcome(cluster.replica(2).startEmpty()));
+            assertEquals("done", cluster.recover(cluster.replica(2).startEmpty()));
             long younger = cluster.write(2, 1);
             cluster.isolate();
             cluster.expect(State.CONFLICT, 1);
@@ -442,7 +458,7 @@ class RecoveryTest {
             cluster.kill(2, 3);
             cluster.isolate();
             cluster.expect(State.NO_MAJORITY, 1);
-            assertEquals("done", cluster.outcome(cluster.replica(1).forceRecovery()));
+            assertEquals("done", cluster.recover(cluster.replica(1).forceRecovery()));
             long next = cluster.write(1, 1);
             assertTrue(lastStamp(cluster, 1) > stamp);
             assertEquals(List.of(1), cluster.replica(1).status().voters());

@@ -418,6 +418,12 @@ final class ScriptedMember {
         return future;
     }
 
+    /** Requests a recovery when the old leases have ended, so that the member announces it immediately. */
+    CompletableFuture<Void> recover(Function<Replica, CompletableFuture<Void>> operation) {
+        advance(SessionLog.withDrift(LEASE_MILLIS));
+        return call(operation);
+    }
+
     /** Returns "done", "pending" or the kind of the failure. */
     static String outcome(CompletableFuture<?> future) {
         return future.handle((result, failure) -> failure == null

@@ -236,6 +236,15 @@ final class SimulatedCluster {
                 .getNow("pending");
     }
 
+    /** Returns the outcome of a recovery, which first waits for the old leases. */
+    String recover(CompletableFuture<Void> call) {
+        group.settle();
+        for (int i = 0; i < 70 && !call.isDone(); i++) {
+            group.advance(100);
+        }
+        return outcome(call);
+    }
+
     /** Settles the group, and checks the state of members. */
     void expect(State expected, int... members) {
         settle(() -> Arrays.stream(members).allMatch(node -> state(node) == expected));
