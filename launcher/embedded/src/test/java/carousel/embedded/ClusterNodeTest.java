@@ -100,31 +100,32 @@ class ClusterNodeTest {
         }
     }
 
+    private static NodeBuilder inMemory(String cluster, String... addresses) {
+        return Carousel.cluster(cluster).members(addresses).inMemory();
+    }
+
     /** Simulates an application that is started several times on one machine. */
     @Test
-    @SuppressWarnings("deprecation") // The released method returns without a majority.
     void applicationsOnOneMachineTakeNextFreeAddress() {
-        String[] addresses = {two, one};
-        try (ClusterNode first = Carousel.join("turns", addresses);
-                ClusterNode second = Carousel.join("turns", addresses)) {
+        NodeBuilder builder = inMemory("turns", two, one).awaitMajority(false);
+        try (ClusterNode first = builder.start();
+                ClusterNode second = builder.start()) {
             second.awaitMembers(2);
             assertEquals(List.of(one, two), List.of(first.name(), second.name()));
             assertEquals(List.of(1, 2), List.of(first.id(), second.id()));
-            IllegalStateException error =
-                    assertThrows(IllegalStateException.class, () -> Carousel.join("turns", addresses));
+            IllegalStateException error = assertThrows(IllegalStateException.class, builder::start);
             assertTrue(String.valueOf(error.getMessage()).contains(one + ", " + two), error.getMessage());
         }
     }
 
     @Test
     void onlyMembersWithSameKeyFormRing() throws InterruptedException {
-        NodeBuilder builder = Carousel.cluster("sealed").members(one, two);
+        NodeBuilder builder = inMemory("sealed", one, two);
         byte[] key = new byte[128];
         key[7] = 1;
         try (ClusterNode first =
                 builder.sharedSecret(key).localAddress(one).awaitMajority(false).start()) {
-            NodeBuilder wrongKey = Carousel.cluster("sealed")
-                    .members(one, two)
+            NodeBuilder wrongKey = inMemory("sealed", one, two)
                     .sharedSecret(new byte[128])
                     .localAddress(two)
                     .timeout(Duration.ofSeconds(8));
@@ -144,7 +145,7 @@ class ClusterNodeTest {
     /** The second node's configuration names no compression, so only a packet can start its provider. */
     @Test
     void startsProvidersWhenTheyAreNeeded() throws InterruptedException {
-        NodeBuilder builder = Carousel.cluster("lazy").members(one, two).awaitMajority(false);
+        NodeBuilder builder = inMemory("lazy", one, two).awaitMajority(false);
         try (ClusterNode plain = builder.localAddress(two).start();
                 ClusterNode compressing = builder.localAddress(one)
                         .set("totem.knet_compression_model", "zlib")
@@ -184,7 +185,7 @@ class ClusterNodeTest {
                     }
                 }
                 """.formatted(key, one));
-        try (ClusterNode node = Carousel.start(file, "here")) {
+        try (ClusterNode node = Carousel.fromFile(file).node("here").inMemory().start()) {
             assertEquals(
                     "7 here filed",
                     node.id() + " " + node.name() + " " + node.status().clusterName());
@@ -201,19 +202,19 @@ class ClusterNodeTest {
     @Test
     void rejectsInvalidFileAndStatesProblem() throws IOException {
         Path file = Files.writeString(directory.resolve("corosync.conf"), "totem {\n    version: 3\n}\n");
-        String error = String.valueOf(assertThrows(IllegalStateException.class, () -> Carousel.join(file, "a"))
+        String error = String.valueOf(assertThrows(
+                        IllegalStateException.class,
+                        Carousel.fromFile(file).node("a").inMemory()::start)
                 .getMessage());
         assertTrue(error.contains("status 8") && error.contains("version"), error);
     }
 
     @Test
-    @SuppressWarnings("deprecation")
-    void deprecatedPatienceSetsTimeout() {
-        NodeBuilder builder =
-                Carousel.cluster("alone").members(one, two).localAddress(one).timeout(Duration.ofSeconds(30));
+    void timeoutLimitsTheStartAndTheWaitForMembers() {
+        NodeBuilder builder = inMemory("alone", one, two).localAddress(one).awaitMajority(false);
         Executable waiting = () -> {
             // On a busy host, each step of the start may have completed before its wait begins.
-            try (ClusterNode node = builder.patience(Duration.ZERO).join()) {
+            try (ClusterNode node = builder.timeout(Duration.ZERO).start()) {
                 node.awaitMembers(2);
             }
         };
@@ -227,7 +228,7 @@ class ClusterNodeTest {
         InetSocketAddress address = new InetSocketAddress(network.address(1, 0), 5405);
         try (DatagramSocket other = new DatagramSocket(address)) {
             assertEquals(address, other.getLocalSocketAddress());
-            NodeBuilder builder = Carousel.cluster("taken").members(one, two).localAddress(one);
+            NodeBuilder builder = inMemory("taken", one, two).localAddress(one);
             String error = String.valueOf(
                     assertThrows(IllegalStateException.class, builder::start).getMessage());
             assertTrue(error.contains(one + ":5405: Address already in use"), error);
@@ -237,13 +238,14 @@ class ClusterNodeTest {
     @Test
     void rejectsForeignOrInvalidAddresses() {
         String error = String.valueOf(assertThrows(
-                        IllegalStateException.class, () -> Carousel.start("elsewhere", "203.0.113.7", "203.0.113.8"))
+                        IllegalStateException.class,
+                        inMemory("elsewhere", "203.0.113.7", "203.0.113.8").unencrypted()::start)
                 .getMessage());
         assertTrue(error.contains("203.0.113.7, 203.0.113.8"), error);
-        assertThrows(IllegalArgumentException.class, () -> Carousel.start("none"));
-        assertThrows(IllegalArgumentException.class, () -> Carousel.start("broken", "10.0.0.1\n}"));
+        assertThrows(IllegalArgumentException.class, () -> inMemory("none"));
+        assertThrows(IllegalArgumentException.class, () -> inMemory("broken", "10.0.0.1\n}"));
         assertThrows(IllegalArgumentException.class, () -> Carousel.cluster("a\nb: c"));
-        assertThrows(IllegalArgumentException.class, () -> Carousel.start("twice", "10.0.0.1", "10.0.0.1"));
+        assertThrows(IllegalArgumentException.class, () -> inMemory("twice", "10.0.0.1", "10.0.0.1"));
     }
 
     /** Ignores the idle threads of the common pool and the process reaper, which exit by themselves. */

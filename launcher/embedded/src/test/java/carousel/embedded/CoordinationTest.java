@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +28,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -50,6 +52,27 @@ class CoordinationTest {
 
     private DistributedMap<String> map(int node) {
         return cluster.node(node).map("map", Codec.STRING);
+    }
+
+    @Test
+    void computeLosesNoUpdateAndKeepsTheOwner() {
+        cluster.start(id -> cluster.inMemory(id, 3), 1, 2, 3);
+        map(3).putEphemeral("log", "");
+
+        Stream.of(1, 2, 3)
+                .map(id -> LoopbackNodes.inBackground(() -> IntStream.range(0, 30)
+                        .forEach(round -> map(id).compute("log", log -> Optional.of(log.orElseThrow() + id)))))
+                .toList()
+                .forEach(CompletableFuture::join);
+
+        assertEquals(90, map(1).get("log").orElseThrow().length());
+        assertThrows(
+                NoSuchElementException.class, () -> map(1).compute("new", absent -> Optional.of(absent.orElseThrow())));
+        assertEquals(Optional.of("a"), map(1).compute("new", absent -> Optional.of(absent.orElse("a"))));
+        assertEquals(Optional.empty(), map(2).compute("new", present -> Optional.empty()));
+        cluster.stop(3);
+        LoopbackNodes.await(
+                "the entry leaves with its owner", () -> map(1).getByPrefix("").isEmpty());
     }
 
     @Test
@@ -87,12 +110,12 @@ class CoordinationTest {
 
     @Test
     void growsAndShrinksRingAndVotersTogether() {
-        cluster.start(id -> cluster.builder(id, 1), 1);
+        cluster.start(id -> cluster.inMemory(id, 1), 1);
         map(1).put("a", "1");
-        cluster.start(id -> cluster.builder(id, 2).awaitMajority(false), 2);
+        cluster.start(id -> cluster.inMemory(id, 2).awaitMajority(false), 2);
         cluster.node(1).addMember(2, cluster.address(2));
         cluster.node(1).addNonVotingMember(3, cluster.address(3));
-        cluster.start(id -> cluster.builder(id, 3), 3);
+        cluster.start(id -> cluster.inMemory(id, 3), 3);
         assertEquals(Optional.of("1"), map(3).put("a", "2"));
         assertEquals(List.of(1, 2), cluster.node(3).coordinator().status().voters());
         assertThrows(IllegalArgumentException.class, () -> cluster.node(1).addMember(4, cluster.address(3)));
@@ -112,7 +135,7 @@ class CoordinationTest {
     @Test
     void removedNodeHandsOverWithoutWaitingForTheFailureTimeout() throws Exception {
         cluster.start(
-                id -> cluster.builder(id, 3)
+                id -> cluster.inMemory(id, 3)
                         .failureTimeout(Duration.ofSeconds(60))
                         .revocationTimeout(Duration.ofMinutes(2))
                         .timeout(Duration.ofMinutes(3)),
@@ -193,7 +216,7 @@ class CoordinationTest {
         ExecutorService executor = Executors.newSingleThreadExecutor(task -> new Thread(task, "application"));
         Semaphore gate = new Semaphore(0);
         try {
-            cluster.start(id -> cluster.builder(id, 2).executor(executor), 1, 2);
+            cluster.start(id -> cluster.inMemory(id, 2).executor(executor), 1, 2);
             for (int i = 0; i < ForkJoinPool.getCommonPoolParallelism(); i++) {
                 ForkJoinPool.commonPool().execute(gate::acquireUninterruptibly);
             }

@@ -78,7 +78,7 @@ class HostTroubleTest {
     @Test
     void membersChangeAfterTheirTemporaryDirectoriesWereCleaned() throws IOException {
         try (LoopbackNodes nodes = new LoopbackNodes(3)) {
-            nodes.start(id -> nodes.builder(id, 3).sharedSecret(new byte[128]), 1, 2, 3);
+            nodes.start(id -> nodes.inMemory(id, 3).sharedSecret(new byte[128]), 1, 2, 3);
             Path first = temporaryDirectory(nodes.node(1));
             Path second = temporaryDirectory(nodes.node(2));
             deleteRecursively(first);

@@ -47,6 +47,10 @@ final class LoopbackNodes implements AutoCloseable {
         return builder;
     }
 
+    NodeBuilder inMemory(int id, int size) {
+        return builder(id, size).inMemory();
+    }
+
     /** Starts nodes concurrently, because they wait for each other. */
     void start(IntFunction<NodeBuilder> builders, int... ids) {
         List<CompletableFuture<Void>> starts = Arrays.stream(ids)

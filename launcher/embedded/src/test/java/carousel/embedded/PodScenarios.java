@@ -92,6 +92,7 @@ final class PodScenarios {
         return Carousel.cluster("orders")
                 .discover("orders." + namespace, initialSize)
                 .localAddress("orders-" + (id - 1))
+                .unencrypted()
                 .failureTimeout(Duration.ofSeconds(5))
                 .timeout(Duration.ofMinutes(4))
                 .dataDirectory(hosts.resolveSibling(namespace + id));
@@ -220,7 +221,8 @@ final class PodScenarios {
     }
 
     private void serviceNameIsRejected() throws IOException {
-        NodeBuilder builder = Carousel.cluster("orders").members("orders.shop");
+        NodeBuilder builder =
+                Carousel.cluster("orders").members("orders.shop").inMemory().unencrypted();
         publish("orders.shop", cluster.address(1));
         cluster.start(id -> builder, 1);
         assertEquals(1, increment(1));

@@ -7,6 +7,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prefers the classes of a release's jars carousel.embedded and carousel.blocks, and links its own copy of {@link
@@ -28,10 +29,15 @@ final class ReleasedJars extends URLClassLoader {
 
     /** Starts the application with {@link #CURRENT} or with the jars of a release. */
     static UpgradeInstance start(ClassLoader version, List<String> members, String address, Path data) {
+        return start(version, members, address, data, null);
+    }
+
+    static UpgradeInstance start(
+            ClassLoader version, List<String> members, String address, @Nullable Path data, byte @Nullable [] key) {
         try {
             return (UpgradeInstance) version.loadClass(UpgradeApplication.class.getName())
-                    .getConstructor(List.class, String.class, Path.class)
-                    .newInstance(members, address, data);
+                    .getConstructor(List.class, String.class, Path.class, byte[].class)
+                    .newInstance(members, address, data, key);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("The node " + address + " did not start", e);
         }

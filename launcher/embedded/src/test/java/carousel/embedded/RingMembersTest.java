@@ -134,7 +134,7 @@ class RingMembersTest {
 
     @Test
     void nodeWhoseBuilderPredatesTheOtherVotersFindsTheirState() {
-        IntFunction<NodeBuilder> builders = id -> cluster.builder(id, id).failureTimeout(FAILURE_TIMEOUT);
+        IntFunction<NodeBuilder> builders = id -> cluster.inMemory(id, id).failureTimeout(FAILURE_TIMEOUT);
         cluster.start(builders, 1);
         for (int added = 2; added <= 3; added++) {
             cluster.start(id -> builders.apply(id).awaitMajority(false), added);
@@ -149,7 +149,7 @@ class RingMembersTest {
 
     @Test
     void concurrentChangesAllTakeEffect() {
-        cluster.start(id -> cluster.builder(id, 2), 1, 2);
+        cluster.start(id -> cluster.inMemory(id, 2), 1, 2);
         CompletableFuture<Void> other = LoopbackNodes.inBackground(() -> {
             cluster.node(2).addNonVotingMember(3, cluster.address(3));
             cluster.node(2).addNonVotingMember(4, cluster.address(4));
@@ -188,7 +188,7 @@ class RingMembersTest {
     @Test
     void resizedClusterLeavesStateLostInBothWays() throws JMException {
         IntFunction<NodeBuilder> builders =
-                id -> cluster.builder(id, Math.max(3, id)).failureTimeout(FAILURE_TIMEOUT);
+                id -> cluster.inMemory(id, Math.max(3, id)).failureTimeout(FAILURE_TIMEOUT);
         cluster.start(builders, 1, 2, 3);
         cluster.node(1).close();
         cluster.node(2).removeMember(1);
@@ -197,13 +197,16 @@ class RingMembersTest {
         assertEquals(1, increment(4));
 
         CompletableFuture<Void> starts = loseState(builders);
-        continueOverJmx(2);
+        callOverJmx(2, "continueAfterLoss");
         starts.join();
         assertEquals(2, increment(3));
 
         starts = loseState(builders);
         cluster.node(4).close();
-        cluster.start(builders, 4);
+        cluster.start(id -> builders.apply(id).awaitMajority(false), 4);
+        Coordinator restarted = cluster.node(4).coordinator();
+        await("the others remember the state", () -> restarted.status().reason().startsWith("The members that had"));
+        callOverJmx(2, "startEmpty");
         starts.join();
         assertEquals(1, increment(3));
         assertEquals(List.of(2, 3, 4), voters(3));
@@ -212,7 +215,7 @@ class RingMembersTest {
     @Test
     void usersOfLocksContinueAfterAMajorityHasRestarted() {
         IntFunction<NodeBuilder> builders =
-                id -> cluster.builder(id, 3).failureTimeout(FAILURE_TIMEOUT).autoContinueAfterLoss(true);
+                id -> cluster.inMemory(id, 3).failureTimeout(FAILURE_TIMEOUT).autoContinueAfterLoss(true);
         cluster.start(builders, 1, 2, 3);
         long token = cluster.node(2).lock("jobs").tryAcquire().orElseThrow().fencingToken();
         cluster.stop(2, 3);
@@ -235,11 +238,11 @@ class RingMembersTest {
         return starts;
     }
 
-    private static void continueOverJmx(int nodeId) throws JMException {
+    private static void callOverJmx(int nodeId, String operation) throws JMException {
         MBeanServer server = ManagementFactory.getPlatformMBeanServer();
         for (ObjectName name : server.queryNames(new ObjectName("carousel:type=Coordinator,*"), null)) {
             if (((Number) server.getAttribute(name, "NodeId")).intValue() == nodeId) {
-                server.invoke(name, "continueAfterLoss", new Object[] {(long) nodeId}, new String[] {"long"});
+                server.invoke(name, operation, new Object[] {(long) nodeId}, new String[] {"long"});
                 return;
             }
         }
@@ -253,7 +256,7 @@ class RingMembersTest {
         assertStartFails("members: the member list is incomplete", durable(1, 1)::start);
         assertStartFails(
                 "needs a key",
-                Carousel.cluster("tls").members(cluster.address(1)).transport(Transport.TLS)::start);
+                Carousel.cluster("tls").members(cluster.address(1)).inMemory().transport(Transport.TLS)::start);
     }
 
     @ParameterizedTest

@@ -4,10 +4,12 @@ import static carousel.embedded.LoopbackNodes.await;
 import static carousel.embedded.LoopbackNodes.inBackground;
 import static carousel.embedded.ReleasedJars.CURRENT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.embedded.UpgradeInstance.Grant;
 import carousel.itest.doubles.PreviousRelease;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -70,12 +72,18 @@ class RollingUpgradeTest {
         assertEntryExpires(3, 1);
         restart(CURRENT, 3, writer);
 
-        // Two changes through Raft give the released node a log entry and a file that it must be able to read.
+        // Two changes through Raft give the released node a member list that it must be able to read.
         CompletableFuture<Void> fourth = inBackground(() -> instance(2).addMember(4, addresses.address(4)));
         start(CURRENT, 4);
         fourth.join();
         Objects.requireNonNull(instances.remove(4)).close();
         instance(1).removeMember(4);
+        instance(1).close();
+        Throwable rejection = assertThrows(IllegalStateException.class, () -> start(release, 1));
+        assertTrue(
+                String.valueOf(rejection.getCause().getCause()).contains("Run the release that wrote it"),
+                rejection::toString);
+        Files.move(directory.resolve("node1/coordinator"), directory.resolve("upgraded"));
         restart(release, 1, writer);
         assertEntryExpires(1, 3);
         isFinished = true;

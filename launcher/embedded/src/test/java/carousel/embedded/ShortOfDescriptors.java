@@ -115,7 +115,7 @@ final class ShortOfDescriptors {
     }
 
     private NodeBuilder encryptingMember(int id, int size) {
-        return nodes.builder(id, size).sharedSecret(new byte[128]);
+        return nodes.inMemory(id, size).sharedSecret(new byte[128]);
     }
 
     private void useUpDescriptors() {

@@ -1,9 +1,11 @@
 package carousel.embedded;
 
 import carousel.blocks.Codec;
+import carousel.blocks.DistributedMap;
 import carousel.blocks.LockHandle;
 import carousel.blocks.NotAppliedException;
 import carousel.blocks.OutcomeUnknownException;
+import carousel.blocks.internal.host.HostedCoordinator;
 import carousel.framework.LoopbackNetwork;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -11,19 +13,22 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** The application of the upgrade tests. The JVM links each call at its first use, so one class serves all releases. */
 public final class UpgradeApplication implements UpgradeInstance {
     private final ClusterNode node;
 
-    public UpgradeApplication(List<String> members, String address, Path data) {
-        node = Carousel.cluster("upgraded")
+    public UpgradeApplication(List<String> members, String address, @Nullable Path data, byte @Nullable [] key) {
+        NodeBuilder builder = Carousel.cluster("upgraded")
                 .members(members.toArray(String[]::new))
                 .localAddress(address)
-                .dataDirectory(data)
                 .links(LoopbackNetwork.LINK_KEYS)
-                .failureTimeout(Duration.ofSeconds(6))
-                .start();
+                .failureTimeout(Duration.ofSeconds(6));
+        if (data != null) {
+            builder.dataDirectory(data);
+        }
+        node = (key == null ? builder : builder.sharedSecret(key)).start();
     }
 
     @Override
@@ -59,6 +64,18 @@ public final class UpgradeApplication implements UpgradeInstance {
     @Override
     public void putBriefly(String key) {
         node.map("map", Codec.STRING).put(key, "", Duration.ofMillis(1));
+    }
+
+    @Override
+    public void updateBriefEntry(String key) {
+        DistributedMap<String> map = node.map("map", Codec.STRING);
+        node.transaction().put(map, key, "first", Duration.ofSeconds(1)).commit();
+        map.compareAndSet(key, "first", "updated");
+    }
+
+    @Override
+    public boolean isUpgraded() {
+        return HostedCoordinator.of(node.coordinator()).replica().isUpgraded();
     }
 
     @Override

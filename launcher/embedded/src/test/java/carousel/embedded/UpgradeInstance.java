@@ -24,6 +24,12 @@ public interface UpgradeInstance extends AutoCloseable {
     /** Sets an entry with a short time to live. Needs release 0.5.0. */
     void putBriefly(String key);
 
+    /** Sets an entry that lives for a second, and then changes it by compare-and-set. */
+    void updateBriefEntry(String key);
+
+    /** Needs release 0.9.0. */
+    boolean isUpgraded();
+
     /** Needs release 0.4.0, as does {@link #restore}. */
     void backup(Path file) throws IOException;
 

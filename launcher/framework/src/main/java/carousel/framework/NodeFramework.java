@@ -57,6 +57,11 @@ public final class NodeFramework {
      */
     public record Identity(
             @Nullable String name, Path configuration, Path state, boolean isStateTemporary, String shared) {
+        /** Creates the identity of a node that keeps its data in its state directory. */
+        public Identity(@Nullable String name, Path configuration, Path state, String shared) {
+            this(name, configuration, state, false, shared);
+        }
+
         @Override
         public String toString() {
             return name == null ? "the node of " + configuration : name;

@@ -40,6 +40,7 @@ class ExpiredLocksTest {
     private final Coordinator member = Coordinator.builder(cluster.node(1).cpg())
             .group("small")
             .voters(1)
+            .inMemory()
             .maxStateBytes(4096)
             .open();
     private final DistributedMap<byte[]> entries = member.map(CarouselLockProvider.DEFAULT_MAP_NAME, Codec.BYTES);

@@ -95,7 +95,7 @@ class ApplicationTest {
                         .port(5415)
                         .sharedSecret(key)
                         .failureTimeout(Duration.ofSeconds(9))
-                        .maxStateBytes(2 << 20)
+                        .maxStateBytes(2 << 20).inMemory()
                         .awaitMajority(false)
                         .start();
                 ConfigurableApplicationContext context = SpringApplication.run(
@@ -253,7 +253,8 @@ class ApplicationTest {
                                 + System.getProperty("java.class.path"),
                         NodeOnly.class.getName(),
                         "--carousel.cluster-name=orders",
-                        "--carousel.members=" + NETWORK + 3)
+                        "--carousel.in-memory=true",
+"--carousel.members=" + NETWORK + 3)
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();

@@ -34,7 +34,7 @@ class ConfigurationTest {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(CarouselAutoConfiguration.class))
-            .withPropertyValues("carousel.cluster-name=orders", "carousel.members=" + ADDRESS);
+            .withPropertyValues("carousel.cluster-name=orders", "carousel.in-memory=true", "carousel.members=" + ADDRESS);
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -47,6 +47,14 @@ class ConfigurationTest {
             carousel.revocation-timeout=-1s     | carousel.revocation-timeout is invalid
             carousel.voters=0                   | carousel.voters is invalid
             carousel.data-directory=            | carousel.data-directory is invalid
+            carousel.data-directory=${UNSET}/a  | refers to a variable that is not set
+            carousel.data-directory=data        | Remove .inMemory() from the builder, or carousel.in-memory=true
+            carousel.in-memory=false            | carousel.data-directory=/var/lib/NAME in Spring Boot
+            carousel.members=192.0.2.1          | carousel.shared-secret-file=/etc/NAME/authkey in Spring Boot
+            carousel.data-dir=hunter22          | Carousel has no property carousel.data-dir.
+            carousel.sharedSecrets=hunter22     | Carousel has no property carousel.sharedsecrets.
+            carousel.discovery.size=3           | Carousel has no property carousel.discovery.size.
+            carousel.port.udp=5405              | Carousel has no property carousel.port.udp.
             carousel.transport=tls              | The transport TLS needs a key
             carousel.shared-secret=             | carousel.shared-secret is invalid. The key has 0 bytes
             carousel.shared-secret=hunter22     | carousel.shared-secret is invalid. The key has 6 bytes
@@ -64,11 +72,24 @@ class ConfigurationTest {
     }
 
     @Test
+    void acceptsEverySpellingOfAKnownProperty() {
+        runner.withPropertyValues(
+                        "carousel.failureTimeout=9s",
+                        "carousel.operation_timeout=9s",
+                        "carousel.voters[0]=1",
+                        "carousel.enabled=true",
+                        "carousel.settings[totem.window_size]=100",
+                        "carousel-shop.anything=1")
+                .run(context -> assertThat(context).hasSingleBean(ClusterNode.class));
+    }
+
+    @Test
     void discoveryTakesOrdinalFromPodName() {
         runner.withPropertyValues(
                         "carousel.members=",
                         "carousel.discovery.service=orders",
                         "carousel.discovery.initial-size=3",
+                        "carousel.unencrypted=true",
                         "carousel.local-address=laptop")
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("\"laptop\" has no ordinal"));
     }
@@ -78,7 +99,7 @@ class ConfigurationTest {
         String[] members = {ADDRESS, ADDRESS + "1", ADDRESS + "2"};
         IntFunction<ClusterNode> others = index -> Carousel.cluster("orders")
                 .members(members)
-                .localAddress(members[index])
+                .localAddress(members[index]).inMemory()
                 .awaitMajority(false)
                 .start();
         runner.withPropertyValues(
@@ -106,7 +127,7 @@ class ConfigurationTest {
         List<String> warnings = List.of("is too small for maxStateBytes", "autoContinueAfterLoss is set");
         ApplicationContextRunner continuing = runner.withPropertyValues("carousel.auto-continue-after-loss=true");
         continuing
-                .withPropertyValues("carousel.max-state-size=1MB", "carousel.data-directory=" + data)
+                .withPropertyValues("carousel.max-state-size=1MB", "carousel.in-memory=false", "carousel.data-directory=" + data)
                 .run(context -> assertThat(context).hasSingleBean(ClusterNode.class));
         assertThat(log.getAll()).doesNotContain(warnings);
         continuing
@@ -140,7 +161,7 @@ class ConfigurationTest {
         assertThat(endpoint.get("locks")).isEqualTo("200 {locks=[]}");
         assertThat(endpoint.get("recover")).startsWith("404");
         Map<String, Object> fields = Map.of("name", "a", "fencingToken", "1", "nodeId", "5", "file", "a");
-        for (String change : List.of("release", "add-member", "remove-member", "restore", "continue", "recover")) {
+        for (String change : List.of("release", "add-member", "remove-member", "restore", "continue", "start-empty", "recover")) {
             assertThat(endpoint.post(change, fields)).contains("403", "management.endpoint.carousel.allow-changes");
         }
         assertThat(endpoint.post("backup", fields)).contains("403", "management.endpoint.carousel.backup-directory");

@@ -25,7 +25,8 @@ class LifecycleTest {
                     CarouselAutoConfiguration.class, ApplicationAvailabilityAutoConfiguration.class))
             .withPropertyValues(
                     "carousel.cluster-name=orders",
-                    "carousel.members=127.62." + ProcessHandle.current().pid() % 250 + ".11");
+                    "carousel.in-memory=true",
+"carousel.members=127.62." + ProcessHandle.current().pid() % 250 + ".11");
 
     @Test
     void closesTheNodeAfterAnExecutorThatWasCreatedBeforeIt() {

@@ -38,7 +38,8 @@ class LockRegistryTest {
                     AutoConfigurations.of(CarouselAutoConfiguration.class, LockRegistryAutoConfiguration.class))
             .withPropertyValues(
                     "carousel.cluster-name=orders",
-                    "carousel.members=127.62." + ProcessHandle.current().pid() % 250 + ".10");
+                    "carousel.in-memory=true",
+"carousel.members=127.62." + ProcessHandle.current().pid() % 250 + ".10");
 
     @Test
     void fulfilsTheContract() {

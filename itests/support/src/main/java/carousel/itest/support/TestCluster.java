@@ -209,8 +209,7 @@ public final class TestCluster implements AutoCloseable {
         try {
             FaultInjector injector = new FaultInjector(network, faults);
             NodeFramework started = NodeFramework.start(
-                    new NodeFramework.Identity(
-                            node.name(), node.configuration(), node.state(), false, plan.sharedPackages()),
+                    new NodeFramework.Identity(node.name(), node.configuration(), node.state(), plan.sharedPackages()),
                     bundles.parts(),
                     null,
                     injector::install,
