@@ -35,7 +35,7 @@
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
       <plugin>
-        <!-- Builds one executable jar: java -jar target/samples.jar ADDRESS... -->
+        <!-- Builds one executable jar: java -jar target/samples.jar DATA_DIRECTORY KEY_FILE ADDRESS... -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-shade-plugin</artifactId><version>3.6.2</version>
         <executions><execution><phase>package</phase><goals><goal>shade</goal></goals>
           <configuration>

@@ -14,6 +14,7 @@ import carousel.itests.fixture.traffic.CpgPeer;
 import carousel.itests.fixture.traffic.EmbeddedPeer;
 import carousel.itests.fixture.traffic.GroupPeer;
 import java.io.File;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +45,18 @@ class EmbeddedIT {
     @TempDir
     Path directory;
 
+    @BeforeEach
+    void createKey() throws IOException {
+        Files.write(directory.resolve("authkey"), new byte[128]);
+    }
+
+    private ProcessBuilder sample(int number, List<String> addresses) {
+        List<String> command =
+                new ArrayList<>(List.of(JAVA, QUICK_COMPILER, "-jar", SAMPLES.toString(), "data" + number, "authkey"));
+        command.addAll(addresses);
+        return new ProcessBuilder(command).directory(directory.toFile());
+    }
+
     /** The applications share one machine, and each takes the next free address. */
     @Essential
     @Test
@@ -52,9 +66,7 @@ class EmbeddedIT {
         List<Process> programs = new ArrayList<>();
         try {
             for (int i = 0; i < addresses.size(); i++) {
-                List<String> command = new ArrayList<>(List.of(JAVA, QUICK_COMPILER, "-jar", SAMPLES.toString()));
-                command.addAll(addresses);
-                programs.add(new ProcessBuilder(command)
+                programs.add(sample(i, addresses)
                         .redirectOutput(TestLogs.add(directory.resolve("output" + i)))
                         .redirectError(TestLogs.add(directory.resolve("errors" + i)))
                         .start());
@@ -86,11 +98,13 @@ class EmbeddedIT {
                         QUICK_COMPILER,
                         "-jar",
                         System.getProperty("boot.jar"),
+                        "--logging.level.carousel=debug",
                         "--carousel.members=127.42.0.1,127.42.0.2")
+                .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(TestLogs.add(log))
                 .start();
-        Process plain = new ProcessBuilder(JAVA, QUICK_COMPILER, "-jar", SAMPLES.toString(), "127.42.0.1", "127.42.0.2")
+        Process plain = sample(0, List.of("127.42.0.1", "127.42.0.2"))
                 .redirectError(TestLogs.add(directory.resolve("errors0")))
                 .start();
         try {

@@ -2,7 +2,6 @@ package carousel.sample.java;
 
 import carousel.api.quorum.QuorumState;
 import carousel.api.quorum.QuorumTrack;
-import carousel.embedded.Carousel;
 import carousel.embedded.ClusterNode;
 
 /** Shows how to track quorum: the desk closes while its node is not quorate and reopens when quorum returns. */
@@ -28,8 +27,8 @@ public final class CashDesk implements AutoCloseable {
         track.close();
     }
 
-    public static void main(String[] addresses) throws InterruptedException {
-        try (ClusterNode node = Carousel.cluster("shop").members(addresses).awaitMajority(false).start();
+    public static void main(String[] arguments) throws InterruptedException {
+        try (ClusterNode node = SampleNode.parse(arguments).builder("shop").awaitMajority(false).start();
                 CashDesk desk = new CashDesk(node)) {
             Thread.currentThread().join(); // Run until the JVM exits, which closes the node.
         }

@@ -6,25 +6,23 @@ import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.GroupChange;
 import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
-import carousel.embedded.Carousel;
 import carousel.embedded.ClusterNode;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CountDownLatch;
 
-/**
- * Shows ordered messaging: each process sends a greeting, and all print the greetings in the same order. Pass the
- * addresses of all members as arguments.
- */
+/** Shows ordered messaging: each process sends a greeting, and all print the greetings in the same order. */
 public final class FirstMessage {
     private FirstMessage() {}
 
-    public static void main(String[] addresses) throws InterruptedException {
+    public static void main(String[] arguments) throws InterruptedException {
+        SampleNode settings = SampleNode.parse(arguments);
+        int size = settings.members().size();
         CountDownLatch allJoined = new CountDownLatch(1);
-        CountDownLatch greetings = new CountDownLatch(addresses.length);
+        CountDownLatch greetings = new CountDownLatch(size);
         GroupListener listener = new GroupListener() {
             @Override
             public void membershipChanged(GroupChange change) {
-                if (change.members().size() == addresses.length) {
+                if (change.members().size() == size) {
                     allJoined.countDown();
                 }
             }
@@ -35,7 +33,7 @@ public final class FirstMessage {
                 greetings.countDown();
             }
         };
-        try (ClusterNode node = Carousel.start("greetings", addresses)) {
+        try (ClusterNode node = settings.builder("greetings").start()) {
             CpgSession session = node.cpg().join("hall", listener);
             allJoined.await();
             session.multicast(ByteBuffer.wrap(("hello from " + node.name()).getBytes(UTF_8)));

@@ -5,11 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import carousel.api.cpg.GroupMember;
 import carousel.blocks.ReplicatedState;
 import carousel.blocks.StateMachine;
-import carousel.embedded.Carousel;
 import carousel.embedded.ClusterNode;
 import java.nio.ByteBuffer;
 
-/** Shows a custom replicated state machine: a guest book. A member that joins late receives the earlier entries. */
+/** Shows a custom replicated state machine: a guest book. Its entries survive a restart of all members. */
 public final class GuestBook implements StateMachine {
     private volatile String lines = "";
 
@@ -33,10 +32,11 @@ public final class GuestBook implements StateMachine {
         return lines;
     }
 
-    public static void main(String[] addresses) throws InterruptedException {
+    public static void main(String[] arguments) throws InterruptedException {
+        SampleNode settings = SampleNode.parse(arguments);
         GuestBook book = new GuestBook();
-        try (ClusterNode node = Carousel.start("inn", addresses);
-                ReplicatedState state = ReplicatedState.join(node.cpg(), "guests", addresses.length, book)) {
+        try (ClusterNode node = settings.builder("inn").start();
+                ReplicatedState state = ReplicatedState.join(node.cpg(), "guests", settings.members().size(), book)) {
             state.ready().join();
             state.submit(UTF_8.encode(node.name() + " was here")).join();
             System.out.print(book.lines());

@@ -1,19 +1,13 @@
 package carousel.sample.java;
 
 import carousel.blocks.LockHandle;
-import carousel.embedded.Carousel;
 import carousel.embedded.ClusterNode;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
  * Shows a lock with a fencing token: one process at a time writes invoices. The archive rejects a former holder once it
  * has seen a newer token.
- *
- * <p>Pass a data directory and then the addresses of all members. Each process needs its own directory, which keeps the
- * invoice number when all processes stop.
  */
 public final class Invoices {
     private Invoices() {}
@@ -48,17 +42,8 @@ public final class Invoices {
     }
 
     public static void main(String[] arguments) throws InterruptedException {
-        if (arguments.length < 2) {
-            System.err.println("Usage: Invoices DATA_DIRECTORY ADDRESS...");
-            System.exit(2);
-        }
-        Path dataDirectory = Path.of(arguments[0]);
-        String[] addresses = Arrays.copyOfRange(arguments, 1, arguments.length);
         Archive archive = new Archive();
-        try (ClusterNode node = Carousel.cluster("office")
-                .members(addresses)
-                .dataDirectory(dataDirectory)
-                .start()) {
+        try (ClusterNode node = SampleNode.parse(arguments).builder("office").start()) {
             writeInvoice(node, archive);
             System.out.println("wrote " + archive.invoices());
             Thread.currentThread().join(); // Keep running, because the other members need this one for a majority.

@@ -3,7 +3,6 @@ package carousel.sample.java;
 import carousel.blocks.Candidacy;
 import carousel.blocks.LeaderListener;
 import carousel.blocks.LockHandle;
-import carousel.embedded.Carousel;
 import carousel.embedded.ClusterNode;
 
 /** Shows leader election: one process leads, and another takes over when that one stops or is cut off. */
@@ -29,8 +28,8 @@ public final class Leader implements LeaderListener {
         System.out.println(name + " no longer leads");
     }
 
-    public static void main(String[] addresses) throws InterruptedException {
-        try (ClusterNode node = Carousel.start("crew", addresses)) {
+    public static void main(String[] arguments) throws InterruptedException {
+        try (ClusterNode node = SampleNode.parse(arguments).builder("crew").start()) {
             join(node);
             Thread.currentThread().join(); // Run until the JVM exits, which closes the node.
         }

@@ -16,9 +16,11 @@ import carousel.embedded.LoopbackCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -48,20 +50,48 @@ class SamplesTest {
     }
 
     @Test
-    void lateJoinerReadsWholeGuestBook() throws Exception {
-        List<GuestBook> books = new ArrayList<>();
-        for (ClusterNode node : cluster.nodes()) {
-            GuestBook book = new GuestBook();
-            books.add(book);
-            ReplicatedState state = ReplicatedState.join(node.cpg(), "guests", 3, book);
-            if (node.id() > 1) { // Two members are a majority.
-                state.ready().get(30, TimeUnit.SECONDS);
-                state.submit(UTF_8.encode("node " + node.id())).get(30, TimeUnit.SECONDS);
+    void guestBookSurvivesARestartOfAllMembers() throws Exception {
+        for (int run = 1; run <= 2; run++) {
+            List<GuestBook> books = new ArrayList<>();
+            List<ReplicatedState> states = new ArrayList<>();
+            for (ClusterNode node : cluster.nodes()) {
+                GuestBook book = new GuestBook();
+                books.add(book);
+                states.add(ReplicatedState.join(node.cpg(), "guests", 3, book));
+            }
+            states.get(run).ready().get(30, TimeUnit.SECONDS);
+            states.get(run).submit(UTF_8.encode("run " + run)).get(30, TimeUnit.SECONDS);
+            String expected = run == 1 ? "run 1\n" : "run 1\nrun 2\n";
+            for (GuestBook book : books) {
+                await("all lines", () -> book.lines().equals(expected));
+            }
+            if (run == 1) {
+                List.of(1, 2, 3).forEach(cluster::stop);
+                List.of(1, 2, 3).forEach(cluster::restart);
             }
         }
-        for (GuestBook book : books) {
-            await("all lines", () -> book.lines().equals("node 2\nnode 3\n"));
-        }
+    }
+
+    private static boolean haveEachShardOnce(List<Shards> members) {
+        List<Integer> owned = members.stream().flatMap(member -> member.owned().stream()).sorted().toList();
+        return owned.equals(IntStream.range(0, Shards.COUNT).boxed().toList())
+                && members.stream().noneMatch(member -> member.owned().isEmpty());
+    }
+
+    @Test
+    void shardsFollowTheLiveMembers() throws InterruptedException {
+        List<Shards> members = new ArrayList<>(cluster.nodes().stream().map(Shards::join).toList());
+        await("three members share the work", () -> haveEachShardOnce(members));
+        Set<Integer> before = members.get(0).owned();
+
+        cluster.kill(3);
+        await("two members share the work", () -> haveEachShardOnce(members.subList(0, 2)));
+        assertTrue(members.get(0).owned().containsAll(before));
+
+        cluster.restart(3);
+        members.set(2, Shards.join(cluster.node(3)));
+        await("three members share the work again", () -> haveEachShardOnce(members));
+        assertEquals(before, members.get(0).owned());
     }
 
     @Test
