@@ -80,7 +80,8 @@ def archive_classes(sample: Path) -> None:
     options = [f"-XX:ArchiveClassesAtExit={CLASS_ARCHIVE}", "-XX:-UseContainerSupport"]
     options.append("-Dspring.context.exit=onRefresh")
     command = [str(java_home() / "bin/java"), *JAVA_OPTIONS, *options, "-jar", "orders.jar"]
-    run = subprocess.run([*command, "--carousel.members=127.0.0.1"], cwd=sample, capture_output=True, text=True)
+    properties = ["--carousel.members=127.0.0.1", "--carousel.in-memory=true"]
+    run = subprocess.run([*command, *properties], cwd=sample, capture_output=True, text=True)
     if run.returncode != 0:
         archive.unlink(missing_ok=True)
         raise RuntimeError(f"The sample does not start:\n{run.stdout}{run.stderr}")

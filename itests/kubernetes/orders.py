@@ -25,11 +25,13 @@ MINORITY_SECONDS = 45
 
 
 def without_volumes(manifests: str) -> str:
-    """Makes the three edits that the manual of 0.6.0 described, because users' manifests still contain them."""
+    """Turns the page's manifests into those of an application that keeps its locks in memory."""
     edits = {
         r"  volumeClaimTemplates:\n(    .*\n)+": "",
         r" +- \{name: data, mountPath.*\n": "",
-        r"\{name: CAROUSEL_DATADIRECTORY.*": '{name: CAROUSEL_AUTOCONTINUEAFTERLOSS, value: "true"}',
+        r"( +- )\{name: CAROUSEL_DATADIRECTORY.*": (
+            r'\1{name: CAROUSEL_INMEMORY, value: "true"}\n\1{name: CAROUSEL_AUTOCONTINUEAFTERLOSS, value: "true"}'
+        ),
     }
     for pattern, replacement in edits.items():
         manifests, count = re.subn(pattern, replacement, manifests)

@@ -33,6 +33,7 @@ public final class TwoNodes {
                 .localAddress(NETWORK + id)
                 .transport(Transport.valueOf(transport))
                 .sharedSecret(new byte[128])
+                .inMemory()
                 .awaitMajority(false)
                 .start();
     }

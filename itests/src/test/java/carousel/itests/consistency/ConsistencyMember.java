@@ -80,6 +80,7 @@ public final class ConsistencyMember {
     public static void main(String[] arguments) throws IOException {
         NodeBuilder builder = Carousel.cluster("consistency")
                 .dataDirectory(Path.of(arguments[0]))
+                .sharedSecret(new byte[128])
                 .failureTimeout(Duration.ofMillis(1500))
                 // Repeated faults would otherwise keep a node in quarantine for minutes.
                 .set("totem.quarantine_time", "200")

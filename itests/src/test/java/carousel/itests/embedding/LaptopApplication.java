@@ -45,7 +45,10 @@ public final class LaptopApplication {
 
     private static void runThreeInstances() throws InterruptedException {
         List<CompletableFuture<ClusterNode>> starts = Stream.generate(() -> CompletableFuture.supplyAsync(
-                        () -> Carousel.start("orders", "127.0.0.1", "127.0.0.2", "127.0.0.3"),
+                        () -> Carousel.cluster("orders")
+                                .members("127.0.0.1", "127.0.0.2", "127.0.0.3")
+                                .inMemory()
+                                .start(),
                         task -> new Thread(task).start()))
                 .limit(3)
                 .toList();

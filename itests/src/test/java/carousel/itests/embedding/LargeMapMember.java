@@ -29,6 +29,7 @@ public final class LargeMapMember {
                 .voters(1, 2) // The third node starts when the map is full.
                 .maxStateBytes(Long.parseLong(arguments[1]))
                 .failureTimeout(Duration.ofSeconds(20))
+                .inMemory()
                 .awaitMajority(false)
                 .start()) {
             DistributedMap<byte[]> map = node.map("large", Codec.BYTES);

@@ -23,7 +23,7 @@ public final class ThreadStartsMember {
             count(cluster.node(2));
         }
         // This node is left to its shutdown hook.
-        Carousel.cluster("threads").members("127.0.0.1").start();
+        Carousel.cluster("threads").members("127.0.0.1").inMemory().start();
         System.exit(0);
     }
 

@@ -53,8 +53,8 @@ class StatefulSetIT {
         BackgroundRun one = start(1, 2, "data1");
         BackgroundRun two = start(2, 3, "data2");
         BackgroundRun three = start(3, 4, "data3");
-        await(one, "Completed service synchronization");
-        await(two, "Completed service synchronization");
+        await(one, "The ring now has the nodes");
+        await(two, "The ring now has the nodes");
         await(three, "The start is still waiting");
         await(zero, "The start is still waiting"); // A majority is not enough for the first start.
         for (BackgroundRun pod : pods) {

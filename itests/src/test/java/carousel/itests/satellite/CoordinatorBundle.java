@@ -33,14 +33,17 @@ public final class CoordinatorBundle implements BundleActivator {
 
     public synchronized void vote(int first, int second) {
         if (coordinator.isEmpty()) {
-            coordinator = Optional.of(
-                    Coordinator.builder(cpg.orElseThrow()).voters(first, second).open());
+            coordinator = Optional.of(Coordinator.builder(cpg.orElseThrow())
+                    .voters(first, second)
+                    .inMemory()
+                    .open());
         }
     }
 
     public synchronized void follow() {
         if (coordinator.isEmpty()) {
-            coordinator = Optional.of(Coordinator.builder(cpg.orElseThrow()).open());
+            coordinator = Optional.of(
+                    Coordinator.builder(cpg.orElseThrow()).inMemory().open());
         }
     }
 

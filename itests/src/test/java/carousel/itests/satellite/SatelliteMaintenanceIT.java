@@ -137,7 +137,8 @@ class SatelliteMaintenanceIT {
         Await.until("all have joined", TIMEOUT, traffic::isComplete);
         for (int i = 0; i < HOLDERS; i++) {
             TestSatellite satellite = satellites.get(i * COUNT / HOLDERS);
-            Coordinator coordinator = Coordinator.builder(satellite.cpg()).open();
+            Coordinator coordinator =
+                    Coordinator.builder(satellite.cpg()).inMemory().open();
             coordinators.put(satellite.id(), coordinator);
             locks.put(
                     satellite.id(),
@@ -152,7 +153,8 @@ class SatelliteMaintenanceIT {
     private void startClients(TestCluster cluster, int node) {
         Cpg cpg = cluster.node(node).service(Cpg.class);
         traffic.join(node, cpg, true);
-        coordinators.put(node, Coordinator.builder(cpg).voters(1, 2, 3).open());
+        coordinators.put(
+                node, Coordinator.builder(cpg).voters(1, 2, 3).inMemory().open());
     }
 
     private void restart(TestCluster cluster, int node) throws Exception {

@@ -17,6 +17,7 @@ final class CarouselGroup implements Group {
         node = Carousel.cluster("bench")
                 .members(ADDRESSES.toArray(String[]::new))
                 .localAddress(address)
+                .inMemory()
                 .awaitMajority(false)
                 .start();
         session = node.cpg().join("bench", new GroupListener() {

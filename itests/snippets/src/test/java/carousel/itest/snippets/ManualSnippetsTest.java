@@ -44,7 +44,7 @@ class ManualSnippetsTest {
                 ```
                 A member that uses a deprecated name:
                 ```java
-                void build() { Carousel.cluster("a").patience(Duration.ZERO); }
+                void build() { new java.util.Date().getYear(); }
                 ```
                 A complete class that lacks an import:
                 ```java
