@@ -29,7 +29,7 @@ final class StoreException extends IOException {
         return new StoreException(
                 directory,
                 "is readable by other users, and this member cannot change that. Choose a directory that only this"
-                        + " member uses, or run as root: chown " + System.getProperty("user.name") + " " + directory,
+                        + " member uses, or run as its owner: chmod o-rwx " + directory,
                 null);
     }
 

@@ -103,6 +103,7 @@ final class Consensus {
     private Lineage lineage = Lineage.NONE;
     private RaftLedger ledger = new RaftLedger(LogPosition.NONE);
     private boolean wasUpgraded;
+    private long otherHeapBytes = Long.MAX_VALUE;
 
     /** The leader's commit index when this member joined its lineage with an empty log, or 0. */
     private long joinIndex;
@@ -153,6 +154,7 @@ final class Consensus {
         term = metadata.term();
         lineage = metadata.lineage();
         wasUpgraded = metadata.wasUpgraded();
+        otherHeapBytes = metadata.otherHeapBytes();
         ledger = loaded.ledger();
         log.reset(ledger.position(), ledger.configuration());
         loaded.entries().forEach(log::append);
@@ -322,8 +324,20 @@ final class Consensus {
         hasUnusedVote = false;
     }
 
+    /** Returns the smallest heap among the other voters, as last stored. */
+    long otherHeapBytes() {
+        return otherHeapBytes;
+    }
+
+    void setOtherHeapBytes(long bytes) {
+        if (bytes != otherHeapBytes) {
+            otherHeapBytes = bytes;
+            writeMetadata(() -> {});
+        }
+    }
+
     private void writeMetadata(Runnable then) {
-        disk.writeMetadata(new StoreWriter.Metadata(identity, term, lineage, wasUpgraded), () -> {
+        disk.writeMetadata(new StoreWriter.Metadata(identity, term, lineage, wasUpgraded, otherHeapBytes), () -> {
             then.run();
             requestReview(); // A member does not campaign while it waits for this write.
         });

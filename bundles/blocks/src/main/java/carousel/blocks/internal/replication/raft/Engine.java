@@ -470,7 +470,8 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
                 stop(
                         State.REJECTED,
                         "This member is configured with " + consensus.founders + ", but the group has "
-                                + configuration.voters() + ". Configure all members alike.",
+                                + configuration.voters() + ". Configure all members alike."
+                                + (configuration.voters().nodes().isEmpty() ? " " + ReplicaDiagnosis.FIXED_SIZE : ""),
                         null);
                 return;
             }

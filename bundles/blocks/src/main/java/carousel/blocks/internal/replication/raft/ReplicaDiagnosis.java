@@ -28,6 +28,10 @@ record ReplicaDiagnosis(State state, String reason) {
             State.JOINING,
             "The group begins a new state when every lease that a satellite may have from an earlier one has ended.");
 
+    /** The remedy for a member whose size contradicts that of a group without named voters. */
+    static final String FIXED_SIZE = "A state keeps the size with which it began, so pass that size. Further members"
+            + " take part without a vote. For another size, use a new group name, which begins with an empty state.";
+
     private static final ReplicaDiagnosis AWAITS_OWN_LEASE = new ReplicaDiagnosis(
             State.JOINING,
             "The member waits until the lease of its previous session has ended, because that session may hold locks.");

@@ -105,11 +105,14 @@ final class ReplicaStatusPublisher {
         if (consensus.hasState() && stored.conflictsWith(consensus.founders)) {
             LOG.warn(
                     "Group {}: this member is configured with {}, but its stored state has {}, of which {} must run."
-                            + " The stored voters count. Remove those that are gone at run time.",
+                            + " The stored voters count. {}",
                     group,
                     consensus.founders,
                     stored.voters(),
-                    stored.majority());
+                    stored.majority(),
+                    stored.voters().nodes().isEmpty()
+                            ? ReplicaDiagnosis.FIXED_SIZE
+                            : "Remove those that are gone at run time.");
         }
     }
 
@@ -144,8 +147,8 @@ final class ReplicaStatusPublisher {
             lineage = consensus.hasState() ? consensus.lineage() : Lineage.NONE;
         }
         isUpgraded = consensus.ledger().configuration().isUpgraded();
-        updateHeaps(after.voters());
         published = after;
+        updateHeaps(after.voters());
         log(before, after);
         if (!summary(before).equals(summary(after))) {
             Futures.loggingFailure(
@@ -156,15 +159,21 @@ final class ReplicaStatusPublisher {
         }
     }
 
+    /** The stored value stands in for the voters that this process has not met yet. */
     private void updateHeaps(List<Integer> voters) {
         for (RaftPeers.Peer peer : consensus.peers.all()) {
             ReportDetails details = peer.details();
-            if (details != null) {
-                voterHeaps.put(peer.node(), details.heapBytes());
-            }
+            voterHeaps.put(peer.node(), details == null ? Long.MAX_VALUE : details.heapBytes());
         }
         voterHeaps.keySet().retainAll(voters);
-        smallestHeapBytes = voterHeaps.values().stream().reduce(consensus.limits.heapBytes(), Math::min);
+        long otherHeapBytes = voters.stream()
+                .filter(node -> node != consensus.address.nodeId())
+                .map(node -> voterHeaps.getOrDefault(node, consensus.otherHeapBytes()))
+                .reduce(Long.MAX_VALUE, Math::min);
+        if (consensus.hasState() && !published.state().isFinal()) {
+            consensus.setOtherHeapBytes(otherHeapBytes);
+        }
+        smallestHeapBytes = Math.min(consensus.limits.heapBytes(), otherHeapBytes);
     }
 
     private static List<Object> summary(ReplicaStatus status) {

@@ -44,15 +44,16 @@ final class StoreWriter {
      * The durable values that are not in the log.
      *
      * @param wasUpgraded whether the log or the snapshot may have an upgraded configuration
+     * @param otherHeapBytes the smallest heap among the other voters. Release 0.8.0 neither writes nor reads it
      */
-    record Metadata(long identity, long term, Lineage lineage, boolean wasUpgraded) {
+    record Metadata(long identity, long term, Lineage lineage, boolean wasUpgraded, long otherHeapBytes) {
         private byte[] encode() {
             Encoder out = new Encoder(64)
                     .putByte(wasUpgraded ? UPGRADED_FORMAT : FORMAT)
                     .putLong(identity)
                     .putLong(term);
             lineage.write(out);
-            return out.toArray();
+            return out.putLong(otherHeapBytes).toArray();
         }
 
         static Metadata decode(byte[] bytes) throws IOException {
@@ -62,7 +63,12 @@ final class StoreWriter {
                 throw new IOException("The stored state has format " + format + ", expected at most " + UPGRADED_FORMAT
                         + ". Run the release that wrote it.");
             }
-            return new Metadata(in.getLong(), in.getLong(), Lineage.read(in), format == UPGRADED_FORMAT);
+            return new Metadata(
+                    in.getLong(),
+                    in.getLong(),
+                    Lineage.read(in),
+                    format == UPGRADED_FORMAT,
+                    in.hasRemaining() ? in.getLong() : Long.MAX_VALUE);
         }
     }
 

@@ -117,7 +117,7 @@ class PeerRulesTest {
     }
 
     @Test
-    void smallestHeapIncludesAnAbsentVoterButNoOtherMember() {
+    void smallestHeapIncludesAnAbsentVoterAcrossARestartButNoOtherMember() {
         ScriptedMember member = stored(1, 2, first(3), entry(1));
         member.peer(3).heapBytes = 32 << 20;
         member.peer(4).heapBytes = 16 << 20;
@@ -125,5 +125,9 @@ class PeerRulesTest {
         member.start(2, 3, 4).setPeers(2, 4);
 
         assertEquals(32 << 20, member.replica().smallestHeapBytes());
+        assertEquals(32 << 20, member.start(2).replica().smallestHeapBytes());
+        member.peer(3).heapBytes = 48 << 20;
+        member.setPeers(2, 3);
+        assertEquals(48 << 20, member.replica().smallestHeapBytes());
     }
 }
