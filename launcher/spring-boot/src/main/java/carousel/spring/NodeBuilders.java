@@ -39,7 +39,10 @@ final class NodeBuilders {
         addSecret(builder, properties);
         apply("local-address", properties.localAddress(), builder::localAddress);
         apply("port", properties.port(), builder::port);
-        apply("data-directory", properties.dataDirectory(), directory -> builder.dataDirectory(path(directory)));
+        // A profile cannot remove a property, so an empty value does that.
+        if (StringUtils.hasText(properties.dataDirectory())) {
+            apply("data-directory", properties.dataDirectory(), directory -> builder.dataDirectory(path(directory)));
+        }
         apply("failure-timeout", properties.failureTimeout(), builder::failureTimeout);
         apply("operation-timeout", properties.operationTimeout(), builder::operationTimeout);
         apply("revocation-timeout", properties.revocationTimeout(), builder::revocationTimeout);

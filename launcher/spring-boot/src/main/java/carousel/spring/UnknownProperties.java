@@ -64,10 +64,9 @@ final class UnknownProperties {
         for (RecordComponent component : record.getRecordComponents()) {
             ConfigurationPropertyName name = parent.append(DataObjectPropertyName.toDashedForm(component.getName()));
             Class<?> type = component.getType();
+            known.add(new Known(name, Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type)));
             if (type.isRecord()) {
                 addComponents(type, name, known);
-            } else {
-                known.add(new Known(name, Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type)));
             }
         }
     }

@@ -46,7 +46,6 @@ class ConfigurationTest {
             carousel.operation-timeout=0s       | carousel.operation-timeout is invalid
             carousel.revocation-timeout=-1s     | carousel.revocation-timeout is invalid
             carousel.voters=0                   | carousel.voters is invalid
-            carousel.data-directory=            | carousel.data-directory is invalid
             carousel.data-directory=${UNSET}/a  | refers to a variable that is not set
             carousel.data-directory=data        | Remove .inMemory() from the builder, or carousel.in-memory=true
             carousel.in-memory=false            | carousel.data-directory=/var/lib/NAME in Spring Boot
@@ -78,6 +77,8 @@ class ConfigurationTest {
                         "carousel.operation_timeout=9s",
                         "carousel.voters[0]=1",
                         "carousel.enabled=true",
+                        "carousel.data-directory=",
+                        "carousel.discovery=",
                         "carousel.settings[totem.window_size]=100",
                         "carousel-shop.anything=1")
                 .run(context -> assertThat(context).hasSingleBean(ClusterNode.class));
