@@ -40,8 +40,8 @@ final class NodeHome implements AutoCloseable {
             AtomicFiles.makePrivateDirectory(directory);
         } catch (IOException e) {
             throw new IllegalStateException(
-                    "Cannot create the data directory: " + e + ". Create it for the user "
-                            + System.getProperty("user.name") + ", or choose another with dataDirectory.",
+                    "Cannot create the data directory: " + e
+                            + ". Create it for the application's user, or choose another with dataDirectory.",
                     e);
         }
     }

@@ -22,6 +22,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -75,7 +76,9 @@ class LoopbackClusterTest {
             cluster.stop(2);
 
             ExecutionException failure = assertThrows(ExecutionException.class, ofKilled::get);
-            assertEquals(NotAppliedException.class, failure.getCause().getClass());
+            assertEquals(
+                    NotAppliedException.class,
+                    Objects.requireNonNull(failure.getCause()).getClass());
             assertEquals(1, ofStopped.get());
             assertEquals(List.of(1, 3), ring(cluster.node(3)));
         }

@@ -5,17 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(180)
 class MemberListenerTest {
-    private static AtomicReference<Map<Integer, String>> listen(ClusterNode node) {
+    private static Supplier<Map<Integer, String>> listen(ClusterNode node) {
         AtomicReference<Map<Integer, String>> latest = new AtomicReference<>(Map.of(0, "none"));
         node.onMembersChange(latest::set);
-        return latest;
+        return () -> Objects.requireNonNull(latest.get());
     }
 
     @Test
@@ -23,8 +25,8 @@ class MemberListenerTest {
         try (LoopbackCluster cluster = Carousel.loopback(3)) {
             List<String> names = cluster.nodes().stream().map(ClusterNode::name).toList();
             Map<Integer, String> all = Map.of(1, names.get(0), 2, names.get(1), 3, names.get(2));
-            AtomicReference<Map<Integer, String>> first = listen(cluster.node(1));
-            AtomicReference<Map<Integer, String>> third = listen(cluster.node(3));
+            Supplier<Map<Integer, String>> first = listen(cluster.node(1));
+            Supplier<Map<Integer, String>> third = listen(cluster.node(3));
             await(
                     "all members are reported",
                     () -> first.get().equals(all) && third.get().equals(all));

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.embedded.UpgradeInstance.Grant;
 import carousel.itest.doubles.PreviousRelease;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -72,7 +74,7 @@ class RollingUpgradeTest {
         assertEntryExpires(3, 1);
         restart(CURRENT, 3, writer);
 
-        // Two changes through Raft give the released node a member list that it must be able to read.
+        // Two changes through Raft give the released node a member list that it must be able to receive.
         CompletableFuture<Void> fourth = inBackground(() -> instance(2).addMember(4, addresses.address(4)));
         start(CURRENT, 4);
         fourth.join();
@@ -80,10 +82,10 @@ class RollingUpgradeTest {
         instance(1).removeMember(4);
         instance(1).close();
         Throwable rejection = assertThrows(IllegalStateException.class, () -> start(release, 1));
-        assertTrue(
-                String.valueOf(rejection.getCause().getCause()).contains("Run the release that wrote it"),
-                rejection::toString);
-        Files.move(directory.resolve("node1/coordinator"), directory.resolve("upgraded"));
+        StringWriter trace = new StringWriter();
+        rejection.printStackTrace(new PrintWriter(trace));
+        assertTrue(trace.toString().contains("Run the release that wrote it"), trace::toString);
+        Files.move(directory.resolve("node1"), directory.resolve("upgraded"));
         restart(release, 1, writer);
         assertEntryExpires(1, 3);
         isFinished = true;

@@ -41,7 +41,7 @@ class SafeDefaultsTest {
     }
 
     private static void assertRejected(String remedy, Executable start) {
-        String message = assertThrows(IllegalStateException.class, start).getMessage();
+        String message = assertThrows(IllegalStateException.class, start).toString();
         assertTrue(message.contains(remedy), message);
     }
 
@@ -80,6 +80,8 @@ class SafeDefaultsTest {
         assertDoesNotThrow(
                 () -> RequiredSettings.checkKey(reader.read(file(REMOTE, "secauth: on\nkeyfile: " + key), "here")));
         assertRejected("Add \"secauth: on\"", () -> RequiredSettings.checkKey(reader.read(file(REMOTE, ""), "here")));
+        Path onlySigned = file(REMOTE, "crypto_hash: sha256\nkeyfile: " + key);
+        assertRejected("has no encryption", () -> RequiredSettings.checkKey(reader.read(onlySigned, "here")));
     }
 
     private Path file(String address, String totemKeys) throws IOException {

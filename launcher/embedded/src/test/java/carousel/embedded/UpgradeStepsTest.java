@@ -13,9 +13,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,7 +47,7 @@ class UpgradeStepsTest {
         release.close();
     }
 
-    private void start(ClassLoader version, int id, Path data, byte[] key) {
+    private void start(ClassLoader version, int id, @Nullable Path data, byte @Nullable [] key) {
         List<String> members = IDS.stream().map(addresses::address).toList();
         instances.put(id, ReleasedJars.start(version, members, addresses.address(id), data, key));
     }
@@ -55,6 +57,10 @@ class UpgradeStepsTest {
         IDS.stream().map(id -> inBackground(() -> start.accept(id))).toList().forEach(CompletableFuture::join);
     }
 
+    private UpgradeInstance instance(int id) {
+        return Objects.requireNonNull(instances.get(id));
+    }
+
     private Path data(int id) {
         return directory.resolve("node" + id);
     }
@@ -62,34 +68,34 @@ class UpgradeStepsTest {
     @Test
     void applicationWithoutADirectoryOrAKeyKeepsItsState() {
         restartAll(id -> start(release, id, null, null));
-        instances.get(1).put("bread", "250");
-        assertEquals(1, instances.get(1).increment());
+        instance(1).put("bread", "250");
+        assertEquals(1, instance(1).increment());
 
         for (int id : IDS) {
-            instances.get(id).close();
+            instance(id).close();
             start(CURRENT, id, data(id), null);
-            assertEquals(1 + id, instances.get(id).increment());
+            assertEquals(1 + id, instance(id).increment());
         }
         restartAll(id -> start(CURRENT, id, data(id), KEY));
 
-        assertEquals(Map.of("bread", "250"), instances.get(2).entries());
-        assertEquals(5, instances.get(3).increment());
+        assertEquals(Map.of("bread", "250"), instance(2).entries());
+        assertEquals(5, instance(3).increment());
     }
 
     @Test
     void storedLogReplaysAsBeforeAndItsDirectoryBecomesPrivate() throws Exception {
         restartAll(id -> start(release, id, data(id), KEY));
-        instances.get(1).updateBriefEntry("old");
-        long token = instances.get(1).acquire("lock").token();
+        instance(1).updateBriefEntry("old");
+        long token = instance(1).acquire("lock").token();
         Files.setPosixFilePermissions(data(1), PosixFilePermissions.fromString("rwxr-xr-x"));
 
         restartAll(id -> start(CURRENT, id, data(id), KEY));
 
         assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(data(1))));
-        await("the members have upgraded their log", instances.get(1)::isUpgraded);
-        instances.get(1).updateBriefEntry("new");
-        await("the new entry expires", () -> !instances.get(2).entries().containsKey("new"));
-        assertEquals(Map.of("old", "updated"), instances.get(2).entries());
-        assertTrue((double) instances.get(2).acquire("lock").token() > (double) token);
+        await("the members have upgraded their log", instance(1)::isUpgraded);
+        instance(1).updateBriefEntry("new");
+        await("the new entry expires", () -> !instance(2).entries().containsKey("new"));
+        assertEquals(Map.of("old", "updated"), instance(2).entries());
+        assertTrue((double) instance(2).acquire("lock").token() > (double) token);
     }
 }

@@ -1,6 +1,7 @@
 package carousel.embedded.internal;
 
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.crypto.CryptoSettings;
 import carousel.api.os.JvmResolver;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -25,7 +26,8 @@ public final class RequiredSettings {
         }
         if (dataDirectory != null && isInMemory) {
             throw new IllegalStateException("The node has the data directory " + dataDirectory + ", but is also to run"
-                    + " in memory. Remove .inMemory() from the builder, or carousel.in-memory=true in Spring Boot.");
+                    + " in memory. Remove .inMemory() from the builder, or carousel.in-memory=true in Spring Boot."
+                    + " To run in memory in one profile, set carousel.data-directory to an empty value there.");
         }
     }
 
@@ -58,20 +60,21 @@ public final class RequiredSettings {
         }
     }
 
-    /** Throws {@link IllegalStateException} unless a configuration file has a key or needs none. */
+    /** Throws {@link IllegalStateException} unless a configuration file has encryption or needs none. */
     public static void checkKey(ClusterConfiguration file) {
-        boolean hasKey = file.knet().crypto() != null
+        CryptoSettings crypto = file.knet().crypto();
+        boolean isEncrypted = (crypto != null && !crypto.cipher().equals("none"))
                 || file.interfaces().values().stream()
                         .allMatch(link -> link.transport().equals("tls"));
         boolean isLoopback = file.nodes().stream()
                 .flatMap(node -> node.addresses().values().stream())
                 .allMatch(InetAddress::isLoopbackAddress);
-        if (!hasKey && !isLoopback) {
+        if (!isEncrypted && !isLoopback) {
             throw new IllegalStateException(
-                    "The configuration " + file.file() + " has no encryption, so any machine with"
-                            + " a member's address could read and change the node's data. Add \"secauth: on\" to its section"
-                            + " totem on all members, and give them the same key file. To join members that have no key, add"
-                            + " .unencrypted() to the builder instead.");
+                    "The configuration " + file.file()
+                            + " has no encryption, so other machines could read the node's data."
+                            + " Add \"secauth: on\" to its section totem on all members, remove any \"crypto_cipher: none\", and give"
+                            + " them the same key file. To join members without encryption, add .unencrypted() to the builder instead.");
         }
     }
 }
