@@ -163,8 +163,8 @@ public final class Coordinator implements AutoCloseable {
         }
 
         /**
-         * Keeps the state only in memory, instead of a {@linkplain #dataDirectory(Path) data directory}. It is lost when a
-         * majority of the voters stops. This suits tests, and members that do not vote.
+         * Keeps the state only in memory, instead of a {@linkplain #dataDirectory(Path) data directory}. It is lost
+         * when a majority of the voters stops. This suits tests, and members that do not vote.
          */
         public Builder inMemory() {
             isInMemory = true;
@@ -211,9 +211,10 @@ public final class Coordinator implements AutoCloseable {
 
         /**
          * Sets the size beyond which this member's writes do not grow the state. The size is that of all keys and
-         * values plus {@link Limits#ENTRY_OVERHEAD_BYTES} per entry. Every member needs a heap of four times the largest
-         * limit in the group. The default is therefore a quarter of the smallest heap among this member and the voters,
-         * and at most 64 MiB. {@link #open} logs a warning if the heap is too small for the limit that is set here.
+         * values plus {@link Limits#ENTRY_OVERHEAD_BYTES} per entry. Every member needs a heap of four times the
+         * largest limit in the group. The default is therefore a quarter of the smallest heap among this member and the
+         * voters, and at most 64 MiB. {@link #open} logs a warning if the heap is too small for the limit that is set
+         * here.
          *
          * @throws IllegalArgumentException if the size is less than 1
          */
@@ -247,13 +248,13 @@ public final class Coordinator implements AutoCloseable {
         private void checkStorage() {
             if (dataDirectory == null && !isInMemory) {
                 throw new IllegalStateException(
-                        "The coordinator has no data directory, so a restart of the members would"
-                                + " lose its state. Add .dataDirectory(Path.of(\"/var/lib/NAME\")) to the builder. If the state"
-                                + " may be lost, or this member does not vote, add .inMemory() instead.");
+                        "The coordinator has no data directory, so a restart of the members would lose its state. Add"
+                                + " .dataDirectory(Path.of(\"/var/lib/NAME\")) to the builder. If the state may be"
+                                + " lost, or this member does not vote, add .inMemory() instead.");
             }
             if (dataDirectory != null && isInMemory) {
-                throw new IllegalStateException(
-                        "The coordinator has both a data directory and inMemory(). Remove .inMemory() from the builder.");
+                throw new IllegalStateException("The coordinator has both a data directory and inMemory(). Remove"
+                        + " .inMemory() from the builder.");
             }
         }
 
@@ -381,7 +382,8 @@ public final class Coordinator implements AutoCloseable {
      * Makes a node a voter, as soon as a member on that node has received the state. Succeeds if the node is a voter
      * already, so the call can be repeated after a timeout. The node must be in the ring; do not add a satellite.
      *
-     * <p>The futures of this method and the next three complete on threads of the library, not on the callback executor.
+     * <p>The futures of this method and the next three complete on threads of the library, not on the callback
+     * executor.
      */
     public CompletableFuture<Void> addVoter(int nodeId) {
         return forAdministrator(objects.replica().addVoter(checkNodeId(nodeId)));
@@ -405,9 +407,9 @@ public final class Coordinator implements AutoCloseable {
     }
 
     /**
-     * Begins with an empty state, although the group has had a state or an absent voter may have one. Use it if all copies
-     * are lost, or for a first start without one voter. Members must run on a majority of the voters' nodes. Fails if a
-     * reachable member has a state.
+     * Begins with an empty state, although the group has had a state or an absent voter may have one. Use it if all
+     * copies are lost, or for a first start without one voter. Members must run on a majority of the voters' nodes.
+     * Fails if a reachable member has a state.
      */
     public CompletableFuture<Void> startEmpty() {
         return forAdministrator(objects.replica().startEmpty());

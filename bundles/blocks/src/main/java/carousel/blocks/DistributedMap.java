@@ -198,8 +198,8 @@ public final class DistributedMap<V> {
     }
 
     /**
-     * Changes an entry atomically, from its current value. The entry keeps its time to live or its owner, and a new one is
-     * permanent.
+     * Changes an entry atomically, from its current value. The entry keeps its time to live or its owner, and a new one
+     * is permanent.
      *
      * <pre>{@code
      * stock.compute("bread", count -> Optional.of(count.orElse(0L) + 1));
@@ -256,8 +256,8 @@ public final class DistributedMap<V> {
     // ---- Writes with a time to live
 
     /**
-     * Sets an entry that is removed after a time, and returns the previous value. A later {@code put} replaces the time,
-     * or makes the entry permanent if it has none. {@link #compareAndSet} and {@link #compute} keep the time.
+     * Sets an entry that is removed after a time, and returns the previous value. A later {@code put} replaces the
+     * time, or makes the entry permanent if it has none. {@link #compareAndSet} and {@link #compute} keep the time.
      *
      * <p>The removal is a write of the group, so all members and watches see it at the same point. It never comes early,
      * and normally up to about 0.2 s late. It needs a majority, and time in which all members are stopped does not count.

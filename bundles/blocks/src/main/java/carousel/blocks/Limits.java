@@ -27,7 +27,9 @@ public final class Limits {
     /** The bytes that each condition and write adds to the size of a {@link Transaction}, besides its arguments. */
     public static final int STEP_OVERHEAD_BYTES = 16;
 
-    /** The default of {@link Coordinator.Builder#maxStateBytes} (64 MiB), if the heaps have at least four times that. */
+    /**
+     * The default of {@link Coordinator.Builder#maxStateBytes} (64 MiB), if the heaps have at least four times that.
+     */
     public static final long DEFAULT_MAX_STATE_BYTES = 64L << 20;
 
     /** The bytes that each map entry and counter adds to the size of the state, besides its key and value. */

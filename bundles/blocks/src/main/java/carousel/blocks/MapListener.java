@@ -16,8 +16,8 @@ public interface MapListener<V> {
 
     /**
      * Reports, once, that the initial entries are complete, even if there are none. The listener has then received the
-     * effect of every write that completed before the watch began, on any member. This call needs a majority, so it waits
-     * while the member is unavailable.
+     * effect of every write that completed before the watch began, on any member. This call needs a majority, so it
+     * waits while the member is unavailable.
      */
     default void initialized() {}
 }

@@ -34,12 +34,12 @@ import java.util.function.Function;
  * StateMachine#save} to {@link StateMachine#load}, and applies the commands after it again. The first start needs all
  * {@code size} nodes, because an absent one might have an older state; {@link #startEmpty} overrides that.
  *
- * <p>A node that keeps its data in memory does so for this state too. Its member votes again when it has received the state
- * from a majority, so wait for {@link #ready} before restarting the next one. If a majority loses the state, the remaining
- * members stop until {@link #continueAfterLoss} is called.
+ * <p>A node that keeps its data in memory does so for this state too. Its member votes again when it has received the
+ * state from a majority, so wait for {@link #ready} before restarting the next one. If a majority loses the state, the
+ * remaining members stop until {@link #continueAfterLoss} is called.
  *
- * <p><b>Threads.</b> This class is thread-safe, and only {@link #join} can block. The state machine runs on a thread of its
- * own. Futures complete on threads of the library, where a callback that blocks stops no other.
+ * <p><b>Threads.</b> This class is thread-safe, and only {@link #join} can block. The state machine runs on a thread of
+ * its own. Futures complete on threads of the library, where a callback that blocks stops no other.
  */
 public final class ReplicatedState implements AutoCloseable {
     /** The maximum size of a command, in bytes. Programs have this released value compiled in. */
@@ -51,8 +51,8 @@ public final class ReplicatedState implements AutoCloseable {
     private final Replica replica;
 
     /**
-     * Joins a group that replicates a state machine. Wait for {@link #ready} before submitting commands. If a member of this
-     * group has just been closed on this node, the call blocks until that member has closed its files.
+     * Joins a group that replicates a state machine. Wait for {@link #ready} before submitting commands. If a member of
+     * this group has just been closed on this node, the call blocks until that member has closed its files.
      *
      * @param group the name of the process group
      * @param size the number of nodes that run a member when the group is complete; must be the same on all members

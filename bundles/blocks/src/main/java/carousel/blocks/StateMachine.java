@@ -48,15 +48,16 @@ public interface StateMachine {
     default void availabilityChanged(boolean available) {}
 
     /**
-     * Serializes the whole state for the data directory, or for a member that lacks it. If this method throws, this member
-     * leaves the group in the first case, and the other member turns to another one in the second. It is also called
-     * once for the initial state.
+     * Serializes the whole state for the data directory, or for a member that lacks it. If this method throws, this
+     * member leaves the group in the first case, and the other member turns to another one in the second. It is also
+     * called once for the initial state.
      */
     byte[] save();
 
     /**
-     * Replaces the whole state with the result of {@link #save}. Called when this member has restarted, has joined or has
-     * fallen behind. Stored states and commands outlive a deployment, so a new version must still read the old ones.
+     * Replaces the whole state with the result of {@link #save}. Called when this member has restarted, has joined or
+     * has fallen behind. Stored states and commands outlive a deployment, so a new version must still read the old
+     * ones.
      */
     void load(byte[] saved);
 }

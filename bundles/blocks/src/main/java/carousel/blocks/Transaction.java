@@ -76,9 +76,9 @@ public final class Transaction {
     }
 
     /**
-     * Sets the value of a key. If the transaction also has {@link #ifEquals(DistributedMap, String, Object)} for this key,
-     * the entry keeps its time to live or its owner, as in {@link DistributedMap#compareAndSet}. Otherwise it is permanent
-     * afterwards.
+     * Sets the value of a key. If the transaction also has {@link #ifEquals(DistributedMap, String, Object)} for this
+     * key, the entry keeps its time to live or its owner, as in {@link DistributedMap#compareAndSet}. Otherwise it is
+     * permanent afterwards.
      */
     public <V> Transaction put(DistributedMap<V> map, String key, V value) {
         incompleteSteps++;

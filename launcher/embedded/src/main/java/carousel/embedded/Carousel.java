@@ -42,9 +42,9 @@ public final class Carousel {
     }
 
     /**
-     * Starts a whole cluster in this JVM for tests, and blocks until all nodes are in one ring and can use locks and maps.
-     * A test can then kill, restart and partition the nodes. The cluster has its own loopback addresses and temporary data
-     * directories, so tests can run in parallel.
+     * Starts a whole cluster in this JVM for tests, and blocks until all nodes are in one ring and can use locks and
+     * maps. A test can then kill, restart and partition the nodes. The cluster has its own loopback addresses and
+     * temporary data directories, so tests can run in parallel.
      *
      * @param nodes the number of nodes, 1 to 250; node ids start at 1
      * @throws IllegalArgumentException if the number is out of range

@@ -308,11 +308,12 @@ public final class ClusterNode implements AutoCloseable {
     /**
      * Reports the live members now, and then each change. Does not block.
      *
-     * <p>All available members arrive at the same list, which includes those that do not vote. A member is dropped when its
-     * locks pass on: when it closes, or after its lease if it fails. A node that is cut off reports an empty list. The
-     * members learn of a change at different moments, so also take a lock for work that must never run twice.
+     * <p>All available members arrive at the same list, which includes those that do not vote. A member is dropped when
+     * its locks pass on: when it closes, or after its lease if it fails. A node that is cut off reports an empty list.
+     * The members learn of a change at different moments, so also take a lock for work that must never run twice.
      *
-     * @param listener runs on the {@linkplain NodeBuilder#executor executor}. If it is slow, it skips to the latest list
+     * @param listener runs on the {@linkplain NodeBuilder#executor executor}. If it is slow, it skips to the latest
+     *     list
      */
     public Subscription onMembersChange(MemberListener listener) {
         return HostedCoordinator.of(coordinator()).onNodesChange(ids -> listener.membersChanged(names(ids)));
@@ -555,8 +556,9 @@ public final class ClusterNode implements AutoCloseable {
      * notifies the other nodes and releases its resources. It also does so on a thread whose interrupt status is set, and
      * keeps that status. Further calls do nothing.
      *
-     * <p>While the JVM exits, as in any shutdown hook, a lock that is still in use after that timeout does not pass on. The
-     * method then returns and leaves the node running. The lock passes on when its holder has finished, or as after a crash.
+     * <p>While the JVM exits, as in any shutdown hook, a lock that is still in use after that timeout does not pass on.
+     * The method then returns and leaves the node running. The lock passes on when its holder has finished, or as after
+     * a crash.
      *
      * @throws IllegalStateException if the node does not stop in time, which is 15 seconds or more
      */
@@ -568,14 +570,16 @@ public final class ClusterNode implements AutoCloseable {
         if (!isFirst && all.stream().map(HostedCoordinator::of).anyMatch(HostedCoordinator::isInCallback)) {
             return; // The first caller waits for this callback, and stops the node afterwards.
         }
-        all.forEach(
-                Coordinator::close); // This waits for callbacks, which may call this method, so it holds no monitor.
+        // This waits for callbacks, which may call this method, so it holds no monitor.
+        all.forEach(Coordinator::close);
         if (all.stream().map(HostedCoordinator::of).noneMatch(HostedCoordinator::keepsLockUntilExit)) {
             stop();
         }
     }
 
-    /** Adds the coordinators that the application has opened. They come first, because their holders may use the node's. */
+    /**
+     * Adds the coordinators that the application has opened. They come first, because their holders may use the node's.
+     */
     private List<Coordinator> withOthersOnThisNode(Coordinator own) {
         Cpg cpg = services.find(Cpg.class);
         List<Coordinator> all = new ArrayList<>(cpg == null ? List.of() : HostedCoordinator.openOn(cpg));

@@ -31,7 +31,10 @@ public final class FileNodeBuilder {
         this.configuration = configuration;
     }
 
-    /** Selects the node by its name or address in the file. By default, it is found by host name or address, as in Corosync. */
+    /**
+     * Selects the node by its name or address in the file. By default, it is found by host name or address, as in
+     * Corosync.
+     */
     public FileNodeBuilder node(String nameOrAddress) {
         name = nameOrAddress;
         return this;
@@ -62,8 +65,8 @@ public final class FileNodeBuilder {
     }
 
     /**
-     * Starts the node, and blocks for up to 60 seconds until its ring has a majority of the file's nodes. It does not wait
-     * for locks and maps, because its peers may be daemons; see {@link ClusterNode#awaitAvailable}.
+     * Starts the node, and blocks for up to 60 seconds until its ring has a majority of the file's nodes. It does not
+     * wait for locks and maps, because its peers may be daemons; see {@link ClusterNode#awaitAvailable}.
      *
      * @throws IllegalStateException if the node cannot start or finds no majority, or if it lacks a data directory or a
      *     key. The message gives the reason

@@ -85,7 +85,9 @@ public final class LoopbackCluster implements AutoCloseable {
         }
     }
 
-    /** Starts the nodes concurrently, which is faster. An interrupt does not end the wait, so no node is left behind. */
+    /**
+     * Starts the nodes concurrently, which is faster. An interrupt does not end the wait, so no node is left behind.
+     */
     private void startAll() {
         ExecutorService starters = ThreadPools.cached("carousel-start");
         try {
@@ -124,9 +126,9 @@ public final class LoopbackCluster implements AutoCloseable {
     }
 
     /**
-     * Simulates a crash. The node falls silent without a leave message, so its locks pass on only after their lease. Its
-     * handles are lost, and its leaders are revoked. As in {@link ClusterNode#close}, their threads and callbacks get up
-     * to 10 seconds to finish, but they cannot write any more. Does nothing to a node that is not running.
+     * Simulates a crash. The node falls silent without a leave message, so its locks pass on only after their lease.
+     * Its handles are lost, and its leaders are revoked. As in {@link ClusterNode#close}, their threads and callbacks
+     * get up to 10 seconds to finish, but they cannot write any more. Does nothing to a node that is not running.
      */
     public synchronized void kill(int id) {
         checkOpen();
@@ -142,8 +144,8 @@ public final class LoopbackCluster implements AutoCloseable {
     }
 
     /**
-     * Starts a killed or closed node with its data, on its side of the current partition. The node needs no majority, so
-     * a test can restart all nodes one after the other.
+     * Starts a killed or closed node with its data, on its side of the current partition. The node needs no majority,
+     * so a test can restart all nodes one after the other.
      *
      * @throws IllegalStateException if the node is running or does not start
      */

@@ -8,8 +8,8 @@ public interface MemberListener {
     /**
      * Handles a new list.
      *
-     * @param members the {@linkplain ClusterNode#name name} of each live member, by node id. It includes this node, and is
-     *     empty while this node is not available
+     * @param members the {@linkplain ClusterNode#name name} of each live member, by node id. It includes this node, and
+     *     is empty while this node is not available
      */
     void membersChanged(SortedMap<Integer, String> members);
 }

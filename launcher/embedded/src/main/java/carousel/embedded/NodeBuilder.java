@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  * {@link #timeout}, {@link #awaitMajority} and {@link #closeAtExit}.
  * Votequorum gives each member one vote, and other settings have Corosync's defaults.
  *
- * <p>A node needs a {@link #dataDirectory}, unless it is to run {@link #inMemory}. It also needs a {@link #sharedSecret},
- * unless all members have loopback addresses or it is to run {@link #unencrypted}.
+ * <p>A node needs a {@link #dataDirectory}, unless it is to run {@link #inMemory}. It also needs a
+ * {@link #sharedSecret}, unless all members have loopback addresses or it is to run {@link #unencrypted}.
  *
  * <pre>{@code
  * ClusterNode node = Carousel.cluster("orders")
@@ -239,8 +239,8 @@ public final class NodeBuilder {
 
     /**
      * Sets the directory for the data that outlives the node: the replicated state, the member list, the last ring number
-     * and the key. Each node needs its own directory, on a disk or volume that outlives its container. The node creates it,
-     * and takes all rights to it from other users.
+     * and the key. Each node needs its own directory, on a disk or volume that outlives its container. The node creates
+     * it, and takes all rights to it from other users.
      */
     public NodeBuilder dataDirectory(Path directory) {
         dataDirectory = directory;
@@ -249,8 +249,8 @@ public final class NodeBuilder {
 
     /**
      * Keeps all data in memory, instead of a {@link #dataDirectory}. The cluster then stops if a majority of the voters
-     * restarts, and begins with empty maps and counters if all of them do. This suits tests, members that do not vote, and
-     * applications that use only process groups.
+     * restarts, and begins with empty maps and counters if all of them do. This suits tests, members that do not vote,
+     * and applications that use only process groups.
      */
     public NodeBuilder inMemory() {
         isInMemory = true;

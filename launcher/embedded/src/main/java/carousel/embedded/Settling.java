@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Waits until the nodes of a {@link LoopbackCluster} have noticed its current faults, and have recovered from others. */
+/**
+ * Waits until the nodes of a {@link LoopbackCluster} have noticed its current faults, and have recovered from others.
+ */
 final class Settling {
     private static final long POLL_MILLIS = 10;
 

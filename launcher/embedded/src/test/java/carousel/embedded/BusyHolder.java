@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Holds a lock while its JVM exits, as a server does that drains its requests. It begins to exit at the first line of its
- * input, and finishes its work at the second.
+ * Holds a lock while its JVM exits, as a server does that drains its requests. It begins to exit at the first line of
+ * its input, and finishes its work at the second.
  */
 public final class BusyHolder {
     private BusyHolder() {}

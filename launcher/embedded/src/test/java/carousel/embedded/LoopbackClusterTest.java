@@ -32,7 +32,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Uses the cluster as an application's test would. The assertions after a fault do not wait, because the fault does. */
+/**
+ * Uses the cluster as an application's test would. The assertions after a fault do not wait, because the fault does.
+ */
 class LoopbackClusterTest {
     private record Term(int nodeId, LockHandle leadership, long startNanos) {}
 

@@ -24,7 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that no way to start a node loses data or admits an unauthenticated peer, unless the application asks for it. */
+/**
+ * Tests that no way to start a node loses data or admits an unauthenticated peer, unless the application asks for it.
+ */
 @Timeout(180)
 class SafeDefaultsTest {
     /** An address for documentation. A node with this member is rejected before it sends anything. */

@@ -52,7 +52,8 @@ public final class NodeFramework {
      * @param name the node's name in its configuration, or null to find it by host name or address, as Corosync does
      * @param configuration the path of its {@code corosync.conf}
      * @param state the node's state directory, which outlives the framework
-     * @param isStateTemporary whether the application has chosen to keep its data in memory instead of in that directory
+     * @param isStateTemporary whether the application has chosen to keep its data in memory instead of in that
+     *     directory
      * @param shared the packages that bundles import from the class path, in {@code Export-Package} syntax
      */
     public record Identity(

@@ -34,7 +34,8 @@ import org.springframework.util.unit.DataSize;
  * @param autoContinueAfterLoss Whether to continue after a majority has restarted without data. Only for applications
  *     that use nothing but locks, because writes may be undone.
  * @param inMemory Whether to keep all data in memory, instead of a data directory. A restart of the members loses it.
- * @param unencrypted Whether to start without a key. Any machine with a member's address can then read and change the data.
+ * @param unencrypted Whether to start without a key. Any machine with a member's address can then read and change the
+ *     data.
  */
 @ConfigurationProperties("carousel")
 public record CarouselProperties(

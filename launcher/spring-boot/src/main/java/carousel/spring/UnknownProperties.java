@@ -16,8 +16,8 @@ import org.springframework.boot.context.properties.source.UnboundElementsSourceF
 import org.springframework.core.env.Environment;
 
 /**
- * Rejects a misspelt property, which would silently leave its default in effect. Spring's own check is not used, because
- * its report prints the value, which may be the key.
+ * Rejects a misspelt property, which would silently leave its default in effect. Spring's own check is not used,
+ * because its report prints the value, which may be the key.
  */
 final class UnknownProperties {
     private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("carousel");
@@ -32,8 +32,8 @@ final class UnknownProperties {
     private UnknownProperties() {}
 
     /**
-     * Throws {@link IllegalStateException} if a name with the prefix is unknown. Like Spring, it skips environment variables
-     * and system properties, where Kubernetes and build tools define names of their own.
+     * Throws {@link IllegalStateException} if a name with the prefix is unknown. Like Spring, it skips environment
+     * variables and system properties, where Kubernetes and build tools define names of their own.
      */
     static void check(Environment environment) {
         List<Known> known = new ArrayList<>(List.of(new Known(PREFIX.append("enabled"), false)));

@@ -95,7 +95,8 @@ class ApplicationTest {
                         .port(5415)
                         .sharedSecret(key)
                         .failureTimeout(Duration.ofSeconds(9))
-                        .maxStateBytes(2 << 20).inMemory()
+                        .maxStateBytes(2 << 20)
+                        .inMemory()
                         .awaitMajority(false)
                         .start();
                 ConfigurableApplicationContext context = SpringApplication.run(
@@ -254,7 +255,7 @@ class ApplicationTest {
                         NodeOnly.class.getName(),
                         "--carousel.cluster-name=orders",
                         "--carousel.in-memory=true",
-"--carousel.members=" + NETWORK + 3)
+                        "--carousel.members=" + NETWORK + 3)
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();

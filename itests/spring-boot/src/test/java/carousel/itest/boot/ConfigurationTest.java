@@ -34,7 +34,8 @@ class ConfigurationTest {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(CarouselAutoConfiguration.class))
-            .withPropertyValues("carousel.cluster-name=orders", "carousel.in-memory=true", "carousel.members=" + ADDRESS);
+            .withPropertyValues(
+                    "carousel.cluster-name=orders", "carousel.in-memory=true", "carousel.members=" + ADDRESS);
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -100,7 +101,8 @@ class ConfigurationTest {
         String[] members = {ADDRESS, ADDRESS + "1", ADDRESS + "2"};
         IntFunction<ClusterNode> others = index -> Carousel.cluster("orders")
                 .members(members)
-                .localAddress(members[index]).inMemory()
+                .localAddress(members[index])
+                .inMemory()
                 .awaitMajority(false)
                 .start();
         runner.withPropertyValues(
@@ -128,7 +130,8 @@ class ConfigurationTest {
         List<String> warnings = List.of("is too small for maxStateBytes", "autoContinueAfterLoss is set");
         ApplicationContextRunner continuing = runner.withPropertyValues("carousel.auto-continue-after-loss=true");
         continuing
-                .withPropertyValues("carousel.max-state-size=1MB", "carousel.in-memory=false", "carousel.data-directory=" + data)
+                .withPropertyValues(
+                        "carousel.max-state-size=1MB", "carousel.in-memory=false", "carousel.data-directory=" + data)
                 .run(context -> assertThat(context).hasSingleBean(ClusterNode.class));
         assertThat(log.getAll()).doesNotContain(warnings);
         continuing
@@ -162,7 +165,8 @@ class ConfigurationTest {
         assertThat(endpoint.get("locks")).isEqualTo("200 {locks=[]}");
         assertThat(endpoint.get("recover")).startsWith("404");
         Map<String, Object> fields = Map.of("name", "a", "fencingToken", "1", "nodeId", "5", "file", "a");
-        for (String change : List.of("release", "add-member", "remove-member", "restore", "continue", "start-empty", "recover")) {
+        for (String change :
+                List.of("release", "add-member", "remove-member", "restore", "continue", "start-empty", "recover")) {
             assertThat(endpoint.post(change, fields)).contains("403", "management.endpoint.carousel.allow-changes");
         }
         assertThat(endpoint.post("backup", fields)).contains("403", "management.endpoint.carousel.backup-directory");

@@ -26,7 +26,7 @@ class LifecycleTest {
             .withPropertyValues(
                     "carousel.cluster-name=orders",
                     "carousel.in-memory=true",
-"carousel.members=127.62." + ProcessHandle.current().pid() % 250 + ".11");
+                    "carousel.members=127.62." + ProcessHandle.current().pid() % 250 + ".11");
 
     @Test
     void closesTheNodeAfterAnExecutorThatWasCreatedBeforeIt() {

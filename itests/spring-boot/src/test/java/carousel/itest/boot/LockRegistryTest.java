@@ -39,7 +39,7 @@ class LockRegistryTest {
             .withPropertyValues(
                     "carousel.cluster-name=orders",
                     "carousel.in-memory=true",
-"carousel.members=127.62." + ProcessHandle.current().pid() % 250 + ".10");
+                    "carousel.members=127.62." + ProcessHandle.current().pid() % 250 + ".10");
 
     @Test
     void fulfilsTheContract() {

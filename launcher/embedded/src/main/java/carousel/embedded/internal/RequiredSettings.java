@@ -10,8 +10,9 @@ import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rejects a start that could lose data or admit an unauthenticated peer, unless the application has asked for that. There
- * is no default directory, because it would vanish with a container. Each message has the line that fixes the start.
+ * Rejects a start that could lose data or admit an unauthenticated peer, unless the application has asked for that.
+ * There is no default directory, because it would vanish with a container. Each message has the line that fixes the
+ * start.
  */
 public final class RequiredSettings {
     private RequiredSettings() {}
@@ -21,8 +22,8 @@ public final class RequiredSettings {
         if (dataDirectory == null && !isInMemory) {
             throw new IllegalStateException("The node has no data directory, so a restart of the members would lose all"
                     + " locks, maps and counters. Add .dataDirectory(Path.of(\"/var/lib/NAME\")) to the builder, or"
-                    + " carousel.data-directory=/var/lib/NAME in Spring Boot. If the data may be lost, add .inMemory() or"
-                    + " carousel.in-memory=true instead.");
+                    + " carousel.data-directory=/var/lib/NAME in Spring Boot. If the data may be lost, add"
+                    + " .inMemory() or carousel.in-memory=true instead.");
         }
         if (dataDirectory != null && isInMemory) {
             throw new IllegalStateException("The node has the data directory " + dataDirectory + ", but is also to run"
@@ -46,9 +47,9 @@ public final class RequiredSettings {
                 && (addresses == null || !addresses.stream().allMatch(RequiredSettings::isLoopback))) {
             throw new IllegalStateException("The node has no key, so any machine with a member's address could read and"
                     + " change its data. Add .sharedSecret(Path.of(\"/etc/NAME/authkey\")) to the builder, or"
-                    + " carousel.shared-secret-file=/etc/NAME/authkey in Spring Boot. Create that file once with \"openssl"
-                    + " rand -out authkey 128\", and copy it to all members. To join members that have no key, add"
-                    + " .unencrypted() or carousel.unencrypted=true instead.");
+                    + " carousel.shared-secret-file=/etc/NAME/authkey in Spring Boot. Create that file once with"
+                    + " \"openssl rand -out authkey 128\", and copy it to all members. To join members that have no"
+                    + " key, add .unencrypted() or carousel.unencrypted=true instead.");
         }
     }
 
@@ -70,11 +71,10 @@ public final class RequiredSettings {
                 .flatMap(node -> node.addresses().values().stream())
                 .allMatch(InetAddress::isLoopbackAddress);
         if (!isEncrypted && !isLoopback) {
-            throw new IllegalStateException(
-                    "The configuration " + file.file()
-                            + " has no encryption, so other machines could read the node's data."
-                            + " Add \"secauth: on\" to its section totem on all members, remove any \"crypto_cipher: none\", and give"
-                            + " them the same key file. To join members without encryption, add .unencrypted() to the builder instead.");
+            throw new IllegalStateException("The configuration " + file.file() + " has no encryption, so other machines"
+                    + " could read the node's data. Add \"secauth: on\" to its section totem on all members, remove"
+                    + " any \"crypto_cipher: none\", and give them the same key file. To join members without"
+                    + " encryption, add .unencrypted() to the builder instead.");
         }
     }
 }

@@ -16,8 +16,8 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Shows how to share work among the live members. The list of members decides which node should work on a shard. The nodes
- * learn of a change at different moments, so an election per shard ensures that only one does.
+ * Shows how to share work among the live members. The list of members decides which node should work on a shard. The
+ * nodes learn of a change at different moments, so an election per shard ensures that only one does.
  */
 public final class Shards implements MemberListener {
     public static final int COUNT = 12;

@@ -37,7 +37,9 @@ public abstract class HostedCoordinator {
         Futures.ignore(of(coordinator).replica().closed().thenRun(() -> OPEN.remove(coordinator)));
     }
 
-    /** Returns the coordinators that have not left their groups on a node. Stopping the node releases all their locks. */
+    /**
+     * Returns the coordinators that have not left their groups on a node. Stopping the node releases all their locks.
+     */
     public static List<Coordinator> openOn(Cpg cpg) {
         return OPEN.entrySet().stream()
                 .filter(entry -> entry.getValue().equals(cpg))

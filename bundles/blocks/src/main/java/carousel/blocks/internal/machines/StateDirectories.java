@@ -25,8 +25,8 @@ public final class StateDirectories {
     private StateDirectories() {}
 
     /**
-     * Opens a member with the first directory of its group that no running member has. A node usually has one member per
-     * group. Blocks while an earlier member is closing that directory, as during the update of a bundle.
+     * Opens a member with the first directory of its group that no running member has. A node usually has one member
+     * per group. Blocks while an earlier member is closing that directory, as during the update of a bundle.
      */
     public static synchronized Replica open(Path nodeDirectory, String group, Function<ReplicaStore, Replica> opener) {
         for (int number = 1; ; number++) {

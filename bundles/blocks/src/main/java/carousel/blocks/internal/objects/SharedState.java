@@ -90,7 +90,9 @@ public record SharedState(
         return isEphemeral(name, key) ? next.withOwner(name, key, null) : next;
     }
 
-    /** Changes only the value of an entry, which keeps its owner or time to live. Use {@link #withEntry} to remove one. */
+    /**
+     * Changes only the value of an entry, which keeps its owner or time to live. Use {@link #withEntry} to remove one.
+     */
     SharedState withValue(String name, Tree.Place<byte[]> place, byte @Nullable [] value) {
         String key = place.key();
         byte[] previous = place.value();

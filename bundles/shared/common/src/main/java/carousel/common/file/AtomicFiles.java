@@ -105,9 +105,9 @@ public final class AtomicFiles {
     }
 
     /**
-     * Creates a directory like {@link #createPrivateDirectories}, and also takes all rights of other users from an existing
-     * one. A directory that is meant to be shared, such as {@code /tmp}, stays as it is, and so does one that this user may
-     * not change.
+     * Creates a directory like {@link #createPrivateDirectories}, and also takes all rights of other users from an
+     * existing one. A directory that is meant to be shared, such as {@code /tmp}, stays as it is, and so does one that
+     * this user may not change.
      *
      * @return false if users outside the directory's group can still enter it
      */

@@ -117,7 +117,9 @@ public final class RingMembers implements AutoCloseable {
         exchange = new ListExchange(cluster, listPort, frames, faults, this::announcement, this::learn);
     }
 
-    /** Applies a test's faults, if any, to the ring as well as to the exchange of lists. Call it before the node starts. */
+    /**
+     * Applies a test's faults, if any, to the ring as well as to the exchange of lists. Call it before the node starts.
+     */
     public void injectFaults(BundleContext system) {
         if (faults != null) {
             faults.install(system);

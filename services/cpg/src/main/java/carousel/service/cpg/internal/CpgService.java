@@ -314,7 +314,9 @@ final class CpgService implements ClusterService {
         context = newContext;
     }
 
-    /** Returns the name of the cluster. It stays while the node restarts, because listeners still handle earlier events. */
+    /**
+     * Returns the name of the cluster. It stays while the node restarts, because listeners still handle earlier events.
+     */
     String clusterName() {
         return clusterName;
     }

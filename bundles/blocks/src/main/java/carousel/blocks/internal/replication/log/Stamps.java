@@ -7,7 +7,8 @@ import carousel.common.wire.Encoder;
  * Gives each log index its stamp (Z-15).
  *
  * @param base the lowest stamp. It rises with each change
- * @param baseIndex the index whose stamp is the base. It is 0 in the numbering of release 0.8.0, whose stamps are 1 apart
+ * @param baseIndex the index whose stamp is the base. It is 0 in the numbering of release 0.8.0, whose stamps are 1
+ *     apart
  */
 public record Stamps(long base, long baseIndex) {
     public static final Stamps NONE = new Stamps(0, 0);

@@ -120,8 +120,8 @@ final class Lineages {
     }
 
     /**
-     * Returns whether this member should forget an interrupted founding, or the part of a state that it has received, so
-     * that the group can be founded again.
+     * Returns whether this member should forget an interrupted founding, or the part of a state that it has received,
+     * so that the group can be founded again.
      */
     boolean shouldStartOver(boolean isEmptyStartAccepted) {
         if (isEmptyStartAccepted && consensus.isCopyPartial()) {

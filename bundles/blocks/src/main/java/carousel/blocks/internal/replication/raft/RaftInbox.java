@@ -126,7 +126,10 @@ final class RaftInbox {
         return !listener.hasStopped();
     }
 
-    /** The ring admits every node that has a member's address and the key, and never compares the clusters' names (Z-22). */
+    /**
+     * The ring admits every node that has a member's address and the key, and never compares the clusters' names
+     * (Z-22).
+     */
     private boolean isOfOtherCluster(Peer peer) {
         ReportDetails details = peer.details();
         return details != null

@@ -135,7 +135,9 @@ final class RaftPeers {
         return foreign.values();
     }
 
-    /** Returns whether another cluster serves here, and has more nodes. This member is then the one in the wrong ring. */
+    /**
+     * Returns whether another cluster serves here, and has more nodes. This member is then the one in the wrong ring.
+     */
     boolean areOutnumbered() {
         return foreign.values().stream().anyMatch(peer -> peer.report().isLeader())
                 && countNodes(foreign.keySet()) > countNodes(addresses);

@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out the application's decisions to continue although acknowledged commands may be lost (Z-11), or to begin with
- * an empty state (Z-9). Only the second kind can found a lineage.
+ * Carries out the application's decisions to continue although acknowledged commands may be lost (Z-11), or to begin
+ * with an empty state (Z-9). Only the second kind can found a lineage.
  */
 final class Recovery {
     enum Goal {
@@ -183,11 +183,11 @@ final class Recovery {
         Peer newest = requests.isEmpty() ? null : newestCopy();
         for (Request request : requests) {
             if (request.lineage.isUnrelatedTo(consensus.lineage())) {
-                request.operation.fail(
-                        new ReplicationException(
-                                Kind.OUTCOME_UNKNOWN,
-                                State.JOINING,
-                                "Other members have begun a new state during the recovery, without the copy that it has seen."));
+                request.operation.fail(new ReplicationException(
+                        Kind.OUTCOME_UNKNOWN,
+                        State.JOINING,
+                        "Other members have begun a new state during the recovery, without the copy"
+                                + " that it has seen."));
             } else if (request.goal != Goal.START_EMPTY
                     && newest != null
                     && newest.report().last().isAfter(request.newest)) {
@@ -204,8 +204,8 @@ final class Recovery {
     }
 
     /**
-     * Announces the decisions when no holder can still believe in a lease, and renews them. They expire, so that a later
-     * loss is not accepted without the application.
+     * Announces the decisions when no holder can still believe in a lease, and renews them. They expire, so that a
+     * later loss is not accepted without the application.
      */
     void repeat() {
         if (!haveLeasesEnded()) {

@@ -53,8 +53,8 @@ public final class MaintenanceModes {
      * The last change of a mode.
      *
      * @param value 0 if the mode is off; otherwise the node for {@link Kind#PREFERRED}, and 1 for the other kinds
-     * @param revision from the counter of the fencing tokens, so that changes are ordered across partitions, and against
-     *     the starts of instances
+     * @param revision from the counter of the fencing tokens, so that changes are ordered across partitions, and
+     *     against the starts of instances
      */
     record Setting(int value, long revision) {
         private static final Setting UNSET = new Setting(0, 0);

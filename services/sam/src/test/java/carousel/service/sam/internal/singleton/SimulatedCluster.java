@@ -41,9 +41,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs real placements on a {@link SimulatedGroup} in virtual time, and checks at each start that no other instance runs
- * and that the token has risen, even as a double. Each side of a partition receives its own last messages, and keeps its
- * old quorum and group for a while. Events reach each node with their own delays, and applications use any part of their
- * stop timeout.
+ * and that the token has risen, even as a double. Each side of a partition receives its own last messages, and keeps
+ * its old quorum and group for a while. Events reach each node with their own delays, and applications use any part of
+ * their stop timeout.
  *
  * <p>With leases, a quorate ring forms only after the leases of the other nodes have ended, and a guard kills each
  * instance at the end of its stop time.
