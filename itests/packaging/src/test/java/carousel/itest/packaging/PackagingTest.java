@@ -122,7 +122,7 @@ class PackagingTest {
     private String run(int expectedStatus, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Dorg.slf4j.simpleLogger.log.carousel=debug",
+                "-Dorg.slf4j.simpleLogger.log.carousel.MAIN=debug",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC"));
         command.addAll(List.of(arguments));
