@@ -4,6 +4,7 @@ import carousel.embedded.Carousel;
 import carousel.embedded.NodeBuilder;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
@@ -66,7 +67,10 @@ final class NodeBuilders {
     }
 
     private static void addMembers(NodeBuilder builder, CarouselProperties properties, boolean isCustomized) {
-        CarouselProperties.Discovery discovery = properties.discovery();
+        // Spring binds an empty section too.
+        CarouselProperties.Discovery discovery = Optional.ofNullable(properties.discovery())
+                .filter(section -> section.service() != null || section.initialSize() != null)
+                .orElse(null);
         int sources = (properties.members().isEmpty() ? 0 : 1)
                 + (properties.nodes().isEmpty() ? 0 : 1)
                 + (discovery == null ? 0 : 1);
