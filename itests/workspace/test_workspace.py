@@ -142,12 +142,12 @@ class WorkspaceTest(unittest.TestCase):
 
     def test_comparison_names_a_missing_export(self):
         self.addCleanup(self.bnd, "build", "-p", "bundles")
-        with self.changed("bundles/loop/bnd.bnd", "Export-Package: .*", ""):
+        with self.changed("bundles/blocks/bnd.bnd", "Export-Package: .*", ""):
             self.bnd("build", "-p", "bundles")
             status, output = self.compare()
         self.assertEqual(1, status)
         self.assertRegex(
-            output, r"carousel.loop: only Maven has the header Export-Package: carousel.loop;.*version=\"1.1\""
+            output, r"carousel.blocks: only Maven has the header Export-Package: carousel.blocks;.*version=\"1.3\""
         )
 
     def test_provider_gets_a_new_package_that_uses_shared_code(self):
