@@ -108,7 +108,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <!-- Most tests end before the optimising compiler pays off. Long simulations take 45 % less CPU time with it. -->
     <carousel.test.compilers>-XX:TieredStopAtLevel=1</carousel.test.compilers>
     <carousel.optimising>-XX:CompileThresholdScaling=3 -XX:MaxInlineLevel=6 -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000</carousel.optimising>
@@ -131,8 +131,8 @@
     <slf4j.version>2.0.20</slf4j.version>
     <spotless.version>3.11.0</spotless.version>
     <palantir.version>2.103.0</palantir.version>
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <pax.exam.version>4.14.0</pax.exam.version>
     <picocli.version>4.7.7</picocli.version>
     <jazzer.version>0.30.0</jazzer.version>
@@ -277,8 +277,8 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.6.3</version>
         <executions><execution><id>tools</id><goals><goal>enforce</goal></goals><configuration><rules>
-          <requireJavaVersion><version>[17,)</version></requireJavaVersion>
-          <requireMavenVersion><version>[3.8.7,)</version></requireMavenVersion>
+          <requireJavaVersion><version>[25,)</version></requireJavaVersion>
+          <requireMavenVersion><version>[3.10,)</version></requireMavenVersion>
         </rules></configuration></execution></executions>
       </plugin>
       <plugin>

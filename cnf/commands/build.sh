@@ -1,7 +1,7 @@
 # shellcheck shell=sh disable=SC2154 # variables are those of ./carousel
 # Builds what a command needs: modules and distributions. Part of ./carousel.
 
-MINIMUM_MAVEN=3.8.7
+MINIMUM_MAVEN=3.10
 
 # Everything that a build reads.
 SOURCES='pom.xml .mvn CHANGELOG.md LICENSE bundles cnf compression-providers crypto-providers docs itests launcher samples services transports'
@@ -12,7 +12,7 @@ at_least() {
 }
 
 find_tools() {
-    find_java javac || fail 127 "no JDK $MINIMUM_JAVA or newer was found; install one (Debian: apt-get install default-jdk-headless) or set JAVA_HOME."
+    find_java javac || fail 127 "no JDK $MINIMUM_JAVA or newer was found; install one (Debian 13: apt-get install openjdk-25-jdk-headless) or set JAVA_HOME."
     JAVA_HOME=$(dirname -- "$(dirname -- "$JAVA")")
     export JAVA_HOME
     for maven in "${MAVEN_HOME:-/nonexistent}/bin/mvn" "$(command -v mvn || true)" /usr/share/maven/bin/mvn \
@@ -24,7 +24,7 @@ find_tools() {
             fi
         fi
     done
-    fail 127 "no Maven $MINIMUM_MAVEN or newer was found; install it (Debian: apt-get install maven) or set MAVEN_HOME."
+    fail 127 "no Maven $MINIMUM_MAVEN or newer was found; install it from the Apache Maven project, or set MAVEN_HOME."
 }
 
 # One build at a time: two would write the same files. The lock ends with unlock_build or with this script.

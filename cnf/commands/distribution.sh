@@ -5,7 +5,7 @@ help_dist() {
     cat << 'END'
 ./carousel dist NAME [--deb] [--rpm]
 Builds the distribution NAME (minimal, standard, full, satellite, or your own). Prints the paths of its directory,
-archive, executable jar and SBOM (CycloneDX). The first three need only Java 17 or newer to run.
+archive, executable jar and SBOM (CycloneDX). The first three need only Java 25 or newer to run.
 --deb and --rpm also build a Debian package and an RPM, which make corosync.service run a Carousel node. Building
 them needs neither dpkg nor rpm.
 The build is reproducible. If a requirement cannot be resolved, the error names it and lists the alternatives.

@@ -8,7 +8,7 @@
   <name>Carousel Incremental Build</name>
   <properties><maven.deploy.skip>true</maven.deploy.skip></properties>
   <dependencies>
-    <dependency><groupId>org.apache.maven</groupId><artifactId>maven-core</artifactId><version>3.8.7</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.apache.maven</groupId><artifactId>maven-core</artifactId><version>3.10.3</version><scope>provided</scope></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>provided</scope></dependency>
   </dependencies>
 </project>

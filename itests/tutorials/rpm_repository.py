@@ -12,7 +12,7 @@ echo 9 > /etc/dnf/vars/releasever
 printf '[main]\\nassumeyes=1\\n' > /etc/dnf/dnf.conf
 {
     printf '%s\\n' 'Name: base' 'Version: 1' 'Release: 1' 'Summary: base' 'License: MIT' 'BuildArch: noarch'
-    echo 'Provides: corosync = 3.1 jre-17-headless /bin/sh /usr/bin/getconf bash coreutils'
+    echo 'Provides: corosync = 3.1 jre-25-headless /bin/sh /usr/bin/getconf bash coreutils'
     echo 'Provides: diffutils findutils grep sed util-linux'
     printf '%s\\n' %description base %files
 } > base.spec

@@ -7,10 +7,10 @@
   <packaging>maven-plugin</packaging>
   <name>Carousel Maven Plugin</name>
   <description>Builds a custom distribution of Carousel in a project of its own</description>
-  <prerequisites><maven>3.8.7</maven></prerequisites>
+  <prerequisites><maven>3.10.0</maven></prerequisites>
   <dependencies>
     <dependency><groupId>carousel</groupId><artifactId>carousel.distributor</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>org.apache.maven</groupId><artifactId>maven-core</artifactId><version>3.8.7</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.apache.maven</groupId><artifactId>maven-core</artifactId><version>3.10.3</version><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.maven.plugin-tools</groupId><artifactId>maven-plugin-annotations</artifactId><version>3.16.0</version><scope>provided</scope></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>provided</scope></dependency>
   </dependencies>

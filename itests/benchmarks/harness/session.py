@@ -24,7 +24,7 @@ DEBIAN_PACKAGES = {
     "crm_resource": "pacemaker-cli-utils",
     "etcd": "etcd-server",
     "ip": "iproute2",
-    "java": "default-jdk",
+    "java": "openjdk-25-jdk",
     "mvn": "maven",
     "nft": "nftables",
     "nsenter": "util-linux",

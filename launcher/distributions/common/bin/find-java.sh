@@ -3,7 +3,7 @@
 #   find_java java    any Java that can run programs
 #   find_java javac   one that can also compile
 # Looks at JAVA_HOME, at PATH and at the usual folders, and takes the first that is new enough.
-MINIMUM_JAVA=17
+MINIMUM_JAVA=25
 
 # The file "release" of an installation says it too, without the tenth of a second that a virtual machine takes to start.
 java_major() {
@@ -148,7 +148,7 @@ drop_agents_from() {
 # sizes in the environment.
 require_java() {
     if ! find_java java; then
-        echo "$1: no Java $MINIMUM_JAVA or newer was found; install one (Debian: apt-get install default-jre-headless) or set JAVA_HOME." >&2
+        echo "$1: no Java $MINIMUM_JAVA or newer was found; install one (Debian 13: apt-get install openjdk-25-jre-headless) or set JAVA_HOME." >&2
         exit 127
     fi
     use_utf8_locale

@@ -47,10 +47,7 @@ find_tool_archive() {
         tool_options="$tool_options $JAVA_GC"
         return
     fi
-    # Only with G1 does Java 17 take its module graph from the archive, instead of computing it.
-    collector=$JAVA_GC
-    [ "$JAVA_MAJOR" -ge 19 ] || collector=-XX:+UseG1GC
-    tool_options="$tool_options $collector -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 -Xlog:disable"
+    tool_options="$tool_options $JAVA_GC -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 -Xlog:disable"
     prepared=$home/bundle-cache/home
     if [ -z "${CAROUSEL_SHELL_ARCHIVE:-}" ] && [ -f "$home/shell.jsa" ] && [ -f "$prepared" ] &&
         { read -r place && read -r archived_java; } < "$prepared" && [ "$place $archived_java" = "$home $JAVA_MAJOR" ] &&

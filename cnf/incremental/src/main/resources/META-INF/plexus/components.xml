@@ -1,4 +1,4 @@
-<!-- Maven 3.8 silently ignores the annotation @Named on classes for Java 17. -->
+<!-- cnf/maven compiles this extension without the processor that indexes the annotation @Named. -->
 <component-set>
   <components>
     <component>

@@ -107,10 +107,11 @@ class PackageFailureIT {
     }
 
     @Test
-    void staysInstalledWhenJava25ReplacesJava21() throws Exception {
+    void findsJava25BesideAnOlderDefault() throws Exception {
         boot(Packages.debian13(directory, "BOOTED_HOSTS=alpha=10.77.0.1"), "1.0");
         shell(install("1.0"));
-        shell("apt-get --yes install /var/cache/openjdk-25-jre-headless_*.deb openjdk-21-jre-headless-");
+        shell("apt-get --yes install /var/cache/openjdk-21-jre-headless_*.deb");
+        shell("update-alternatives --set java /usr/lib/jvm/java-21-openjdk-*/bin/java");
         shell("systemctl restart corosync");
         assertEngine(NODE);
         assertTrue(shell("readlink /proc/$(pidof corosync)/exe").contains("java-25"));

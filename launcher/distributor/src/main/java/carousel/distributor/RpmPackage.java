@@ -103,7 +103,7 @@ final class RpmPackage {
         builder.addConflicts(packageName.conflict().text(), "");
         builder.addRequirement("corosync", "3", GREATER, EQUAL);
         // Only a system's default Java provides the name without a version, and that Java may be too old.
-        builder.addRequirement("(jre-17-headless or jre-21-headless or jre-25-headless or jre-headless >= 1:17)", "");
+        builder.addRequirement("(jre-25-headless or jre-headless >= 1:25)", "");
         builder.addRequirement("rpmlib(RichDependencies)", "4.12.0-1", LESS, EQUAL, RPMLIB);
         // The scripts and the supervisor use these tools, which a minimal installation may lack.
         for (String tools : List.of("bash", "diffutils", "findutils", "grep", "sed", "util-linux")) {

@@ -101,7 +101,7 @@ public final class DistributionMojo extends AbstractMojo {
         for (String type : List.of("tar.gz", "cdx.json", "deb", "rpm")) {
             Files.deleteIfExists(output(type)); // A failed build must not leave the results of an earlier one.
         }
-        distribution.assemble(platform.get(0).getFile().toPath(), bndrun.toPath(), ownBundles(), project.getVersion());
+        distribution.assemble(platform.get(0).getPath(), bndrun.toPath(), ownBundles(), project.getVersion());
         distribution.addSettings(etc.toPath());
         distribution.writeArchive(attached("tar.gz"));
         distribution.writeSbom(attached("cdx.json"));
@@ -137,7 +137,7 @@ public final class DistributionMojo extends AbstractMojo {
         for (org.eclipse.aether.artifact.Artifact jar : artifacts) {
             if (jar.getExtension().equals("jar")) {
                 jars.put(
-                        jar.getFile().toPath(),
+                        jar.getPath(),
                         new Artifact(jar.getGroupId(), jar.getArtifactId(), jar.getBaseVersion(), jar.getClassifier()));
             }
         }

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prepares child processes of the node. A plain {@link ProcessBuilder} passes on the node's ignored signals, the
- * SIGQUIT that Java 17 blocks, and environment variables that are meant for the node alone.
+ * Prepares child processes of the node. A plain {@link ProcessBuilder} passes on the node's ignored signals, and
+ * environment variables that are meant for the node alone.
  *
  * <p>All methods are thread-safe. They access the disk and must not be called on the event loop.
  */

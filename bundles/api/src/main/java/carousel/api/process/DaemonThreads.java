@@ -1,6 +1,5 @@
 package carousel.api.process;
 
-import java.security.PrivilegedAction;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -10,9 +9,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * Thread-safe.
  */
 public final class DaemonThreads {
-    /** From this version on, a thread no longer inherits an access control context. */
-    private static final int JAVA_WITHOUT_ACCESS_CONTROL = 24;
-
     private static final AtomicLong FAILED_STARTS = new AtomicLong();
 
     private DaemonThreads() {}
@@ -23,14 +19,8 @@ public final class DaemonThreads {
     }
 
     /** Returns a new thread that has not been started yet. */
-    @SuppressWarnings("removal")
     public static Thread create(String name, Runnable task) {
-        if (Runtime.version().feature() >= JAVA_WITHOUT_ACCESS_CONTROL) {
-            return new DaemonThread(name, task);
-        }
-        // The thread would otherwise keep the class loaders of all callers alive, even after their bundles are updated.
-        return java.security.AccessController.doPrivileged(
-                (PrivilegedAction<Thread>) () -> new DaemonThread(name, task));
+        return new DaemonThread(name, task);
     }
 
     /**

@@ -36,7 +36,7 @@ final class StartAttempts {
         } catch (ThreadStartException e) {
             retryLater();
         } catch (OutOfMemoryError e) {
-            // The JDK's executors bypass Thread.start() from Java 21 on.
+            // The JDK's executors bypass Thread.start().
             DaemonThreads.countFailedStart();
             retryLater();
         }

@@ -515,7 +515,7 @@ class NodeComponentTest {
     /** How often this thread has waited for another. */
     private static long waits() {
         return ManagementFactory.getThreadMXBean()
-                .getThreadInfo(Thread.currentThread().getId())
+                .getThreadInfo(Thread.currentThread().threadId())
                 .getWaitedCount();
     }
 

@@ -93,9 +93,9 @@ class SteadyStateTest {
         int messages = Math.min(200_000, 400_000_000 / bytes);
         sendAll(messages, payload);
         sendAll(messages, payload);
-        long before = threads.getThreadAllocatedBytes(Thread.currentThread().getId());
+        long before = threads.getThreadAllocatedBytes(Thread.currentThread().threadId());
         long sent = sendAll(messages, payload);
-        long allocated = threads.getThreadAllocatedBytes(Thread.currentThread().getId()) - before;
+        long allocated = threads.getThreadAllocatedBytes(Thread.currentThread().threadId()) - before;
         assertTrue(allocated < sent * 32, allocated + " bytes for " + sent + " messages");
         for (Member member : members) {
             assertTrue(member.delivered >= 2L * messages);

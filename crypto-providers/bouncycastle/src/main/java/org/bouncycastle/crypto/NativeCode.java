@@ -59,6 +59,7 @@ record NativeCode(Set<String> services, String status) {
         return services;
     }
 
+    @SuppressWarnings("restricted") // the node runs with --enable-native-access
     private static void load(String name) throws IOException {
         // Pass java.io.tmpdir explicitly: the launcher may have changed it, and newer JDKs cache its initial value.
         Path file =

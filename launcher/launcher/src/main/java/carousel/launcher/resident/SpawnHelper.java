@@ -26,7 +26,6 @@ import org.slf4j.LoggerFactory;
 public final class SpawnHelper {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
     private static final String MECHANISM = "jdk.lang.Process.launchMechanism";
-    private static final int JAVA_THAT_WARNS_OF_UNSAFE = 24;
 
     /**
      * The helper in use.
@@ -59,8 +58,7 @@ public final class SpawnHelper {
     }
 
     private static void pinCopy() throws IOException, ReflectiveOperationException {
-        if (Runtime.version().feature() >= JAVA_THAT_WARNS_OF_UNSAFE
-                && !"allow".equals(System.getProperty("sun.misc.unsafe.memory.access"))) {
+        if (!"allow".equals(System.getProperty("sun.misc.unsafe.memory.access"))) {
             throw new IOException("the JVM runs without --sun-misc-unsafe-memory-access=allow");
         }
         // The class reads the launch mechanism when it is initialised, so that must be the last step that can fail.

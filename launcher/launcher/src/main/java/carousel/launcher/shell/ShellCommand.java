@@ -58,7 +58,7 @@ public final class ShellCommand {
         ShellRequest usual = ShellRequest.ofUsualForm(List.of(arguments));
         int status = usual == null ? ShellOptions.execute(arguments) : new ShellCommand(usual).call();
         if (usual != null && !usual.interactive()) {
-            // No terminal needs restoring. From Java 21 on, System.exit would first load the logging framework.
+            // No terminal needs restoring. System.exit would first load the logging framework.
             Runtime.getRuntime().halt(status);
         }
         System.exit(status);

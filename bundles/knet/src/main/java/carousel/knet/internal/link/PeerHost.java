@@ -401,7 +401,6 @@ public final class PeerHost {
         quietHeartbeats = Math.min(quietHeartbeats + 1, HEARTBEATS_OF_DUPLICATES);
     }
 
-    /** Returns whether the peer's pings identify it as a Carousel node. */
     /** Returns whether a link to the peer is up, or is coming up. */
     boolean hasCountedPong() {
         for (Link link : links) {

@@ -93,7 +93,7 @@ final class SocketOptions {
         return channel instanceof UnixChannel;
     }
 
-    /** Sets IP_DONTFRAGMENT if the JDK has it. It is looked up by name because it does not exist in JDK 17. */
+    /** Sets IP_DONTFRAGMENT. It is looked up by name, because a runtime may lack the module jdk.net. */
     @SuppressWarnings("unchecked") // the JDK documents it as Boolean
     private static void dontFragment(ChannelConfig config) {
         for (ChannelOption<?> option : config.getOptions().keySet()) {

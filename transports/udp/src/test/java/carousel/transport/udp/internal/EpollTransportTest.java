@@ -85,7 +85,7 @@ class EpollTransportTest {
     }
 
     @Test
-    void nioSetsTypeOfServiceAndDontFragmentIfSupported() throws Exception {
+    void nioSetsTypeOfServiceAndDontFragment() throws Exception {
         try (NodeEventLoop nio = NodeEventLoop.onNio()) {
             DatagramChannel channel = nio.newDatagramChannel(SocketProtocolFamily.INET);
             SocketOptions.apply(channel, false, TransportSettings.DEFAULT);
@@ -96,7 +96,7 @@ class EpollTransportTest {
                     .map(Map.Entry::getValue)
                     .orElse(null);
             // since Java 19
-            assertEquals(Runtime.version().feature() >= 19 ? true : null, dontFragment);
+            assertEquals(true, dontFragment);
             nio.netty().register(channel).sync().channel().close().sync();
         }
     }
