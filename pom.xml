@@ -121,15 +121,15 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- false in modules that were released as plain jars for users; see the profile baseline -->
     <japicmp.skip>true</japicmp.skip>
-    <bnd.version>7.3.0</bnd.version>
-    <bnd.export.version>7.1.0</bnd.export.version>
-    <felix.version>7.0.5</felix.version>
+    <bnd.version>7.5.0</bnd.version>
+    <bnd.export.version>7.2.1</bnd.export.version>
+    <felix.version>8.1.0</felix.version>
     <netty.version>4.2.22.Final</netty.version>
     <!-- the machine that builds and tests -->
     <netty.platform>linux-x86_64</netty.platform>
     <junit.version>6.1.3</junit.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <spotless.version>3.11.0</spotless.version>
+    <spotless.version>3.12.0</spotless.version>
     <palantir.version>2.103.0</palantir.version>
     <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
@@ -138,15 +138,15 @@
     <jazzer.version>0.30.0</jazzer.version>
     <prometheus.version>1.10.0</prometheus.version>
     <dbus.version>5.2.2</dbus.version>
-    <jline.version>3.30.17</jline.version>
-    <bouncycastle.lts.version>2.73.12.1</bouncycastle.lts.version>
+    <jline.version>4.7.1</jline.version>
+    <bouncycastle.lts.version>2.73.14</bouncycastle.lts.version>
     <jmh.version>1.37</jmh.version>
     <jna.version>5.19.1</jna.version>
     <jsr305.version>3.0.2</jsr305.version>
     <zstd.version>1.6.0-3</zstd.version>
     <lz4.version>1.17.1</lz4.version>
     <xz.version>1.13</xz.version>
-    <scr.version>2.2.18</scr.version>
+    <scr.version>2.3.0</scr.version>
     <karaf.version>4.4.10</karaf.version>
   </properties>
 
@@ -167,18 +167,18 @@
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId><version>${jsr305.version}</version></dependency>
       <dependency><groupId>org.snmp4j</groupId><artifactId>snmp4j</artifactId><version>3.13.2</version></dependency>
-      <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.http.jetty12</artifactId><version>2.0.8</version></dependency>
+      <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.http.jetty12</artifactId><version>2.0.10</version></dependency>
       <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.http.servlet-api</artifactId><version>6.1.0</version></dependency>
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.15.0</version></dependency>
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>4.4.1</version></dependency>
       <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><version>4.55.0</version></dependency>
-      <dependency><groupId>com.deque.html.axe-core</groupId><artifactId>selenium</artifactId><version>4.11.1</version></dependency>
+      <dependency><groupId>com.deque.html.axe-core</groupId><artifactId>selenium</artifactId><version>4.14.1</version></dependency>
       <dependency><groupId>com.github.hypfvieh</groupId><artifactId>dbus-java-core</artifactId><version>${dbus.version}</version></dependency>
       <dependency><groupId>com.github.hypfvieh</groupId><artifactId>dbus-java-transport-native-unixsocket</artifactId><version>${dbus.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
       <dependency><groupId>org.tukaani</groupId><artifactId>xz</artifactId><version>${xz.version}</version></dependency>
-      <dependency><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-core-java</artifactId><version>12.2.0</version></dependency>
+      <dependency><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-core-java</artifactId><version>13.5.0</version></dependency>
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId><version>1.28.0</version></dependency>
       <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>2.22.0</version></dependency>
       <dependency><groupId>io.airlift</groupId><artifactId>aircompressor</artifactId><version>2.0.3</version></dependency>
@@ -195,11 +195,11 @@
       <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.fileinstall</artifactId><version>3.7.6</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>jakarta.inject</groupId><artifactId>jakarta.inject-api</artifactId><version>1.0.5</version></dependency>
-      <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.configadmin</artifactId><version>1.9.26</version></dependency>
+      <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.configadmin</artifactId><version>1.10.0</version></dependency>
       <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.framework</artifactId><version>${felix.version}</version></dependency>
       <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.gogo.command</artifactId><version>1.1.2</version></dependency>
       <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.gogo.shell</artifactId><version>1.1.4</version></dependency>
-      <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.log</artifactId><version>1.3.0</version></dependency>
+      <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.log</artifactId><version>1.3.2</version></dependency>
       <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.scr</artifactId><version>${scr.version}</version></dependency>
       <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId><version>${jline.version}</version></dependency>
       <dependency><groupId>org.ops4j.pax.exam</groupId><artifactId>pax-exam-container-native</artifactId><version>${pax.exam.version}</version></dependency>
@@ -234,7 +234,7 @@
           </configuration>
         </plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version>
           <configuration>
             <excludedGroups>${carousel.unit.excluded}</excludedGroups>
             <properties>
@@ -247,13 +247,13 @@
             </properties>
           </configuration>
         </plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.7.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version><configuration><skipIfEmpty>true</skipIfEmpty></configuration></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin>
           <!-- of what others build on -->
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.4.0</version>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.5.0</version>
           <configuration><archive><addMavenDescriptor>false</addMavenDescriptor></archive></configuration>
           <executions><execution><id>sources</id><phase>verify</phase><goals><goal>jar-no-fork</goal></goals></execution></executions>
         </plugin>
@@ -264,18 +264,18 @@
           <executions><execution><id>javadoc</id><phase>verify</phase><goals><goal>jar</goal></goals></execution></executions>
         </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId><version>3.2.0</version></plugin>
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>properties-maven-plugin</artifactId><version>1.3.1</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>properties-maven-plugin</artifactId><version>1.5.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-assembly-plugin</artifactId><version>3.8.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
         <plugin><groupId>biz.aQute.bnd</groupId><artifactId>bnd-maven-plugin</artifactId><version>${bnd.version}</version></plugin>
-        <plugin><groupId>biz.aQute.bnd</groupId><artifactId>bnd-resolver-maven-plugin</artifactId><version>${bnd.version}</version></plugin>
+        <plugin><groupId>biz.aQute.bnd</groupId><artifactId>bnd-resolver-maven-plugin</artifactId><version>7.3.0</version></plugin>
         <plugin><groupId>biz.aQute.bnd</groupId><artifactId>bnd-indexer-maven-plugin</artifactId><version>7.2.3</version></plugin>
         <plugin><groupId>biz.aQute.bnd</groupId><artifactId>bnd-export-maven-plugin</artifactId><version>${bnd.export.version}</version></plugin>
       </plugins>
     </pluginManagement>
     <plugins>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.6.3</version>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.8.0</version>
         <executions><execution><id>tools</id><goals><goal>enforce</goal></goals><configuration><rules>
           <requireJavaVersion><version>[25,)</version></requireJavaVersion>
           <requireMavenVersion><version>[3.10,)</version></requireMavenVersion>
@@ -343,7 +343,7 @@
       <build>
         <plugins>
           <plugin>
-            <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId><version>0.27.0</version>
+            <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId><version>1.1.0</version>
             <configuration>
               <skip>${japicmp.skip}</skip>
               <oldVersion><file><path>${maven.multiModuleProjectDirectory}/cnf/released/carousel/${project.artifactId}/${api.release}/${project.artifactId}-${api.release}.jar</path></file></oldVersion>
@@ -448,7 +448,7 @@
       <build>
         <plugins>
           <plugin>
-            <groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId><version>0.8.15</version>
+            <groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId><version>0.8.16</version>
             <executions>
               <execution><id>agent</id><goals><goal>prepare-agent</goal></goals></execution>
               <execution><id>agent-it</id><goals><goal>prepare-agent-integration</goal></goals></execution>

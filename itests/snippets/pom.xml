@@ -16,7 +16,7 @@
     <dependency><groupId>carousel.sample</groupId><artifactId>carousel.sample.java</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <!-- brings Spring, in the version of the sample -->
     <dependency><groupId>carousel.sample</groupId><artifactId>carousel.sample.boot</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
-    <dependency><groupId>net.javacrumbs.shedlock</groupId><artifactId>shedlock-spring</artifactId><version>7.10.1</version><scope>test</scope></dependency>
+    <dependency><groupId>net.javacrumbs.shedlock</groupId><artifactId>shedlock-spring</artifactId><version>7.12.0</version><scope>test</scope></dependency>
     <dependency><groupId>jakarta.inject</groupId><artifactId>jakarta.inject-api</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>

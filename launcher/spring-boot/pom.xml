@@ -11,7 +11,7 @@
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <japicmp.skip>false</japicmp.skip>
     <spring-boot3.version>3.5.16</spring-boot3.version>
-    <spring-boot4.version>4.2.0</spring-boot4.version>
+    <spring-boot4.version>4.2.1</spring-boot4.version>
     <shedlock.version>6.6.1</shedlock.version>
     <spring-integration.version>6.5.10</spring-integration.version>
     <micrometer.version>1.16.9</micrometer.version>

@@ -81,7 +81,7 @@ final class Licences {
     private static LicenseChoice choice(String expression) {
         LicenseChoice choice = new LicenseChoice();
         if (expression.contains(" ")) {
-            choice.setExpression(new Expression(expression));
+            choice.addExpression(new Expression(expression));
         } else {
             License licence = new License();
             licence.setId(expression);

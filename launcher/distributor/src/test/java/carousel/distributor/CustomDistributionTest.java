@@ -212,8 +212,9 @@ class CustomDistributionTest {
                 "Example Inc.",
                 requireNonNull(components.get("proprietary"))
                         .getLicenses()
-                        .getLicenses()
-                        .get(0)
+                        .getItems()
+                        .getFirst()
+                        .getLicense()
                         .getName());
     }
 }

@@ -64,10 +64,18 @@ class SbomTest {
                 bom.getComponents().stream().map(Component::getPurl).toList());
         Component first = bom.getComponents().get(0);
         assertEquals("4.2.18.Final", first.getVersion());
-        assertEquals("Apache-2.0", first.getLicenses().getLicenses().get(0).getId());
+        assertEquals(
+                "Apache-2.0",
+                first.getLicenses().getItems().getFirst().getLicense().getId());
         assertEquals(
                 "LGPL-2.1-or-later OR Apache-2.0",
-                bom.getComponents().get(2).getLicenses().getExpression().getValue());
+                bom.getComponents()
+                        .get(2)
+                        .getLicenses()
+                        .getItems()
+                        .getFirst()
+                        .getExpression()
+                        .getValue());
         assertEquals(64, first.getHashes().get(0).getValue().length());
         assertFalse(json.contains("http"), "no addresses of anything");
     }
@@ -93,7 +101,8 @@ class SbomTest {
                 List.of("pkg:maven/org.example/inner@2?type=jar", "pkg:maven/org.snmp4j/snmp4j@3?type=jar"),
                 nested.stream().map(Component::getPurl).toList());
         assertEquals(
-                "Apache-2.0", nested.get(1).getLicenses().getLicenses().get(0).getId());
+                "Apache-2.0",
+                nested.get(1).getLicenses().getItems().getFirst().getLicense().getId());
     }
 
     @Test
