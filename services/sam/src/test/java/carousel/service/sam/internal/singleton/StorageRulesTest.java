@@ -110,7 +110,9 @@ class StorageRulesTest {
 
         assertThrows(CompletionException.class, new TokenFile(broken).write(1)::join);
         assertThrows(CompletionException.class, new MaintenanceFile(broken).write(MaintenanceModes.NONE)::join);
-        assertThrows(IOException.class, new TokenFile(broken)::read);
-        assertThrows(IOException.class, new MaintenanceFile(broken)::read);
+        Files.createDirectory(directory.resolve(".fencing-token"));
+        Files.createDirectory(directory.resolve(".maintenance"));
+        assertThrows(IOException.class, new TokenFile(directory)::read);
+        assertThrows(IOException.class, new MaintenanceFile(directory)::read);
     }
 }
