@@ -38,6 +38,7 @@ class EmbeddedLibraryTest {
                 new PrintWriter(out),
                 new PrintWriter(out),
                 "--missing-deps",
+                "-filter:none",
                 "--multi-release",
                 "base",
                 "-include",
@@ -46,6 +47,7 @@ class EmbeddedLibraryTest {
         List<String> missing = out.toString()
                 .lines()
                 .filter(line -> line.contains("-> org.bouncycastle"))
+                .filter(line -> !line.contains("crypto.NativeServices ")) // the compiler has inlined its constants
                 .toList();
         assertEquals(List.of(), missing);
         assertEquals(0, status, out.toString());

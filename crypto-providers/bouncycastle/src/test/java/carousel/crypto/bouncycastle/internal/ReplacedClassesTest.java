@@ -26,10 +26,10 @@ class ReplacedClassesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "crypto/CryptoServicesRegistrar, 788f09b71a71e1c118bc7e94d56561a3deb24ff03580ff8cd307fdafb5403678",
-        "util/dispose/DisposalDaemon, ec8b69f36177927ceb1b6f459c75052f55e76159254e2df408a53bcfaafb87d4",
-        "crypto/NativeLoader, d8e170ea0a259214924e9b2d9dcb42c8be46d7db09901319e9726e618b705b34",
-        "crypto/DefaultNativeServices, 532bef6d2dd143448f97e9187dd9a041ba49a4266075addd4626f5a05d82c9f4"
+        "crypto/CryptoServicesRegistrar, 3807797cbebb5157000bd5a41e3adb1b1790a8e9d5ac84eae6de3a30dfa46d75",
+        "util/dispose/DisposalDaemon, 62537a87088e5880fd2b0a017fa9415769e31b0a3e84d2249e963e9c552a49fc",
+        "crypto/NativeLoader, a1bd774ea22591d633dd53af57ab6c5f8c512ad34242af8723c891e5c7c2d444",
+        "crypto/DefaultNativeServices, 2c61879f270989ad078c76cfec1e6c2033d6edc740d21ff97dcdbd5ddb356cfc"
     })
     void originalClassIsUnchanged(String name, String reviewedSha256) throws Exception {
         assertEquals(
