@@ -238,11 +238,18 @@ public abstract class CompressionContract {
 
     @Test
     void garbageNeverThrowsAndTakesLittleMemory() {
+        mostBytesAllocatedForGarbage(1000); // the JVM allocates while it links and specializes the code
+        long allocated = mostBytesAllocatedForGarbage(10_000);
+        assertTrue(allocated < traits.allocationLimitBytes() + 20_000, () -> allocated + " bytes allocated");
+    }
+
+    private long mostBytesAllocatedForGarbage(int rounds) {
         Random random = new Random(21);
+        long most = 0;
         try (Decompressor decompressor = provider.newDecompressor()) {
             ByteBuffer memory = ByteBuffer.allocate(GUARDED_MEMORY_BYTES);
             decompressGuarded(decompressor, new byte[2000], memory, 2000); // working memory has its size now
-            for (int round = 0; round < 10_000; round++) {
+            for (int round = 0; round < rounds; round++) {
                 byte[] garbage = SampleMessages.noise(random.nextInt(1 << random.nextInt(11)), random);
                 byte[] start = traits.streamStart();
                 if (round % 2 == 1) {
@@ -250,10 +257,10 @@ public abstract class CompressionContract {
                 }
                 long before = allocatedBytes();
                 decompressGuarded(decompressor, garbage, memory, random.nextInt(2000));
-                long allocated = allocatedBytes() - before;
-                assertTrue(allocated < traits.allocationLimitBytes() + 20_000, () -> allocated + " bytes allocated");
+                most = Math.max(most, allocatedBytes() - before);
             }
         }
+        return most;
     }
 
     @Test

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 class KernelPathTest {
     private static final int GUE_PORT = 6080;
     private static final String NETWORK = """
-            ip link set lo up && ip address add 192.0.2.10/32 dev lo && ip address add 2001:db8:f::10/128 dev lo nodad
+            ip address add 192.0.2.10/32 dev lo && ip address add 2001:db8:f::10/128 dev lo nodad
             ip link set backends up && ip address add 10.77.0.1/24 dev backends
             ip address add 2001:db8:77::1/64 dev backends nodad
             cd /proc/sys/net/ipv4 && echo 0 > icmp_ratelimit && cd conf
@@ -51,11 +51,16 @@ class KernelPathTest {
         assumeTrue(System.getProperty("user.name").equals("root"), "a network namespace needs root");
         assumeTrue(Files.exists(Path.of("/dev/net/tun")), "there is no /dev/net/tun");
         assumeTrue(Files.exists(Path.of("/usr/bin/unshare")), "there is no unshare");
+        // The JVM turns IPv6 off if no interface has such an address when it starts.
         run(
                 "unshare",
                 "--net",
+                "sh",
+                "-c",
+                "ip link set lo up && exec \"$0\" \"$@\"",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
+                "--enable-native-access=ALL-UNNAMED",
                 "-cp",
                 System.getProperty("java.class.path"),
                 KernelPathTest.class.getName(),
