@@ -79,7 +79,6 @@ class ConfigurationTest {
                         "carousel.voters[0]=1",
                         "carousel.enabled=true",
                         "carousel.data-directory=",
-                        "carousel.discovery=",
                         "carousel.settings[totem.window_size]=100",
                         "carousel-shop.anything=1")
                 .run(context -> assertThat(context).hasSingleBean(ClusterNode.class));
