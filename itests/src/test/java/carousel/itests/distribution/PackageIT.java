@@ -166,10 +166,12 @@ class PackageIT {
         awaitResourceOnAlpha();
 
         Path dropIns = Files.createDirectories(hosts.file(ALPHA, "etc/systemd/system/db.service.d"));
-        Files.writeString(dropIns.resolve("zz-carousel.conf"), "[Unit]\nConditionPathExists=/nonexistent\n");
-        hosts.done(ALPHA, "apt-get", "--yes", "remove", "carousel");
+        Path dropIn =
+                Files.writeString(dropIns.resolve("zz-carousel.conf"), "[Unit]\nConditionPathExists=/nonexistent\n");
+        String removal = hosts.done(ALPHA, "apt-get", "--yes", "remove", "carousel");
         assertTheDaemonRuns();
-        assertTrue(Files.notExists(dropIns), "the unit of a singleton is still restricted");
+        assertTrue(Files.exists(dropIn), "the removal has freed the unit of a singleton");
+        assertTrue(removal.contains("db.service stays blocked"), removal);
         assertTrue(Files.exists(hosts.file(ALPHA, "etc/carousel/jvm.options")), "settings stay until they are purged");
         // Files with secrets that the distribution "full" and its administrator leave.
         hosts.done(
@@ -179,7 +181,9 @@ class PackageIT {
                 "touch /etc/carousel/administration.key; cd /var/lib/corosync; mkdir -p administration sam/shop;"
                         + " touch administration/catalogue sam/shop/output.log incident-of-console.zip"
                         + " maglev_hash_key shell.history; mkdir -p /etc/corosync/carousel-cluster");
-        hosts.done(ALPHA, "apt-get", "--yes", "purge", "carousel");
+        String purge = hosts.done(ALPHA, "apt-get", "--yes", "purge", "carousel");
+        assertTrue(Files.exists(dropIn), "the purge has freed the unit of a singleton");
+        assertTrue(purge.contains("db.service stays blocked"), purge);
         assertTheDaemonRuns();
         awaitResourceOnAlpha();
         for (String path : List.of(

@@ -133,6 +133,34 @@ class DebianPackageTest {
     }
 
     @Test
+    void removalKeepsAndNamesTheDropInsOfSingletons() throws Exception {
+        Path units = directory.resolve("units");
+        Path dropIn =
+                Files.createDirectories(units.resolve("srv-a\\x2db.mount.d")).resolve("zz-carousel.conf");
+        assertEquals("", printBlockedUnits(units));
+        Files.createFile(dropIn);
+
+        String output = printBlockedUnits(units);
+
+        assertTrue(output.startsWith("carousel: srv-a\\x2db.mount stays blocked"), output);
+        assertTrue(output.endsWith("rm '" + dropIn + "' && systemctl daemon-reload\n"), output);
+        assertTrue(Files.exists(dropIn));
+        String postrm = read(pack("standard")).getOrDefault("control/postrm", "");
+        assertTrue(postrm.contains("\nprint_blocked_units() {\n"), postrm);
+    }
+
+    private static String printBlockedUnits(Path units) throws Exception {
+        Path script = PACKAGING.resolveSibling("package-scripts/blocked-units.sh");
+        Process shell = new ProcessBuilder(
+                        "sh", "-ec", ". \"$0\"; print_blocked_units \"$1\"", script.toString(), units.toString())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, shell.waitFor(), output);
+        return output;
+    }
+
+    @Test
     void writesChangelogInDebianFormat() throws Exception {
         String changelog = read(pack("standard")).getOrDefault("data/usr/share/doc/carousel/changelog.gz", "");
         assertTrue(changelog.startsWith("644 carousel (1.2.0~SNAPSHOT) stable; "), changelog);
