@@ -257,7 +257,7 @@ class ClusterLifeCycleIT {
     }
 
     @Test
-    void adoptionTurnsOnTheLeaseButLoadsNoEdit() throws Exception {
+    void adoptionKeepsTheFailureDetectionAlsoForNodesThatJoin() throws Exception {
         cluster.init();
         cluster.node(1).stop();
         Path file = cluster.configuration(1);
@@ -272,8 +272,15 @@ class ClusterLifeCycleIT {
         cluster.assertFails(1, "adopt", "does not run with its current files");
         Files.writeString(file, loaded);
         cluster.run(1, "adopt");
-        assertContains(Doctor.text(cluster.node(1)), "tolerant, because");
-        assertEquals("5000", cluster.node(1).shell("cmapctl -q -g totem.token"));
+        cluster.node(1).stop();
+        cluster.node(1).restart();
+        cluster.node(1).awaitMembers(1);
+        cluster.join(2, ManagedCluster.printedCommands(cluster.run(1, "token")).get(0));
+        cluster.start(2);
+        cluster.run(2, "status --wait");
+        for (int id = 1; id <= 2; id++) {
+            assertContains(Doctor.text(cluster.node(id)), "corosync (no quorum lease");
+        }
     }
 
     @Test

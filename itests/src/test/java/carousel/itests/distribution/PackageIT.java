@@ -180,7 +180,8 @@ class PackageIT {
                 "-ec",
                 "touch /etc/carousel/administration.key; cd /var/lib/corosync; mkdir -p administration sam/shop;"
                         + " touch administration/catalogue sam/shop/output.log incident-of-console.zip"
-                        + " maglev_hash_key shell.history; mkdir -p /etc/corosync/carousel-cluster");
+                        + " maglev_hash_key shell.history; mkdir -p /etc/corosync/carousel-cluster;"
+                        + " touch /etc/corosync/carousel-cluster.adopted");
         String purge = hosts.done(ALPHA, "apt-get", "--yes", "purge", "carousel");
         assertTrue(Files.exists(dropIn), "the purge has freed the unit of a singleton");
         assertTrue(purge.contains("db.service stays blocked"), purge);
@@ -189,6 +190,7 @@ class PackageIT {
         for (String path : List.of(
                 "etc/carousel",
                 "etc/corosync/carousel-cluster",
+                "etc/corosync/carousel-cluster.adopted",
                 "var/lib/carousel",
                 "usr/share/carousel",
                 "var/lib/corosync/cache",

@@ -5,11 +5,11 @@ import carousel.api.cmap.Icmap;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationReader;
-import carousel.api.config.FailureDetection;
 import carousel.api.crypto.ClusterSecret;
-import carousel.api.node.Node;
+import carousel.api.internal.Adoption;
 import carousel.api.quorum.QuorumListener;
 import carousel.api.quorum.QuorumState;
+import carousel.cluster.internal.net.AdmissionReply;
 import carousel.cluster.internal.net.AdmissionRequest;
 import carousel.cluster.internal.net.JoinClient;
 import carousel.cluster.internal.net.JoinToken;
@@ -144,10 +144,10 @@ public final class ClusterComponent implements QuorumListener {
     }
 
     /**
-     * Makes this running node a member, without changing its files.
+     * Makes this running node a member, without changing its corosync.conf or its failure detection.
      *
      * @param token a token from the member at {@code address}, or null on the first node
-     * @return whether this has turned on the quorum lease, which a managed node has by default
+     * @return whether the member at {@code address} has another default mode of failure detection than this node
      */
     public synchronized boolean adopt(String address, @Nullable JoinToken token, int port, String user)
             throws ClusterException {
@@ -166,10 +166,7 @@ public final class ClusterComponent implements QuorumListener {
             throw new ClusterException("The cluster has no key file. Create one and turn on encryption first "
                     + "(docs/operating/encryption.md).");
         }
-        boolean gainsLease = FailureDetection.of(running) == FailureDetection.COROSYNC
-                && !running.keys().containsKey(FailureDetection.KEY);
-        // The reload that turns on the lease must not apply an edit on this node alone.
-        if ((gainsLease && !isLoaded(running))
+        if (!isLoaded(running)
                 || !running.key().equals(ClusterSecret.of(key.array()))
                 || ListedNode.find(text, nodeId).isEmpty()) {
             throw new ClusterException(
@@ -179,27 +176,28 @@ public final class ClusterComponent implements QuorumListener {
         Revision revision = Revision.first(
                 text, key, new ClusterMember(nodeId, identity.fingerprint(), ClusterMember.Role.VOTER), port);
         revision = revision.with(Origin.now(revision.name(nodeId), user, "adopt"));
+        boolean othersHaveMarker = true;
         if (token == null) {
             WitnessRules.requireServer(revision, nodeId);
         } else {
             try (JoinClient client = new JoinClient(address, port, token, identity)) {
-                revision = client.request(
-                                AdmissionRequest.Kind.ADOPT,
-                                revision.name(nodeId),
-                                List.of(),
-                                Edits.filesDigest(text, key),
-                                user)
-                        .granted();
+                AdmissionReply reply = client.request(
+                        AdmissionRequest.Kind.ADOPT,
+                        revision.name(nodeId),
+                        List.of(),
+                        Edits.filesDigest(text, key),
+                        user);
+                revision = reply.granted();
+                othersHaveMarker = reply.isAdopted();
             }
         }
         store.disk().delete(store.tokenFile());
         new RevisionHistory(store).clear();
+        boolean needsMarker = Adoption.needsMarker(running, othersHaveMarker);
+        store.setAdopted(needsMarker);
         start(store.save(
                 MemberState.initial(new MemberState.Local(nodeId, keyFile, new Bytes(identity.encode())), revision)));
-        if (gainsLease) {
-            NodeServices.await(services.get(Node.class).reloadLocally());
-        }
-        return gainsLease;
+        return token != null && needsMarker != othersHaveMarker;
     }
 
     private boolean isLoaded(ClusterConfiguration running) throws ClusterException {

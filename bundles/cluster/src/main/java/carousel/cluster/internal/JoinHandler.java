@@ -41,14 +41,15 @@ record JoinHandler(ManagedNode node, NodeStore store, NodeRuntime host) implemen
             node.tokens().check(request.secret());
             authenticated.run();
             boolean isPrivate = store.isPrivate();
+            boolean isAdopted = store.isAdopted();
             if (request.kind().isPreview()) {
                 Revision preview = edit(node.participant().committed(), request, connection.fingerprint());
-                connection.send(new AdmissionReply(preview.withKey(Bytes.EMPTY), isPrivate, ""));
+                connection.send(new AdmissionReply(preview.withKey(Bytes.EMPTY), isPrivate, isAdopted, ""));
                 request = connection.receive(AdmissionRequest::read, AdmissionRequest.MAX_BYTES);
             }
-            connection.send(new AdmissionReply(admit(request, connection.fingerprint()), isPrivate, ""));
+            connection.send(new AdmissionReply(admit(request, connection.fingerprint()), isPrivate, isAdopted, ""));
         } catch (ClusterException e) {
-            connection.send(new AdmissionReply(null, false, e.reason()));
+            connection.send(new AdmissionReply(null, false, false, e.reason()));
             throw new IOException(e.reason(), e); // The listener logs a rejected token, with a rate limit.
         }
     }

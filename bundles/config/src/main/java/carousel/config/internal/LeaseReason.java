@@ -1,5 +1,6 @@
 package carousel.config.internal;
 
+import carousel.api.internal.Adoption;
 import carousel.config.internal.grammar.ConfigurationKeys;
 import carousel.text.value.Booleans;
 import java.nio.file.Files;
@@ -22,8 +23,10 @@ final class LeaseReason {
         }
         // Only root can look into the directory, but other users run "carousel check" too.
         Path management = file.resolveSibling("carousel-cluster");
-        if (Files.isDirectory(management) && !Files.notExists(management.resolve("state"))) {
-            return "the cluster is managed";
+        if (Files.isDirectory(management)
+                && !Files.notExists(management.resolve("state"))
+                && !Files.exists(Adoption.marker(file))) {
+            return Adoption.MANAGED_REASON;
         }
         for (Map.Entry<String, String> key : keys.withPrefix("sam.application.").entrySet()) {
             // A mistyped value counts, so that the mistake does not take the lease from an instance on another node.

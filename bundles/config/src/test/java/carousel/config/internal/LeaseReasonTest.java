@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import carousel.api.cmap.CmapValue;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.FailureDetection;
+import carousel.api.internal.Adoption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,6 +64,54 @@ class LeaseReasonTest {
                 .next();
 
         assertEquals("tolerant, because the file has a singleton", FailureDetection.explain(next));
+    }
+
+    private void manage(Path file) throws Exception {
+        Files.writeString(
+                Files.createDirectories(file.resolveSibling("carousel-cluster")).resolve("state"), "");
+    }
+
+    @Test
+    void adoptedNodeHasTheLeaseOnlyForItsServices() throws Exception {
+        Path file = fixture.read(totem() + NODES).file();
+        manage(file);
+        Files.createFile(Adoption.marker(file));
+
+        assertEquals(FailureDetection.COROSYNC, FailureDetection.of(fixture.read(totem() + NODES)));
+        assertEquals(
+                "tolerant, because the file has a singleton",
+                FailureDetection.explain(fixture.read(totem() + NODES + application("yes"))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // The key, the singleton, whether the node started as managed, the others' marker, and its own marker
+        "token: 3000, no, false, true, true",
+        "token: 3000, no, false, false, true",
+        "token: 3000, no, true, true, false",
+        "token: 3000, no, true, false, false",
+        "token: 3000, yes, false, true, true",
+        "token: 3000, yes, false, false, false",
+        "failure_detection: adaptive, no, false, true, true",
+        "failure_detection: adaptive, no, false, false, false"
+    })
+    void adoptionKeepsTheRunningMode(
+            String key, String singleton, boolean wasManaged, boolean othersHaveMarker, boolean needsMarker)
+            throws Exception {
+        String text = totem(key) + NODES + application(singleton);
+        Path file = fixture.read(text).file();
+        if (wasManaged) {
+            manage(file);
+        }
+        ClusterConfiguration running = fixture.read(text);
+
+        assertEquals(needsMarker, Adoption.needsMarker(running, othersHaveMarker));
+
+        manage(file);
+        if (needsMarker) {
+            Files.createFile(Adoption.marker(file));
+        }
+        assertEquals(FailureDetection.of(running), FailureDetection.of(fixture.read(text)));
     }
 
     @Test

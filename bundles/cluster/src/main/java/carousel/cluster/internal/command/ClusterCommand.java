@@ -150,14 +150,13 @@ public final class ClusterCommand {
         if (operands.size() == 1) {
             throw line.usageError("adopt needs both ADDRESS and TOKEN, or neither");
         }
-        boolean gainsLease = operands.isEmpty()
+        boolean hasOtherMode = operands.isEmpty()
                 ? component.adopt("", null, ClusterSyntax.port(line), user)
                 : component.adopt(operands.get(0), JoinToken.parse(operands.get(1)), ClusterSyntax.port(line), user);
         output.accept("This node is now managed. Root on any managed node can change its corosync.conf.");
-        if (gainsLease) {
-            output.accept(
-                    "Its failure detection is now tolerant, with the quorum lease and relaying. Under Pacemaker or"
-                            + " dlm_controld, set totem.failure_detection to corosync.");
+        if (hasOtherMode) {
+            output.accept("Warning: this node keeps its failure detection, but the node that created the token has"
+                    + " another default. Set totem.failure_detection when all nodes are managed.");
         }
         status.show(true, false, output);
         Revision revision = component.node().participant().committed();

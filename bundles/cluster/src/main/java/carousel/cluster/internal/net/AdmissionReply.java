@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param revision the configuration with the new member, or null after an error
  * @param isPrivate whether the member's corosync.conf is hidden from other users, so that the copy must be too
+ * @param isAdopted whether the member has the marker of an adoption, which the new node then needs too
  */
-public record AdmissionReply(@Nullable Revision revision, boolean isPrivate, String error)
+public record AdmissionReply(@Nullable Revision revision, boolean isPrivate, boolean isAdopted, String error)
         implements ClusterCodec.Writer {
     @Override
     public void write(DataOutputStream out) throws IOException {
@@ -23,13 +24,16 @@ public record AdmissionReply(@Nullable Revision revision, boolean isPrivate, Str
         out.writeBoolean(isPrivate);
         ClusterCodec.writeBytes(out, Bytes.of(error));
         Revision.writeOrigin(out, revision);
+        out.writeBoolean(isAdopted);
     }
 
     public static AdmissionReply read(DataInputStream in) throws IOException {
         Revision revision = ClusterCodec.readOptional(in, Revision::read);
         boolean isPrivate = in.readBoolean();
         String error = ClusterCodec.readText(in);
-        return new AdmissionReply(Revision.readOrigin(in, revision), isPrivate, error);
+        revision = Revision.readOrigin(in, revision);
+        boolean isAdopted = ClusterCodec.hasExtension(in) && in.readBoolean();
+        return new AdmissionReply(revision, isPrivate, isAdopted, error);
     }
 
     /** Returns the revision, or throws the member's error. */

@@ -328,6 +328,7 @@ public final class ChangeParticipant {
             }
             store.disk().delete(store.tokenFile());
             store.disk().delete(store.stateFile());
+            store.setAdopted(false);
             history.clear();
         } finally {
             if (ownsFiles) {

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param current the agreed configuration, with the cluster key
  * @param isPrivate whether corosync.conf is hidden from other users
+ * @param isAdopted whether the node had the marker of an adoption
  * @param earlier the history before the current revision, the newest first
  * @param modes null if the node did not know them, or ran release 0.5.0 or earlier
  */
@@ -25,8 +26,10 @@ public record Backup(
         Origin origin,
         Revision current,
         boolean isPrivate,
+        boolean isAdopted,
         List<Revision> earlier,
-        @Nullable Modes modes) implements ClusterCodec.Writer {
+        @Nullable Modes modes)
+        implements ClusterCodec.Writer {
     private static final String MAGIC = "Carousel cluster backup";
 
     /** The names of the singletons that must not start. */
@@ -49,9 +52,14 @@ public record Backup(
 
     /** Creates a backup with as much of the history as fits into {@link ClusterCodec#MAX_BYTES}. */
     public static Backup of(
-            Origin origin, Revision current, boolean isPrivate, RevisionHistory history, @Nullable Modes modes) {
+            Origin origin,
+            Revision current,
+            boolean isPrivate,
+            boolean isAdopted,
+            RevisionHistory history,
+            @Nullable Modes modes) {
         List<Revision> earlier = new ArrayList<>();
-        int bytes = ClusterCodec.encode(new Backup(origin, current, isPrivate, List.of(), modes))
+        int bytes = ClusterCodec.encode(new Backup(origin, current, isPrivate, isAdopted, List.of(), modes))
                 .length();
         for (long sequence = current.sequence() - 1; sequence >= RevisionHistory.oldestSequence(current); sequence--) {
             Optional<Revision> revision = history.read(sequence);
@@ -63,7 +71,7 @@ public record Backup(
                 earlier.add(revision.get());
             }
         }
-        return new Backup(origin, current, isPrivate, List.copyOf(earlier), modes);
+        return new Backup(origin, current, isPrivate, isAdopted, List.copyOf(earlier), modes);
     }
 
     /** Writes a file that only its owner can read. It replaces an earlier backup, but no other file unless told to. */
@@ -111,7 +119,12 @@ public record Backup(
         for (Revision revision : earlier) {
             write(out, revision);
         }
-        if (modes != null) {
+        if (isAdopted) {
+            // Earlier releases read the next bytes as the modes, so unknown modes need a placeholder.
+            (modes == null ? new Modes(List.of(), List.of()) : modes).write(out);
+            out.writeBoolean(modes != null);
+            out.writeBoolean(isAdopted);
+        } else if (modes != null) {
             modes.write(out);
         }
     }
@@ -125,12 +138,14 @@ public record Backup(
         if (!in.readUTF().equals(MAGIC)) {
             throw new IOException("it has other content");
         }
-        return new Backup(
-                Origin.read(in),
-                readRevision(in),
-                in.readBoolean(),
-                ClusterCodec.readList(in, Backup::readRevision),
-                ClusterCodec.hasExtension(in) ? Modes.read(in) : null);
+        Origin origin = Origin.read(in);
+        Revision current = readRevision(in);
+        boolean isPrivate = in.readBoolean();
+        List<Revision> earlier = ClusterCodec.readList(in, Backup::readRevision);
+        Modes modes = ClusterCodec.hasExtension(in) ? Modes.read(in) : null;
+        boolean hasModes = !ClusterCodec.hasExtension(in) || in.readBoolean();
+        boolean isAdopted = ClusterCodec.hasExtension(in) && in.readBoolean();
+        return new Backup(origin, current, isPrivate, isAdopted, earlier, hasModes ? modes : null);
     }
 
     private static Revision readRevision(DataInputStream in) throws IOException {

@@ -1,5 +1,6 @@
 package carousel.cluster.internal.store;
 
+import carousel.api.internal.Adoption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,22 @@ public record NodeStore(MemberDisk disk, Path configuration) {
 
     public Path tokenFile() {
         return directory().resolve("tokens");
+    }
+
+    /** Returns whether this node has the marker of an {@link Adoption}. */
+    public boolean isAdopted() throws ClusterException {
+        return disk.read(Adoption.marker(configuration)) != null;
+    }
+
+    /** Writes or deletes the marker of an {@link Adoption}. Call it before the first state is saved. */
+    public void setAdopted(boolean isAdopted) throws ClusterException {
+        Path marker = Adoption.marker(configuration);
+        if (isAdopted) {
+            String note = "This cluster was adopted, and keeps its failure detection while this file exists.\n";
+            disk.write(marker, Bytes.of(note), "rw-r--r--");
+        } else {
+            disk.delete(marker);
+        }
     }
 
     /** Returns the remedy for a machine that has the state of another member. */

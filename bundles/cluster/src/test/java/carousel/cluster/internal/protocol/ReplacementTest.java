@@ -118,6 +118,7 @@ class ReplacementTest {
                         Origin.now("n1", "root", "backup"),
                         saved,
                         true,
+                        false,
                         cluster.node(1).participant.history(),
                         null)
                 .save(file, false);
@@ -191,6 +192,7 @@ class ReplacementTest {
         Backup backup = Backup.of(
                 Origin.UNKNOWN,
                 cluster.newest(),
+                false,
                 false,
                 cluster.node(1).participant.history(),
                 null);

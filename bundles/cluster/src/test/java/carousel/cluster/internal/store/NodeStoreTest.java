@@ -1,8 +1,10 @@
 package carousel.cluster.internal.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import carousel.cluster.internal.Failures;
+import carousel.cluster.internal.net.AdmissionReply;
 import carousel.cluster.internal.net.Tokens;
 import carousel.cluster.internal.protocol.SimulatedCluster;
 import java.io.IOException;
@@ -10,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +43,35 @@ class NodeStoreTest {
         assertEquals("rw-r-----", mode(store().configuration()));
         assertEquals("rw-------", mode(store().stateFile()));
         assertEquals("r--------", mode(directory.resolve("key")));
+    }
+
+    @Test
+    void backupKeepsTheAdoptionWithAndWithoutModes() throws Exception {
+        Revision revision = new SimulatedCluster(1, 1).newest();
+        Path file = directory.resolve("backup");
+        for (Backup.Modes modes : Arrays.asList(null, new Backup.Modes(List.of("db"), List.of()))) {
+            for (boolean isAdopted : List.of(true, false)) {
+                store().setAdopted(isAdopted);
+                new Backup(Origin.UNKNOWN, revision, false, store().isAdopted(), List.of(), modes).save(file, false);
+                assertEquals(isAdopted, Backup.load(file).isAdopted());
+                assertEquals(modes, Backup.load(file).modes());
+            }
+        }
+    }
+
+    @Test
+    void admissionByAnEarlierReleaseIsNoAdoption() throws Exception {
+        Revision revision = new SimulatedCluster(1, 1).newest();
+        AdmissionReply reply = new AdmissionReply(revision, false, true, "");
+        assertEquals(reply, ClusterCodec.decode(ClusterCodec.encode(reply), AdmissionReply::read));
+
+        Bytes earlier = ClusterCodec.encode(out -> {
+            ClusterCodec.writeOptional(out, revision);
+            out.writeBoolean(false);
+            ClusterCodec.writeBytes(out, Bytes.EMPTY);
+            Revision.writeOrigin(out, revision);
+        });
+        assertFalse(ClusterCodec.decode(earlier, AdmissionReply::read).isAdopted());
     }
 
     @Test
