@@ -284,6 +284,37 @@ class ClusterLifeCycleIT {
     }
 
     @Test
+    void keyWithANameAppliesAgainWhenItsNodeJoinsWithAnotherId() throws Exception {
+        cluster = new ManagedCluster(Path.of(System.getProperty("full.dir")), directory);
+        List<String> joins = cluster.init();
+        cluster.join(2, joins.get(0));
+        cluster.start(2);
+        cluster.awaitAgreement(1, 2);
+        String section = "maglev {\ntunnel.%s: 10.99.0.2\n}\nlogging {";
+        cluster.assertFails(
+                1, apply("logging {", section.formatted("nod2")), "The nodes are node1 (id 1), node2 (id 2)");
+        cluster.run(1, apply("logging {", section.formatted("node2")));
+        assertEquals("10.99.0.2", cluster.node(1).shell("cmapctl -q -g maglev.tunnel.2"));
+
+        assertContains(cluster.run(1, "remove node2"), "maglev.tunnel.node2 refers to the node node2");
+        assertEquals(0, cluster.node(2).awaitExit());
+        Await.untilAsserted(
+                "the status reports the key", () -> assertContains(cluster.run(1, "status --json"), "node_unknown"));
+
+        cluster.join(2, joins.get(1));
+        cluster.node(2).restart();
+        cluster.node(2).awaitMembers(1, 3);
+        Await.untilAsserted("the key applies to the new id", () -> {
+            for (int id = 1; id <= 2; id++) {
+                String keys = cluster.node(id).shell("cmapctl maglev.tunnel");
+                assertEquals("maglev.tunnel.3 (str) = 10.99.0.2", keys.strip());
+            }
+            String status = cluster.run(1, "status --json");
+            assertFalse(status.matches("(?s).*(node_unknown|not_in_file|file_not_|load_balancer).*"), status);
+        });
+    }
+
+    @Test
     @Soak.Management
     void adoptedClusterSurvivesTheInitiatorsDeathAtEachStep() throws Exception {
         growsWithoutLosingQuorum();

@@ -27,12 +27,16 @@ import java.util.stream.Collectors;
 
 /** Nodes on loopback addresses that are set up with {@code carousel cluster}, each in its own directory. */
 final class ManagedCluster {
-    private static final Path DISTRIBUTION = Path.of(System.getProperty("standard.dir"));
-
+    private final Path distribution;
     private final Path directory;
     private final Map<Integer, NodeProcess> nodes = new TreeMap<>();
 
     ManagedCluster(Path directory) {
+        this(Path.of(System.getProperty("standard.dir")), directory);
+    }
+
+    ManagedCluster(Path distribution, Path directory) {
+        this.distribution = distribution;
         this.directory = directory;
     }
 
@@ -56,7 +60,7 @@ final class ManagedCluster {
     /** Runs init or join through the command in {@code prefix}. */
     ProgramRun setUp(List<String> prefix, int id, String arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(prefix);
-        command.add(DISTRIBUTION.resolve("bin/carousel-cluster").toString());
+        command.add(distribution.resolve("bin/carousel-cluster").toString());
         command.addAll(List.of(arguments.split(" ", 0)));
         command.addAll(
                 List.of("-c", configuration(id).toString(), "--name", "node" + id, "--address", "127.0.0." + id));
@@ -100,7 +104,7 @@ final class ManagedCluster {
         nodes.put(
                 id,
                 new NodeProcess(
-                        DISTRIBUTION,
+                        distribution,
                         directory.resolve("node" + id),
                         List.of("env", options),
                         "-c",
@@ -115,7 +119,7 @@ final class ManagedCluster {
 
     /** Returns the command line with which an administrator runs a subcommand on a node. */
     String commandLine(int id, String arguments) {
-        return DISTRIBUTION.resolve("bin/carousel") + " cluster --state " + node(id).state() + " " + arguments;
+        return distribution.resolve("bin/carousel") + " cluster --state " + node(id).state() + " " + arguments;
     }
 
     void assertFails(int id, String arguments, String reason) {

@@ -6,6 +6,7 @@ import carousel.api.node.NodeNames;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * What one bundle reports about the services that it provides on this node. Immutable.
@@ -28,6 +29,12 @@ public record ServiceReport(
     /** Creates a report without virtual addresses. */
     public ServiceReport(List<Problem> own, List<Problem> shared, List<ServiceOffer> offers) {
         this(own, shared, offers, List.of(), List.of());
+    }
+
+    /** Returns a copy with more problems of the whole cluster. */
+    public ServiceReport withShared(List<Problem> more) {
+        List<Problem> all = Stream.concat(shared.stream(), more.stream()).toList();
+        return new ServiceReport(own, all, offers, servedAddresses, unservedAddresses);
     }
 
     /**

@@ -7,6 +7,7 @@ import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationReader;
 import carousel.api.config.InterfaceConfiguration;
 import carousel.api.config.ReloadPlan;
+import carousel.api.internal.NodeReferences;
 import carousel.api.node.NodeNames;
 import carousel.cluster.internal.net.LocalAddresses;
 import carousel.cluster.internal.protocol.NodeRuntime.Validation;
@@ -83,12 +84,21 @@ record CandidateCheck(NodeServices services, NodeStore store) {
         warnings.addAll(review.warnings());
         List<String> mistakes = new ArrayList<>(lostPeers(plan, ring));
         // A removal edits only the nodelist. A priority or tunnel that it leaves behind must not prevent it.
-        (plan.removedNodes().isEmpty() ? mistakes : warnings).addAll(review.mistakes());
+        (plan.removedNodes().isEmpty() ? mistakes : warnings)
+                .addAll(withoutKnownReferences(review.mistakes(), plan.running()));
         if (!mistakes.isEmpty() && !isForced) {
             throw new ClusterException(String.join("\n", mistakes) + "\nUse --force to make the change anyway.");
         }
         warnings.addAll(mistakes);
         return new Validation(warnings, review.findings());
+    }
+
+    /** Drops the unknown nodes that the running file has too. Their messages list the nodes, so a join changes them. */
+    static List<String> withoutKnownReferences(List<String> mistakes, ClusterConfiguration running) {
+        List<NodeReferences.Reference> known = NodeReferences.unknown("", running.keys(), NodeNames.of(running));
+        return mistakes.stream()
+                .filter(mistake -> known.stream().noneMatch(reference -> mistake.contains(reference.mistake())))
+                .toList();
     }
 
     private static void checkNewLinks(ReloadPlan plan) throws ClusterException {

@@ -6,12 +6,15 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ConfigurationException;
 import carousel.api.config.InterfaceConfiguration;
 import carousel.api.config.LoggingConfiguration;
+import carousel.api.config.NodeConfiguration;
 import carousel.api.config.QuorumConfiguration;
 import carousel.api.config.SystemConfiguration;
 import carousel.api.crypto.CryptoSettings;
+import carousel.api.internal.NodeReferences;
 import carousel.api.knet.CompressionSettings;
 import carousel.api.knet.KnetSettings;
 import carousel.api.knet.LinkPolicy;
+import carousel.api.node.NodeNames;
 import carousel.api.totem.TotemSettings;
 import carousel.config.internal.grammar.ConfigurationKeys;
 import carousel.config.internal.grammar.Dscp;
@@ -28,6 +31,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -159,6 +163,7 @@ public final class ConfigurationCheck {
         }
         int localIndex = nodes.localIndex();
         var configurations = nodes.configurations();
+        resolveNodeNames(configurations);
         int localNodeId = configurations.get(localIndex).nodeId();
         SortedSet<Integer> linkNumbers = new TreeSet<>(nodes.linkNumbers());
         TotemSettings totem = timers.settings(localNodeId, transport, warnings);
@@ -197,6 +202,19 @@ public final class ConfigurationCheck {
                 quorum,
                 accessRules(),
                 List.copyOf(warnings));
+    }
+
+    /** Replaces the names of nodes with their ids in the keys of Carousel's own sections. */
+    private void resolveNodeNames(List<NodeConfiguration> nodes) throws ConfigurationException {
+        Map<Integer, String> byId = new HashMap<>();
+        nodes.forEach(node -> byId.put(node.nodeId(), node.name()));
+        NodeNames nodeNames = new NodeNames(byId);
+        Map<String, String> written = keys.published();
+        Map<String, String> resolved = NodeReferences.resolve(written, nodeNames);
+        NodeReferences.conflicts(resolved, nodeNames).forEach(problems::plain);
+        problems.throwIfAny();
+        warnings.addAll(NodeReferences.ambiguities(written, nodeNames));
+        keys.replaceAll(resolved);
     }
 
     /** Returns this machine's entry of the section {@code satellites}, as the only node of a nodelist. */

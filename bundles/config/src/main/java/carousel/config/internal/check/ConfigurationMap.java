@@ -4,6 +4,7 @@ import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
 import carousel.api.config.FailureDetection;
 import carousel.api.config.InterfaceConfiguration;
+import carousel.api.internal.NodeReferences;
 import carousel.api.knet.CompressionSettings;
 import carousel.api.knet.KnetSettings;
 import carousel.api.totem.TotemSettings;
@@ -26,7 +27,10 @@ public final class ConfigurationMap {
     private final NavigableMap<String, CmapValue> map;
 
     ConfigurationMap(ConfigurationKeys keys) {
-        map = keys.typed();
+        // The load balancer reads cmap, and rejects its whole section if that has a node's name.
+        ConfigurationKeys effective = keys.copy();
+        effective.replaceAll(NodeReferences.withoutNames(keys.published()));
+        map = effective.typed();
     }
 
     /** Adds the local node's position in the nodelist and its addresses, as written in the file. */

@@ -2,6 +2,7 @@ package carousel.config.internal.grammar;
 
 import carousel.api.cmap.CmapValue;
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.internal.NodeReferences;
 import carousel.config.internal.keys.TotemKeys;
 import carousel.text.value.Key;
 import java.util.Collections;
@@ -29,7 +30,10 @@ public final class ConfigurationKeys {
     public static ConfigurationKeys of(ClusterConfiguration configuration) {
         ConfigurationKeys keys = new ConfigurationKeys();
         configuration.keys().forEach((key, text) -> {
-            CmapValue value = configuration.map().get(key);
+            // The map omits the names of unknown nodes.
+            CmapValue value = NodeReferences.refersToNodes(key)
+                    ? null
+                    : configuration.map().get(key);
             keys.replace(key, value == null ? CmapValue.of(text) : value);
         });
         return keys;
@@ -137,6 +141,16 @@ public final class ConfigurationKeys {
         if (value instanceof CmapValue.IntegerValue number) {
             numbers.put(key, number);
         }
+    }
+
+    /** Applies an edited copy of {@link #published}. Changed values become strings, and the others keep their types. */
+    public void replaceAll(Map<String, String> edited) {
+        published().keySet().stream().filter(key -> !edited.containsKey(key)).forEach(this::remove);
+        edited.forEach((key, text) -> {
+            if (!text.equals(texts.get(key))) {
+                replace(key, CmapValue.of(text));
+            }
+        });
     }
 
     public void remove(String key) {

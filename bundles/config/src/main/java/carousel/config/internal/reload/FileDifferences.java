@@ -3,6 +3,8 @@ package carousel.config.internal.reload;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.Problem.Severity;
+import carousel.api.internal.NodeReferences;
+import carousel.api.node.NodeNames;
 import carousel.config.internal.check.WitnessKeys;
 import carousel.config.internal.keys.QuorumKeys;
 import carousel.config.internal.keys.TotemKeys;
@@ -42,7 +44,7 @@ public final class FileDifferences {
      */
     public static List<Problem> of(
             Map<String, String> started, ClusterConfiguration running, Map<String, String> file) {
-        Set<String> reload = different(running.keys(), file);
+        Set<String> reload = different(running.keys(), NodeReferences.resolve(file, NodeNames.of(running)));
         reload.removeIf(key -> WitnessKeys.isIgnored(key, file.get(key), running));
         Set<String> restart = new TreeSet<>(reload);
         restart.removeIf(key -> !ReadOnlyKeys.contains(key));

@@ -5,6 +5,7 @@ import static carousel.api.diagnosis.Problem.Severity.WARNING;
 
 import carousel.api.config.AddressText;
 import carousel.api.diagnosis.Problem;
+import carousel.api.internal.NodeReferences;
 import carousel.api.internal.ServiceOffer;
 import carousel.api.internal.ServiceReport;
 import carousel.api.maglev.Backend;
@@ -14,6 +15,7 @@ import carousel.service.maglev.internal.config.InactiveSections;
 import carousel.service.maglev.internal.config.MaglevSettings.AdminState;
 import carousel.service.maglev.internal.config.MaglevSettings.BackendSettings;
 import carousel.service.maglev.internal.config.MaglevSettings.PoolSettings;
+import carousel.service.maglev.internal.config.MapKeys;
 import carousel.service.maglev.internal.control.MaglevService.Report;
 import carousel.service.maglev.internal.floating.FloatingStatus;
 import carousel.service.maglev.internal.reconcile.AddressReadiness;
@@ -61,6 +63,7 @@ final class ReportBuilder {
         InactiveSections.of(query.keys(), query.localId(), activeSections)
                 .awaited()
                 .forEach(this::addInactive);
+        shared.addAll(NodeReferences.problems(MapKeys.PREFIX, query));
         return new ServiceReport(
                 List.copyOf(own), List.copyOf(shared), List.copyOf(offers), List.copyOf(served), List.copyOf(unserved));
     }

@@ -42,7 +42,7 @@ class ServiceReportTest {
     }
 
     private ServiceReport.Query query() {
-        return new ServiceReport.Query(1, NodeNames.NONE, keys, maintenance, true);
+        return new ServiceReport.Query(1, new NodeNames(Map.of(1, "a", 2, "b")), keys, maintenance, true);
     }
 
     private ServiceReport report() {
@@ -85,6 +85,16 @@ class ServiceReportTest {
         return report.offers().stream()
                 .map(offer -> offer.service() + (offer.isUsable() ? " is usable" : " is unusable"))
                 .toList();
+    }
+
+    @Test
+    void reportsKeysForNodesThatAreNotInTheNodelist() {
+        keys.putAll(
+                Map.of("maglev.tunnel.2", "10.9.0.2", "maglev.tunnel.3", "10.9.0.3", "maglev.tunnel.c", "10.9.0.4"));
+
+        assertEquals(
+                List.of("WARNING node_unknown maglev.tunnel.3", "WARNING node_unknown maglev.tunnel.c"),
+                problems(report()));
     }
 
     private void addSecondAddress() {

@@ -83,10 +83,10 @@ public final class ConfigurationParser {
 
     static final KeyTable GENERAL_KEYS = new KeyTable("maglev-general", "maglev");
 
-    /** The source address of the IPv4 tunnel packets that node ID sends to backends. */
+    /** The source address of the IPv4 tunnel packets that the node with the name or id ID sends to backends. */
     private static final Key TUNNEL = GENERAL_KEYS.add(Key.text("tunnel.ID"));
 
-    /** The source address of the IPv6 tunnel packets that node ID sends to backends. */
+    /** The source address of the IPv6 tunnel packets that the node with the name or id ID sends to backends. */
     private static final Key TUNNEL6 = GENERAL_KEYS.add(Key.text("tunnel6.ID"));
 
     /** The flow hash's key, 32 hexadecimal digits. A generated key is stored in the state directory. */

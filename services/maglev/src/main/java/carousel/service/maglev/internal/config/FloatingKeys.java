@@ -55,14 +55,14 @@ public final class FloatingKeys {
     /** Whether a node that cannot serve every address takes none. */
     private static final Key WHOLE = KEYS.add(Key.flag("whole", false));
 
-    /** The priority of node ID. The highest wins, and 0 excludes the node. */
+    /** The priority of the node with the name or id ID. The highest wins, and 0 excludes the node. */
     private static final Key PRIORITY =
             KEYS.add(Key.number("priority.ID", FloatingSettings.DEFAULT_PRIORITY, 0, FloatingSettings.MAX_PRIORITY));
 
     /** Whether a node with a higher priority takes over from a working owner. */
     private static final Key PREEMPT = KEYS.add(Key.flag("preempt", false));
 
-    /** The ids of nodes that take over although {@code preempt} is {@code no}. */
+    /** The names or ids of nodes that take over although {@code preempt} is {@code no}. */
     private static final Key PREEMPT_NODES = KEYS.add(Key.list("preempt_nodes"));
 
     /** How long a node waits before it takes over from a working owner. */

@@ -47,7 +47,7 @@ final class MaglevEffects {
 
     private static Optional<MaglevSettings> parse(Map<String, String> keys) {
         try {
-            return Optional.of(ConfigurationParser.parse(MapKeys.replicated(keys)));
+            return Optional.of(ConfigurationParser.parse(MapKeys.ofFile(keys)));
         } catch (InvalidConfigurationException e) {
             return Optional.empty();
         }
@@ -112,8 +112,7 @@ final class MaglevEffects {
         }
         boolean mayPreferOtherNode =
                 old.preemption().isForAllNodes() != now.preemption().isForAllNodes()
-                        || !old.preemption().nodeIds().equals(now.preemption().nodeIds())
-                        || !old.priorities().equals(now.priorities())
+                        || nodesAfter.stream().anyMatch(node -> changesRank(node, old, now))
                         || !weightedChecks(old).equals(weightedChecks(now));
         if (now.preempt() && mayPreferOtherNode) {
             effects.add(disruptive(subject + " moves to the working node with the highest priority."));
@@ -130,6 +129,16 @@ final class MaglevEffects {
                 .anyMatch(check -> check.isRequired() && !old.checks().contains(check))) {
             effects.add(disruptive(subject + " is released unless its owner passes the new checks."));
         }
+    }
+
+    /** Compares the settings of one node. A key with a name gains its effect when that node joins. */
+    private boolean changesRank(int node, FloatingSettings old, FloatingSettings now) {
+        if (!nodesBefore.contains(node) && now.priority(node) == 0) {
+            return false;
+        }
+        return old.priority(node) != now.priority(node)
+                || old.preemption().nodeIds().contains(node)
+                        != now.preemption().nodeIds().contains(node);
     }
 
     private static List<FloatingSettings.TrackedCheck> weightedChecks(FloatingSettings floating) {

@@ -4,6 +4,7 @@ import carousel.api.config.AddressText;
 import carousel.api.config.ChangeEffect;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.SectionValidator;
+import carousel.api.internal.NodeReferences;
 import carousel.api.node.NodeNames;
 import carousel.service.maglev.internal.health.Check;
 import carousel.text.Printable;
@@ -18,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates the section {@code maglev} for {@code carousel check}. The parser stops at the first mistake. */
 public final class MaglevValidator implements SectionValidator {
-    private static final Pattern NODE_KEY =
-            Pattern.compile("maglev\\.(?:floating\\.[^.]+\\.priority|tunnel6?)\\.([0-9]{1,10})");
     private static final Pattern APPLICATION_KEY = Pattern.compile("maglev\\.floating\\.[^.]+\\.application");
     private static final Pattern APPLICATION_NAME = Pattern.compile("sam\\.application\\.[0-9]+\\.name");
     private static final Pattern NOTIFY_KEY =
@@ -29,6 +28,9 @@ public final class MaglevValidator implements SectionValidator {
     @Override
     public List<String> validate(ClusterConfiguration configuration) {
         List<String> mistakes = new ArrayList<>(validate(configuration.keys()));
+        NodeNames names = NodeNames.of(configuration);
+        NodeReferences.unknown(MapKeys.PREFIX, configuration.keys(), names)
+                .forEach(reference -> mistakes.add("maglev: " + reference.message(names)));
         configuration.keys().forEach((key, value) -> {
             String missing = missingName(key, value, configuration);
             if (missing != null) {
@@ -108,7 +110,7 @@ public final class MaglevValidator implements SectionValidator {
     /** Returns the floating addresses in the keys of corosync.conf, or none if the section is invalid. */
     public static List<FloatingSettings> floating(Map<String, String> keys) {
         try {
-            return ConfigurationParser.parse(MapKeys.replicated(keys)).floating();
+            return ConfigurationParser.parse(MapKeys.ofFile(keys)).floating();
         } catch (InvalidConfigurationException e) {
             return List.of();
         }
@@ -117,13 +119,6 @@ public final class MaglevValidator implements SectionValidator {
     /** Describes the name in a setting that nothing in the file has, or returns null. The parser accepts these. */
     private static @Nullable String missingName(String key, String value, ClusterConfiguration configuration) {
         NavigableMap<String, String> keys = configuration.keys();
-        Matcher node = NODE_KEY.matcher(key);
-        if (node.matches()
-                && configuration.nodes().stream()
-                        .noneMatch(
-                                listed -> Integer.toUnsignedLong(listed.nodeId()) == Long.parseLong(node.group(1)))) {
-            return "the node id " + node.group(1) + ", which is not in the nodelist";
-        }
         if (APPLICATION_KEY.matcher(key).matches()
                 && !value.isEmpty()
                 && keys.entrySet().stream()
@@ -153,7 +148,7 @@ public final class MaglevValidator implements SectionValidator {
     /** Validates the keys that begin with {@code maglev.}, and returns the mistakes. */
     public static List<String> validate(Map<String, String> keys) {
         try {
-            ConfigurationParser.parse(MapKeys.replicated(keys));
+            ConfigurationParser.parse(MapKeys.ofFile(keys));
             return List.of();
         } catch (InvalidConfigurationException e) {
             return List.of("maglev: the section is rejected: " + e.reason());

@@ -2,6 +2,7 @@ package carousel.service.maglev.internal.config;
 
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.Icmap;
+import carousel.api.internal.NodeReferences;
 import carousel.text.value.Booleans;
 import carousel.text.value.Key;
 import carousel.text.value.KeyTable;
@@ -82,6 +83,11 @@ public final class MapKeys {
         Map<String, String> keys = new HashMap<>();
         map.entries(PREFIX).forEach((key, value) -> keys.put(key, value.toString()));
         return replicated(keys);
+    }
+
+    /** Returns the replicated keys of corosync.conf. Like cmap, they omit the names of unknown nodes. */
+    public static SortedMap<String, String> ofFile(Map<String, String> fileKeys) {
+        return replicated(NodeReferences.withoutNames(fileKeys));
     }
 
     /** Selects the {@code maglev.*} keys that nodes replicate, and converts them to the form used on the wire. */

@@ -85,7 +85,7 @@ public final class LocalSection {
     /** Takes all keys of corosync.conf, after the node has read that file. */
     public void setFile(Map<String, String> keys) {
         fileKeys = Map.copyOf(keys);
-        replicated = MapKeys.replicated(keys);
+        replicated = MapKeys.ofFile(keys);
         SortedMap<String, String> current = new TreeMap<>(keys);
         current.keySet().removeIf(key -> !key.startsWith(PROGRAM_PREFIX));
         if (!current.equals(programs)) {

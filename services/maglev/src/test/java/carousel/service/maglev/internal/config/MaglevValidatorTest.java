@@ -61,6 +61,38 @@ class MaglevValidatorTest {
                 validator.errors(file(keys)));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            floating.web.priority.3    | 100      | id 3, which is not
+            tunnel.4294967295          | 10.0.0.9 | id 4294967295, which is not
+            floating.web.priority.c.d  | 0        | c.d, which is not the name of exactly one node
+            tunnel6.c                  | fd00::1  | c, which is not the name of exactly one node
+            floating.web.preempt_nodes | 1 c      | c, which is not the name of exactly one node
+            """)
+    void reportsAnUnknownNodeButKeepsTheSection(String key, String value, String missing) {
+        assertEquals(
+                List.of("maglev: maglev." + key + " refers to the node " + missing
+                        + " in the nodelist. The nodes are a (id 1), b (id 2)"),
+                validator.validate(with(key, value)));
+        assertEquals(1, MaglevValidator.floating(with(key, value).keys()).size());
+    }
+
+    @Test
+    void excludedNodeMovesNoAddressWhenItLeavesOrJoins() {
+        Map<String, String> unresolved = new HashMap<>(VALID);
+        unresolved.put("maglev.floating.web.preempt", "yes");
+        Map<String, String> resolved = new HashMap<>(unresolved);
+        unresolved.put("maglev.floating.web.priority.c", "0");
+        resolved.put("maglev.floating.web.priority.3", "0");
+        ClusterConfiguration three = KeyOnlyConfiguration.of(
+                Path.of("corosync.conf"),
+                resolved,
+                List.of(NODES.get(0), NODES.get(1), new NodeConfiguration(3, "c", new TreeMap<>())));
+
+        assertEquals(List.of(), validator.effects(three, file(unresolved)));
+        assertEquals(List.of(), validator.effects(file(unresolved), three));
+    }
+
     @Test
     void acceptsNamesThatExist() {
         assertEquals(List.of(), validator.validate(file(VALID)));
@@ -73,8 +105,6 @@ class MaglevValidatorTest {
     @CsvSource(delimiter = '|', textBlock = """
             floating.web.application | wbe       | the application wbe, which is not in the section sam
             floating.web.application | nobody    | the application nobody, which is not in the section sam
-            floating.web.priority.3  | 100       | the node id 3, which is not in the nodelist
-            tunnel.4294967295        | 10.0.0.9  | the node id 4294967295, which is not in the nodelist
             command.wbe.notify       | /bin/true | the floating address wbe, which is not in maglev.floating
             command.aliev            | /bin/true | the check aliev, but maglev.check has none of that name with the type command
             """)

@@ -2,12 +2,14 @@ package carousel.service.satellite.internal;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
+import carousel.api.internal.NodeReferences;
 import carousel.api.internal.ServiceReport;
 import carousel.api.process.ThreadPools;
 import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.Satellites;
 import carousel.service.satellite.internal.roster.RosterMessage;
 import carousel.service.satellite.internal.roster.RosterMessage.Kind;
+import carousel.text.net.SatelliteSection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -38,7 +40,8 @@ public final class SatellitesComponent implements Satellites, ServiceReport.Sour
 
     @Override
     public CompletableFuture<ServiceReport> report(ServiceReport.Query query) {
-        return onLoop(parent.service()::report);
+        return onLoop(parent.service()::report)
+                .thenApply(report -> report.withShared(NodeReferences.problems(SatelliteSection.PREFIX, query)));
     }
 
     CompletableFuture<Connections.StandbyCount> standbyCount() {

@@ -2,12 +2,14 @@ package carousel.service.satellite.internal;
 
 import carousel.api.config.ChangeEffect;
 import carousel.api.config.ClusterConfiguration;
-import carousel.api.config.NodeConfiguration;
 import carousel.api.config.SectionValidator;
+import carousel.api.internal.NodeReferences;
+import carousel.api.node.NodeNames;
 import carousel.satellite.link.LinkSecurity;
 import carousel.satellite.link.TrustAnchor;
 import carousel.service.satellite.internal.config.Satellite;
 import carousel.service.satellite.internal.config.SatelliteSettings;
+import carousel.text.net.SatelliteSection;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
@@ -15,14 +17,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Validates a parent's {@code satellites} section and its key or certificates for {@code carousel check}. */
 public final class SatellitesValidator implements SectionValidator {
-    private static final Pattern PARENTS_KEY = Pattern.compile("satellites\\.[^.]+\\.parents");
     private static final int TESTED_SATELLITES = 5000;
     private static final int TESTED_SATELLITES_PER_PARENT = 2500;
 
@@ -40,19 +38,14 @@ public final class SatellitesValidator implements SectionValidator {
     public List<String> validate(ClusterConfiguration configuration) {
         SatelliteSettings settings = SatelliteSettings.of(configuration);
         List<String> messages = new ArrayList<>(settings.problems());
-        Set<Integer> members =
-                configuration.nodes().stream().map(NodeConfiguration::nodeId).collect(Collectors.toSet());
-        configuration.keys().forEach((key, value) -> {
-            if (PARENTS_KEY.matcher(key).matches()) {
-                Stream.of(value.split("[ ,]+"))
-                        .filter(id -> id.matches("-?[0-9]{1,9}") && !members.contains(Integer.valueOf(id)))
-                        .forEach(id ->
-                                messages.add(key + " refers to the node id " + id + ", which is not in the nodelist"));
-            }
-        });
+        NodeNames names = NodeNames.of(configuration);
+        NodeReferences.unknown(SatelliteSection.PREFIX, configuration.keys(), names)
+                .forEach(reference -> messages.add(reference.message(names)));
         int count = settings.satellites().size();
         // After a failure, the remaining parents need the capacity for all satellites.
-        int testedCount = Math.min(TESTED_SATELLITES, TESTED_SATELLITES_PER_PARENT * Math.max(1, members.size() - 1));
+        int testedCount = Math.min(
+                TESTED_SATELLITES,
+                TESTED_SATELLITES_PER_PARENT * Math.max(1, configuration.nodes().size() - 1));
         if (count > testedCount) {
             messages.add("satellites: " + count + " satellites are more than the tested size, which is "
                     + TESTED_SATELLITES_PER_PARENT + " with one or two parents and " + TESTED_SATELLITES

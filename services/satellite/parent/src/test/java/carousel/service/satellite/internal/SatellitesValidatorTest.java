@@ -6,6 +6,8 @@ import carousel.api.config.ChangeEffect;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.NodeConfiguration;
 import carousel.itest.doubles.KeyOnlyConfiguration;
+import carousel.service.satellite.internal.config.Satellite;
+import carousel.service.satellite.internal.config.SatelliteSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,11 +45,29 @@ class SatellitesValidatorTest {
     @Test
     void reportsAnUnknownParentOncePerSection() {
         assertEquals(
-                List.of("satellites.rack.parents refers to the node id 7, which is not in the nodelist"),
+                List.of("satellites.rack.parents refers to the node id 7, which is not in the nodelist."
+                        + " The nodes are node1 (id 1)"),
                 new SatellitesValidator()
                         .validate(rack(5, "1, 7")).stream()
                                 .filter(message -> message.contains("refers to"))
                                 .toList());
+    }
+
+    @Test
+    void nameOfARemovedParentKeepsTheSatellites() {
+        ClusterConfiguration configuration = rack(2, "gone 1");
+
+        assertEquals(
+                List.of(List.of(1), List.of(1)),
+                SatelliteSettings.of(configuration).satellites().values().stream()
+                        .map(Satellite::parents)
+                        .toList());
+        assertEquals(
+                1,
+                new SatellitesValidator()
+                        .validate(configuration).stream()
+                                .filter(message -> message.contains("refers to the node gone"))
+                                .count());
     }
 
     @ParameterizedTest

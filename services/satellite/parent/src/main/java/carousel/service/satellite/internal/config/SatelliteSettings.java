@@ -2,6 +2,7 @@ package carousel.service.satellite.internal.config;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.NodeConfiguration;
+import carousel.api.internal.NodeReferences;
 import carousel.text.net.SatelliteSection;
 import carousel.text.value.Key;
 import carousel.text.value.KeyTable;
@@ -26,7 +27,7 @@ import java.util.stream.Collectors;
  *         address: 10.1.0.1
  *         count: 300
  *         port: 5405
- *         parents: 1 2
+ *         parents: node1 node2
  *         cmap_read: stats. shop.
  *         cmap_write: shop.orders.
  *     }
@@ -42,7 +43,7 @@ public record SatelliteSettings(
 
     static final KeyTable SATELLITE_KEYS = new KeyTable("satellites-name", "satellites.NAME");
 
-    /** The node ids of preferred parents. Otherwise the parent with the fewest satellites is chosen. */
+    /** The names or ids of preferred parents. Otherwise the parent with the fewest satellites is chosen. */
     private static final Key PARENTS = SATELLITE_KEYS.add(Key.list("parents"));
 
     /** Prefixes of cmap keys that the satellite may read beyond its default rights. {@code *} means all keys. */
@@ -146,10 +147,13 @@ public record SatelliteSettings(
     private static List<Integer> parents(String text) {
         List<Integer> parents = new ArrayList<>();
         for (String id : text.trim().split("[ ,]+", -1)) {
+            if (NodeReferences.isName(id)) {
+                continue; // The configuration reader has replaced the names of all existing nodes.
+            }
             try {
-                parents.add(Integer.parseInt(id));
+                parents.add(id.startsWith("-") ? Integer.parseInt(id) : Integer.parseUnsignedInt(id));
             } catch (NumberFormatException e) {
-                throw new IllegalArgumentException(ValueReader.message("parents", text, "node ids"));
+                throw new IllegalArgumentException(ValueReader.message("parents", text, "names or ids of nodes"));
             }
         }
         return List.copyOf(parents);

@@ -82,7 +82,8 @@ class SatelliteSettingsTest {
                 "edge.nodeid=9 edge.address=e[1-3] edge.count=4 | satellites.edge: count is \"4\", expected a number from 1 to 3",
                 "edge.nodeid=3 edge.address=10.1.0.9 | satellites.edge: nodeid 3 is already used by a node of the ring",
                 "edge.nodeid=65535 edge.count=2 edge.address=10.1.0.9 | satellites.edge: nodeid and count give the last satellite the id 65536, expected at most 65535",
-                "edge.nodeid=9 edge.address=10.1.0.9 edge.parents=a | satellites.edge: parents is \"a\", expected node ids",
+                "edge.nodeid=9 edge.address=10.1.0.9 edge.parents=9999999999"
+                        + " | satellites.edge: parents is \"9999999999\", expected names or ids of nodes",
                 "edge.nodeid=9 edge.address=10.1.0.9 edge.cmap_write=a., | satellites.edge: cmap_write is \"a.,\", expected prefixes of cmap keys such as \"shop.\", or * for all keys",
                 "edge.nodeid=9 edge.address=10.1.0.9 edge.cmap_read=a.* | satellites.edge: cmap_read is \"a.*\", expected prefixes of cmap keys such as \"shop.\", or * for all keys",
                 "a.nodeid=9 a.address=10.1.0.9 b.nodeid=9 b.address=10.1.0.8 | satellites.b: nodeid 9 is already used by satellite a",
