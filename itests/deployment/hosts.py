@@ -150,6 +150,14 @@ class Hosts:
     def is_off(self, host: str) -> bool:
         return (self.directory / f"{host}.off").exists()
 
+    def has_shut_down(self, host: str) -> bool:
+        """Returns whether the container has exited, as it does after "systemctl poweroff"."""
+        try:
+            pid = (self.directory / f"{host}.pid").read_text().strip()
+            return "State:\tZ" in Path(f"/proc/{pid}/status").read_text()
+        except (FileNotFoundError, ProcessLookupError):
+            return True
+
     def resets(self, host: str) -> int:
         """Returns how often the watchdog has reset a host."""
         file = self.directory / f"{host}.resets"

@@ -1,4 +1,7 @@
-"""Three nodes and a further host, which is the satellite, the backend and the target of remote checks."""
+"""Three nodes that run an unpacked distribution on booted hosts.
+
+An optional further host is the satellite, the backend and the target of remote checks.
+"""
 
 import json
 import os
@@ -23,12 +26,14 @@ CLIENT_ADDRESS = "10.78.0.9"
 HOME = "/opt/carousel"
 CAROUSEL = f"{HOME}/bin/carousel"
 SERVER = "/opt/server"
+# With systemd's search path, a command finds the same Java as the node, and can share its start-up caches.
+SERVICE_PATH = "PATH=/usr/local/sbin:/usr/local/bin:$PATH"
 
 # The long token keeps a busy machine from evicting a node. A clean stop does not wait for it.
 COMMON_SECTIONS = """
 totem {
     version: 2
-    cluster_name: predictions
+    cluster_name: trial
     token: 15000
     failure_detection: adaptive
 }
@@ -65,17 +70,21 @@ class Cluster:
         self.hosts = hosts
         self.tasks = hosts.tasks
 
-    def install(self, full: Path, satellite: Path) -> None:
+    def install(self, full: Path, satellite: Path | None = None) -> None:
         """Installs the distributions with their own systemd unit. The nodes share one set of start-up caches."""
-        for host, distribution in ((OWNER, full), (EDGE, satellite)):
-            shutil.copytree(distribution, self.hosts.file(host, HOME), symlinks=True)
-        self.hosts.run(OWNER, f"{CAROUSEL} archive")
+        shutil.copytree(full, self.hosts.file(OWNER, HOME), symlinks=True)
+        if satellite:
+            shutil.copytree(satellite, self.hosts.file(EDGE, HOME), symlinks=True)
+        self.hosts.run(OWNER, f"{SERVICE_PATH} {CAROUSEL} archive")
         for spare in SPARES:
             subprocess.run(["cp", "--archive", self.hosts.file(OWNER, HOME), self.hosts.file(spare, HOME)], check=True)
-        for host in ADDRESSES:
-            shutil.copy(Path(__file__).with_name("server"), self.hosts.file(host, SERVER))
-            shutil.copy(full / "systemd/corosync.service", self.hosts.file(host, "/etc/systemd/system"))
-        self.run_on(ADDRESSES, "systemctl daemon-reload; echo 1 > /proc/sys/net/ipv4/ip_forward")
+        self.copy(full / "systemd/corosync.service", "/etc/systemd/system")
+        self.run_on(self.hosts.names, "systemctl daemon-reload; echo 1 > /proc/sys/net/ipv4/ip_forward")
+
+    def copy(self, file: Path, path: str) -> None:
+        """Copies a file to all hosts."""
+        for host in self.hosts.names:
+            shutil.copy(file, self.hosts.file(host, path))
 
     def run_on(self, hosts: Iterable[str], script: str) -> None:
         in_parallel(lambda host: self.hosts.run(host, script), hosts)
@@ -83,11 +92,14 @@ class Cluster:
     def configure(self, host: str, *sections: str) -> None:
         self.hosts.write(host, "/etc/corosync/corosync.conf", "\n".join([COMMON_SECTIONS, *sections, ""]))
 
-    def start(self, sections: Iterable[str]) -> None:
+    def configure_nodes(self, sections: Iterable[str]) -> None:
         nodelist = section("nodelist", *(node_section(*node) for node in NODE_IDS.items()))
         common = [nodelist, section("quorum", "provider: corosync_votequorum"), *sections]
         for node in NODES:
             self.configure(node, *common)
+
+    def start(self, sections: Iterable[str]) -> None:
+        self.configure_nodes(sections)
         self.run_on(NODES, "systemctl start corosync")
 
     def begin_stop(self, node: str) -> None:
@@ -98,10 +110,10 @@ class Cluster:
 
     def reset(self) -> None:
         """Stops all nodes and deletes their state, which has the maintenance modes and the singletons' last owners."""
-        self.run_on(ADDRESSES, "systemctl stop corosync; systemctl reset-failed; rm -rf /var/lib/corosync/*")
+        self.run_on(self.hosts.names, "systemctl stop corosync; systemctl reset-failed; rm -rf /var/lib/corosync/*")
 
     def carousel(self, node: str, arguments: str) -> Result:
-        return self.hosts.attempt(node, f"{CAROUSEL} {arguments}")
+        return self.hosts.attempt(node, f"{SERVICE_PATH} {CAROUSEL} {arguments}")
 
     def query(self, node: str, arguments: str) -> tuple[int, dict[str, Any]]:
         """Returns the exit status and the JSON output of "carousel cluster"."""
@@ -114,12 +126,13 @@ class Cluster:
     def add_network(self, interface: str, prefix: str) -> None:
         """Connects the hosts and the client by a further switch, whose ports are named INTERFACE-HOST."""
         commands = [f"link add {interface} up type bridge", f"address add {prefix}.9/24 dev {interface}"]
-        for host in HOST_NUMBERS:
+        for host in self.hosts.names:
             peer = f"peer name {interface} address {mac_address(host)} netns {self.hosts.control('network', host)}"
             commands.append(f"link add {interface}-{host} up master {interface} type veth {peer}")
         self.change_switch(*commands)
-        for host, number in HOST_NUMBERS.items():
-            self.hosts.run(host, f"ip address add {prefix}.{number}/24 dev {interface}; ip link set {interface} up")
+        for host in self.hosts.names:
+            address = f"{prefix}.{HOST_NUMBERS[host]}/24"
+            self.hosts.run(host, f"ip address add {address} dev {interface}; ip link set {interface} up")
 
     def change_switch(self, *commands: str) -> None:
         subprocess.run(["ip", "-n", self.hosts.switch, "-batch", "-"], input="\n".join(commands), text=True, check=True)
