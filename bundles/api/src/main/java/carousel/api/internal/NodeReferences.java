@@ -146,6 +146,8 @@ public final class NodeReferences {
     /** Returns the references to no node, in the resolved keys that begin with a prefix. */
     public static List<Reference> unknown(String prefix, Map<String, String> resolved, NodeNames names) {
         return references(resolved).stream()
+                // Without a nodelist, as with multicast, a node of any id can join.
+                .filter(reference -> isName(reference.node()) || !names.byId().isEmpty())
                 .filter(reference -> reference.key().startsWith(prefix)
                         && !hasId(reference.node(), names.byId().keySet()))
                 .toList();

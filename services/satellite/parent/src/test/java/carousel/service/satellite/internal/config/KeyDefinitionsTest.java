@@ -54,7 +54,8 @@ class KeyDefinitionsTest {
         SatelliteSettings changed = parse(key, key.equals("address") ? "edge.example" : "2");
         assertEquals(List.of(), changed.problems());
         assertNotEquals(parse(key, null).satellites(), changed.satellites());
-        assertTrue(parse(key, "?").problems().toString().contains(key + " is \"?\", expected"));
+        String invalid = key.equals("parents") ? "99999999999" : "?"; // any other text could be a node's name
+        assertTrue(parse(key, invalid).problems().toString().contains(key + " is \"" + invalid + "\", expected"));
     }
 
     static List<Key> rebalancingRows() {
