@@ -17,6 +17,7 @@ from cluster import (
     NODES,
     OWNER,
     SERVER,
+    SPARES,
     Cluster,
     in_parallel,
     mac_address,
@@ -143,8 +144,10 @@ class Singleton(Service):
 
     def move_to_owner(self) -> None:
         self.cluster.tasks.until(f"{self.name} is served", self.servers, 0.5)
-        if self.servers() != {OWNER}:
-            self.cluster.hosts.run(OWNER, f"{CAROUSEL} cluster move {self.name} {OWNER}")
+        # Only a spare that has run the singleton counts. The move to an excluded spare is rejected.
+        for spare in SPARES:
+            self.cluster.hosts.attempt(OWNER, f"{CAROUSEL} cluster move {self.name} {spare}")
+        self.cluster.hosts.run(OWNER, f"{CAROUSEL} cluster move {self.name} {OWNER}")
 
 
 class OwnUnit(Singleton):

@@ -38,12 +38,35 @@ add_command() {
     esac
 }
 
+# systemctl prints the line breaks in a command's arguments unchanged, so this reads up to the end of the command.
+read_property() {
+    IFS= read -r property || return
+    while :; do
+        case $property in
+            *' ; code='*' ; status='*' }') return 0 ;;
+            Exec*'={ path='*) IFS= read -r continuation || return ;;
+            *) return 0 ;;
+        esac
+        property="$property $continuation"
+    done
+}
+
+# systemd reports any name that it does not know as inactive. Only the cgroup then shows whether a process is left.
+find_cgroup() {
+    for hierarchy in /sys/fs/cgroup /sys/fs/cgroup/unified /sys/fs/cgroup/systemd; do
+        for found in "$hierarchy"/*.slice/"$unit" "$hierarchy"/*.slice/*.slice/"$unit" \
+            "$hierarchy"/*.slice/*.slice/*.slice/"$unit"; do
+            [ ! -d "$found" ] || unit_cgroup=${found#"$hierarchy"}
+        done
+    done
+}
+
 read_state() {
     active='' sub='' job='' result='' unit_cgroup='' type='' remains='' where='' main_code='' kill_mode=''
-    stop_outcome=none post_outcome=none has_post=''
+    stop_outcome=none post_outcome=none has_post='' load_state='' stop_timeout='' is_optional_stop_killed=''
     properties=$(systemctl show --property=ActiveState,SubState,Job,Result,ControlGroup,Type,RemainAfterExit,Where \
-        --property=ExecMainCode,KillMode,ExecStop,ExecStopPost -- "$unit") || return
-    while IFS= read -r property; do
+        --property=ExecMainCode,KillMode,ExecStop,ExecStopPost,LoadState,TimeoutStopUSec -- "$unit") || return
+    while read_property; do
         case $property in
             ActiveState=*) active=${property#*=} ;;
             SubState=*) sub=${property#*=} ;;
@@ -55,6 +78,9 @@ read_state() {
             Where=*) where=${property#*=} ;;
             ExecMainCode=*) main_code=${property#*=} ;;
             KillMode=*) kill_mode=${property#*=} ;;
+            LoadState=*) load_state=${property#*=} ;;
+            TimeoutStopUSec=*) stop_timeout=${property#*=} ;;
+            ExecStop=*' ; ignore_errors=yes ; '*' ; code=killed ; '*) is_optional_stop_killed=yes ;;
             ExecStop=*MAINPID*) ;; # It stops a process that the cgroup shows.
             ExecStop=?*) add_command "$stop_outcome" && stop_outcome=$outcome ;;
             ExecStopPost=?*) add_command "$post_outcome" && post_outcome=$outcome has_post=yes ;;
@@ -62,6 +88,7 @@ read_state() {
     done << END
 $properties
 END
+    [ "$load_state" != not-found ] || [ -n "$unit_cgroup" ] || find_cgroup
 }
 
 is_inactive() {

@@ -1,14 +1,14 @@
 # Guards an application: sends it signals, and kills all its processes when the node is gone or a singleton's lease has
 # ended. The processes of the application have $1 and this shell's pid in their environment. $2 and this pid
 # name the application's cgroup, and $3 its systemd units (see parts.sh); both may be empty. Lines of standard input:
-#   SIGNAL PROCESS       sends a signal to an instance and its process group
-#   group PROCESS        an instance has started
+#   SIGNAL PROCESS       sends a signal to an instance and its process group; any but KILL begins a clean stop
+#   group PROCESS REAPER an instance has started, below this subreaper if it has one
 #   left PROCESS         it has exited; kills the rest of its group
 #   all PROCESS          kills an instance and all processes that it has started
 #   permit TOKEN SIGNAL  the next instance is a singleton with this fencing token and warning signal
 #   lease END KILL       at END, prints the token and sends the warning signal; at KILL, kills all processes. The times
 #                        are hundredths of a second of /proc/uptime. Ignored once END has passed
-#   lease                the ring uses no leases, so there is no END
+#   lease                the node knows no times of its ring, so there is no END
 #   leave SECONDS        the supervisor stops; unless another takes over in time, kills the application
 #   stay                 another supervisor has taken over
 #   end                  nothing is left to guard
@@ -19,6 +19,7 @@ cgroup=${2:+$2$$}
 record=${3:-}
 releasing=
 group=0
+reaper=
 patience=
 # Read it now, because the disk may be stalled when it is needed.
 [ -z "$record" ] || { . "${0%/*}/.parts.sh" && . "${0%/*}/.mounts.sh"; }
@@ -42,7 +43,7 @@ kill_cgroup() {
 }
 
 end_all() {
-    # A subreaper kills all descendants when the main process has died.
+    # A subreaper kills all descendants when it gets SIGTERM.
     [ "$group" = 0 ] || kill -s KILL -- "-$group"
     [ -z "$record" ] || kill_services
     kill_cgroup
@@ -71,6 +72,12 @@ send() {
     kill -s "$1" -- "-$2" || kill -s "$1" "$2"
 }
 
+# The subreaper must know of the stop before the main process exits, or it kills the other processes.
+request_exit() {
+    [ -z "$reaper" ] || kill -s URG "$reaper"
+    send "$1" "$2"
+}
+
 # The successor must find the reservations, because only taking them spares it the wait for the watchdog.
 keep_reservations() {
     [ -z "$record" ] || [ ! -e "$record.earlier" ] || true > "$record.earlier"
@@ -83,7 +90,7 @@ new_permit() {
 }
 
 warn() {
-    [ -n "$warned" ] || send "$warning" "$1"
+    [ -n "$warned" ] || request_exit "$warning" "$1"
     warned=yes
 }
 
@@ -132,14 +139,14 @@ trap 'end_all 2> /dev/null' EXIT
 while read -r word value extra; do
     case $word in
         group)
-            group=$value
+            group=$value reaper=$extra
             if [ $phase != valid ]; then # the node was frozen while it started the instance
                 send KILL "$group"
                 end_all
             fi
             ;;
         left)
-            group=0
+            group=0 reaper=
             kill -s KILL -- "-$value"
             ;;
         all)
@@ -180,7 +187,7 @@ while read -r word value extra; do
         end) break ;;
         KILL) send KILL "$value" ;;
         "$warning") warn "$value" ;;
-        *) send "$word" "$value" ;;
+        *) request_exit "$word" "$value" ;;
     esac
 done 2> /dev/null
 trap - EXIT

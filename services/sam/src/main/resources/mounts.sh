@@ -1,7 +1,7 @@
 #!/bin/sh
 # Functions that find and end the uses of a mount. parts.sh calls them with "record", "unit" and the mount point "where".
 # The node has its own mount namespace, so the host's mounts are those of process 1.
-# shellcheck disable=SC2154 # the caller sets the variables above
+# shellcheck disable=SC2154,SC2034 # the caller sets the variables above, and reads "is_unrecorded"
 
 # Sets "device" to the number of the file system at the mount point, or to an empty string if nothing is mounted there.
 # Records a block device, because its file system can outlive the mount point: after a lazy unmount, in a bind mount, or
@@ -15,7 +15,7 @@ read_mount() {
             fields=${fields#* - * }
             case $earlier:$fields in
                 *" $number "*:*) ;;
-                *:/dev/*) add_line "$unit $number ${fields%% *}" "$record.devices" ;;
+                *:/dev/*) add_line "$unit $number ${fields%% *}" "$record.devices" || is_unrecorded=yes ;;
             esac
         fi
         earlier="$earlier$number "

@@ -16,7 +16,7 @@ read_clock() {
     ticks=$((${ticks%.*} * 100 + 1${ticks#*.} - 100))
 }
 
-# note_kill node|systemd: records for the supervisor that the unit did not stop by itself.
+# note_kill node|systemd|unit: records for the supervisor that the unit did not stop by itself.
 note_kill() {
     is_marked noted || { mark noted; printf '%s %s\n' "$1" "$unit" >> "$record.kills"; }
 }
@@ -24,7 +24,9 @@ note_kill() {
 # The result of a unit that was never active, and has not been seen running, is that of a start or of an earlier stop.
 note_timeout() {
     [ "$result" = timeout ] && [ "$kind" != mount ] && [ "$kind" != reservation ] || return 0
-    if [ "$polls" != 0 ] || is_marked active; then note_kill systemd; fi
+    [ "$polls" != 0 ] || is_marked active || return 0
+    # A unit such as nginx lets an optional stop command time out, and its main process then exits on SIGTERM.
+    if [ "$is_optional_stop_killed:$main_code" = yes:1 ]; then note_kill unit; else note_kill systemd; fi
 }
 
 # This does not wait for systemd, which does not respond while it reloads its units.
@@ -53,7 +55,10 @@ kill_unit() {
     # The stop job cancels a start, and keeps systemd from restarting the unit.
     systemctl stop --no-block -- "$unit"
     read_state
-    case $sub in start* | running | reload* | stop | stop-sigterm) note_kill node ;; esac
+    case $sub in
+        start* | running | reload* | stop | stop-sigterm) note_kill node ;;
+        dead | failed) has_no_processes || note_kill node ;;
+    esac
     if [ -n "$has_post" ]; then
         is_cleaning_up || kill_cgroup_of_unit
         # The list is older than the state, so it cannot contain an ExecStopPost that the state does not show.
@@ -66,18 +71,19 @@ kill_unit() {
     fi
 } > /dev/null 2>&1
 
+# Reads the list of parts from standard input.
 forbid_starts() {
     while read -r _ unit; do
         # A mount that systemd starts for another part has no files of its own.
         [ ! -e "${record%/*}/$unit.env" ] || { mark stopping; mark ready; }
-    done < "$record.parts"
+    done
 }
 
 # Kills the processes of all services immediately, whatever their order. The first pass needs no fork.
 # Killing the client of a container would leave the container running, so such a unit is only stopped.
 kill_services() {
     [ -e "$record.parts" ] || return 0
-    forbid_starts
+    forbid_starts < "$record.parts"
     for action in kill_running_cgroup kill_unit; do
         while read -r kind unit; do
             [ "$kind" != service ] || $action
@@ -96,10 +102,43 @@ request_stop() {
     fi
 } > /dev/null 2>&1
 
+# Sets "stop_ticks" to the unit's TimeoutStopSec, which systemctl prints as "1min 30s" or "infinity".
+read_stop_ticks() {
+    stop_ticks=100
+    for amount in $stop_timeout; do
+        case $amount in
+            *[0-9][mu]s) ;;
+            *[0-9]s) stop_ticks=$((stop_ticks + ${amount%%[.s]*} * 100)) ;;
+            *[0-9]min) stop_ticks=$((stop_ticks + ${amount%min} * 6000)) ;;
+            *[0-9]h) stop_ticks=$((stop_ticks + ${amount%h} * 360000)) ;;
+            *) stop_ticks=$grace_end ;;
+        esac
+    done
+}
+
+# With KillMode=process, as for every init script, a unit is inactive while its daemon may still be saving its data.
+# The remaining processes get SIGTERM and the unit's TimeoutStopSec, but no more than the grace time.
+stop_remaining_processes() {
+    if [ -z "$has_signalled" ]; then
+        has_signalled=yes
+        read_stop_ticks
+        [ $((ticks + stop_ticks)) -ge "$kill_at" ] || kill_at=$((ticks + stop_ticks))
+        read_processes
+        # shellcheck disable=SC2086 # one id a word
+        [ "$ticks" -ge "$kill_at" ] || kill -s TERM $processes 2> /dev/null
+    fi
+    if [ "$ticks" -ge "$kill_at" ]; then
+        kill_unit
+        [ "$give_up" -le $((ticks + WAIT_TICKS)) ] || give_up=$((ticks + WAIT_TICKS))
+    fi
+}
+
 # Killing a oneshot unit or a container's client would interrupt the commands that release its resource. The start of a
 # oneshot unit may finish, because only then does systemd run its ExecStop.
 stop_service() {
-    if is_inactive || { [ "$ticks" -ge "$grace_end" ] && [ "$kind" = service ]; }; then
+    if is_inactive; then
+        stop_remaining_processes
+    elif [ "$ticks" -ge "$grace_end" ] && [ "$kind" = service ]; then
         kill_unit
     elif [ "$kind:$active" != oneshot:activating ] || [ "$ticks" -ge $((grace_end + 100)) ]; then
         [ "$active" != active ] || mark requested
@@ -125,14 +164,10 @@ stop_mount() {
 release_part() {
     read_clock
     give_up=$((WAIT_TICKS + (ticks > grace_end ? ticks : grace_end)))
-    next_request=0 attempts=0 polls=0
+    next_request=0 attempts=0 polls=0 has_signalled='' kill_at=$grace_end
     until is_released; do
         read_clock
         note_timeout
-        # The grace time is for a stop in progress. Processes that outlast that stop are reported sooner.
-        if [ "$kind" != mount ] && is_inactive && [ "$give_up" -gt $((ticks + WAIT_TICKS)) ]; then
-            give_up=$((ticks + WAIT_TICKS))
-        fi
         if [ "$ticks" -ge "$give_up" ] || { has_failed_to_stop && has_no_processes; }; then
             return 1
         elif [ "$kind" != mount ]; then
@@ -155,13 +190,17 @@ release_part() {
     note_timeout
 }
 
-# release_parts TICKS: stops the parts in reverse order, and kills services after TICKS hundredths of a second. If a part
-# remains, it prints its unit and fails, and the earlier parts, which that one may need, stay.
+# release_parts TICKS [LIST]: stops the recorded parts, or else those of the list, in reverse order, and kills services
+# after TICKS hundredths of a second. If a part remains, it prints its unit and fails, and the earlier parts, which that
+# one may need, stay.
 release_parts() {
-    parts=$(cat "$record.parts" 2> /dev/null) || { [ ! -e "$record.parts" ]; return; }
+    parts=$(cat "$record.parts" 2> /dev/null) || { [ ! -e "$record.parts" ] && parts=${2:-}; } || return
+    [ -n "$parts" ] || return 0
     read_clock
     grace_end=$((ticks + $1))
-    forbid_starts
+    forbid_starts << END
+$parts
+END
     while read -r kind unit; do
         if ! release_part < /dev/null; then
             printf '%s\n' "$unit"

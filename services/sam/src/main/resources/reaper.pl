@@ -1,13 +1,15 @@
 # Runs an application as a child subreaper (prctl(2)), so that every orphan among its descendants becomes a child of
 # this process. When the application's main process exits, kills all descendants, and exits with that status after the
-# last of them. SIGTERM kills the main process.
+# last of them. SIGTERM kills the main process. SIGURG announces a stop: the descendants may then outlive the main
+# process until SIGTERM arrives, and the exit status is that of SIGKILL if any of them has to be killed.
 #   reaper.pl NUMBER COMMAND...     NUMBER is that of the system call prctl
 # Standard error gets two lines for the supervisor: the pid of the main process, and later the number of processes that
 # it has left. The script uses no module, so that it starts quickly and needs only the interpreter.
 my $PR_SET_CHILD_SUBREAPER = 36;
 my $WNOHANG = 1;
 
-my ($main, $is_terminated);
+my $KILLED_STATUS = 137;
+my ($main, $is_terminated, $is_stopping, $was_orphan_killed);
 $SIG{TERM} = sub { $is_terminated = 1; kill 'KILL', $main if $main };
 
 if ($ARGV[0] ne 'wait') {
@@ -38,14 +40,14 @@ if ($ARGV[0] ne 'wait') {
 $main = $ARGV[1];
 kill 'KILL', $main if $is_terminated;
 $SIG{$_} = 'IGNORE' for qw(PIPE HUP INT QUIT USR1 USR2);
+$SIG{URG} = sub { $is_stopping = 1 };
 syswrite STDERR, "$main\n";
 
 my $exited;
 do { $exited = waitpid -1, 0 } until $exited == $main || $exited < 0;
 my $status = $? & 127 ? 128 + ($? & 127) : $? >> 8;
+my $main_group = $main;
 undef $main;
-# Perl resets handlers while it exits, so a late SIGTERM from the guard would replace the status with its own.
-$SIG{TERM} = 'IGNORE';
 
 # Returns the pid and the process group of each child.
 sub children {
@@ -63,9 +65,33 @@ sub children {
 # Reaps the children that have exited, and returns whether any is left.
 sub has_children {
     my $pid;
-    do { $pid = waitpid -1, $WNOHANG } while $pid > 0;
+    while (($pid = waitpid -1, $WNOHANG) > 0) {
+        $was_orphan_killed = 1 if ($? & 127) == 9;
+    }
     return $pid == 0;
 }
+
+# Waits for the descendants. The stop signal has reached only the main process's group, so each other group gets one.
+sub await_descendants {
+    my %is_signalled = ($main_group => 1, getpgrp() => 1);
+    my $delay = 0.001;
+    local $SIG{CHLD} = sub { }; # ends the select
+    while (!$is_terminated && has_children()) {
+        for my $child (children()) {
+            my $group = $child->[1];
+            kill 'TERM', -$group if $group > 1 && !$is_signalled{$group}++;
+        }
+        select undef, undef, undef, $delay;
+        $delay *= 1.5 if $delay < 0.2;
+    }
+}
+
+if ($is_stopping) {
+    await_descendants();
+    $status = $KILLED_STATUS if has_children() || $was_orphan_killed;
+}
+# Perl resets handlers while it exits, so a late SIGTERM from the guard would replace the status with its own.
+$SIG{TERM} = 'IGNORE';
 
 syswrite STDERR, (has_children() ? scalar(children()) || 1 : 0) . "\n";
 my $delay = 0.001;

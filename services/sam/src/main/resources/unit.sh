@@ -2,7 +2,8 @@
 # Controls the systemd units of an application for the supervisor. services/sam/README.md lists the files of RECORD.
 #   unit.sh run RECORD PART...            starts the parts in order, and runs for as long as they do. SIGTERM stops them.
 #                                         Status 0: a part has stopped; 64 + N: the listed unit with the index N has
-#                                         failed; 63: a disk is not reserved; 62: a volume is not reloaded
+#                                         failed; 63: a disk is not reserved; 62: a volume is not reloaded; 61: a file
+#                                         of RECORD cannot be written
 #   unit.sh release RECORD TICKS PART...  stops the recorded parts, or else these, unless "run" holds them. It kills
 #                                         services after TICKS hundredths of a second. Status 0: all are released;
 #                                         3: a part remains, and the last line of the output is its unit
@@ -16,7 +17,7 @@ set -u
 
 # The supervisor ends a longer stop with SIGKILL.
 UNLIMITED_TICKS=100000000
-FIRST_FAILURE_STATUS=64 NOT_RESERVED_STATUS=63 NOT_RELOADED_STATUS=62
+FIRST_FAILURE_STATUS=64 NOT_RESERVED_STATUS=63 NOT_RELOADED_STATUS=62 NOT_RECORDED_STATUS=61
 
 # Runs a request that can take long, and watches the guard meanwhile.
 await_request() {
@@ -28,9 +29,9 @@ await_request() {
     wait $!
 }
 
-write_parts() {
-    lines=${reserved_disks:+"reservation $reserver
-"}
+# Sets "lines" to the content of the record of parts.
+list_parts() {
+    lines=${reserved_disks:+"reservation $reserver"}
     for part; do
         unit=${part#[+@]}
         case $part in
@@ -41,10 +42,15 @@ write_parts() {
                 if [ "$type" = oneshot ]; then kind=oneshot; else kind=service; fi
                 ;;
         esac
-        lines="$kind $unit
-$lines"
+        lines="$kind $unit${lines:+
+$lines}"
     done
-    printf '%s' "$lines" > "$record.parts.$$" && mv -f "$record.parts.$$" "$record.parts"
+}
+
+write_parts() {
+    printf '%s\n' "$lines" > "$record.parts.$$" && mv -f "$record.parts.$$" "$record.parts" && return
+    rm -f "$record.parts.$$"
+    return 1
 }
 
 # The link of a zombie leads nowhere.
@@ -119,7 +125,7 @@ check_part() {
 }
 
 start_part() {
-    echo "CAROUSEL_SAM_FENCING_TOKEN=$token" > "${record%/*}/$unit.env" || exit 1
+    echo "CAROUSEL_SAM_FENCING_TOKEN=$token" > "${record%/*}/$unit.env" || exit $NOT_RECORDED_STATUS
     clear_marks
     verb=start
     request read_state || end_with failure "has an unknown state"
@@ -137,6 +143,7 @@ record_devices() {
         unit=${part#+}
         case $unit in *.mount) request read_state && read_mount ;; esac
     done
+    [ -z "${is_unrecorded:-}" ] || exit $NOT_RECORDED_STATUS
 }
 
 watch_parts() {
@@ -160,6 +167,8 @@ watch_parts() {
 
 run_parts() {
     guard=${CAROUSEL_SAM_GUARD##*/}
+    true >> "$record.lock" || exit $NOT_RECORDED_STATUS
+    exec 9> "$record.lock"
     flock 9 || exit 1
     # In the node's cgroup, the guard would be frozen or killed together with the node.
     until grep -qs /carousel-guard- "/proc/$guard/cgroup"; do
@@ -169,7 +178,10 @@ run_parts() {
     # After a move that could not unmount, the same token starts the parts again that have stopped.
     token=${CAROUSEL_SAM_FENCING_TOKEN:-0} is_resumed=''
     [ "$token" = 0 ] || ! grep -qsx "CAROUSEL_SAM_FENCING_TOKEN=$token" "${record%/*}"/*.env || is_resumed=yes
-    [ -n "$is_resumed" ] || write_parts "$@" || exit 1
+    if [ -z "$is_resumed" ]; then
+        list_parts "$@" || exit 1
+        write_parts || exit $NOT_RECORDED_STATUS
+    fi
     rm -f "$record.users"
     trap 'release_parts $UNLIMITED_TICKS; exit 0' TERM
     [ -z "$reserved_disks" ] || reserve_disks
@@ -187,25 +199,29 @@ run_parts() {
         shift
         [ "$part" != "${part#+}" ] || set -- "$@" "${part#@}"
     done
-    echo "$guard" > "${record%/*}/${part#@}.ready"
+    echo "$guard" > "${record%/*}/${part#@}.ready" || exit $NOT_RECORDED_STATUS
     watch_parts "$@"
 }
 
+# A release must work without writing, because a full /run may be the reason why the start has failed.
 release() {
     grace_ticks=$1
     shift
-    if ! flock --shared --nonblock 9; then
+    if true >> "$record.lock" && exec 9>> "$record.lock" && ! flock --shared --nonblock 9; then
         echo "An instance still holds the units."
         exit 1
     fi
-    [ -e "$record.parts" ] || [ $# = 0 ] || write_parts "$@" || exit 1
-    release_parts "$grace_ticks"
+    lines=''
+    if [ ! -e "$record.parts" ] && [ $# != 0 ]; then
+        list_parts "$@" || exit 1
+        write_parts 2> /dev/null
+    fi
+    release_parts "$grace_ticks" "$lines"
 }
 
 action=$1 record=$2
 shift 2
 reserved_disks=${CAROUSEL_SAM_RESERVE:-} reserver=carousel-reservation-${record##*/}.service
-exec 9> "$record.lock"
 case $action in
     run) run_parts "$@" ;;
     release) release "$@" ;;

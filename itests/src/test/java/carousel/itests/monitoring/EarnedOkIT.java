@@ -115,6 +115,9 @@ class EarnedOkIT {
     @Tag("long")
     void ownerMayStopOnlyWhileItsSpareIsUsable() throws Exception {
         start(SECTIONS);
+        int owner = cluster(1, "ok-to-stop").status() == 0 ? 2 : 1;
+        await(owner, "ok-to-stop", 2, "the result is unknown.*carousel cluster move db node" + (3 - owner));
+        assertEquals(0, cluster(owner, "ok-to-stop --prove").status());
         ring.node(1).shell("cluster move db node1");
         File program = ring.configuration(2).resolveSibling("program").toFile();
         assertTrue(program.setExecutable(false, false));
@@ -132,6 +135,7 @@ class EarnedOkIT {
         for (String mode : List.of("standby node2", "freeze db")) {
             ring.node(1).shell("cluster " + mode);
             awaitCheck(3, 1, "node1 .* must not stop.*(standby|frozen)");
+            assertEquals(1, cluster(1, "standby node1").status(), "the last server needs --force");
             ring.node(1).shell("cluster un" + mode);
         }
         await(1, "ok-to-stop", 0, "Another node would take over singleton db");

@@ -36,16 +36,6 @@ public interface SectionValidator {
         return List.of();
     }
 
-    /**
-     * Returns the resources that the next configuration makes this host use, and that no second node may use. A change
-     * is rejected if two nodes return the same resource.
-     *
-     * @return the consequence and the remedy by resource. A resource, such as "file system UUID", has one name on all nodes
-     */
-    default Map<String, String> newExclusiveResources(ClusterConfiguration running, ClusterConfiguration next) {
-        return Map.of();
-    }
-
     /** Returns what starts, stops, restarts or moves in the cluster when all nodes reload the next configuration. */
     default List<ChangeEffect> effects(ClusterConfiguration running, ClusterConfiguration next) {
         return List.of();

@@ -3,6 +3,7 @@ package carousel.api.internal;
 import carousel.api.diagnosis.Problem;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Lets a command that stops applications report those that had to be killed. The command opens a watch, makes its
@@ -25,6 +26,22 @@ public interface ApplicationStops {
 
     /** Works like {@link #watchCluster}, but finds nothing unless the applications in corosync.conf change. */
     Watch watchConfiguration();
+
+    /**
+     * Reports what the applications of all nodes are waiting for, until the result is closed. The first line comes
+     * after some seconds, so a quick command prints none. The lines come from a thread that this call creates.
+     */
+    Progress showProgress(Consumer<String> lines);
+
+    /** The reports of {@link #showProgress}. */
+    interface Progress extends AutoCloseable {
+        /** The progress of a node without a supervisor. */
+        Progress NONE = () -> {};
+
+        /** Ends the reports. No line follows this call. */
+        @Override
+        void close();
+    }
 
     /** The stops since one moment. */
     @FunctionalInterface

@@ -18,7 +18,28 @@ public record ServiceOffer(
         boolean needsQuorum,
         boolean isUsable,
         Set<Integer> missingParts,
-        String reason) {
+        String reason,
+        Caveat caveat) {
+    /** The facts that make the impact of a stop unknown. The names are part of a message format. */
+    public enum Caveat {
+        NONE,
+        /** The singleton has not run on this node with its present settings. */
+        UNPROVEN,
+        /** This node is in the middle of a stop of the service, which its own stop could cut short. */
+        STOPPING
+    }
+
+    /** Creates an offer without a caveat. */
+    public ServiceOffer(
+            ServiceId service,
+            int ownerId,
+            boolean needsQuorum,
+            boolean isUsable,
+            Set<Integer> missingParts,
+            String reason) {
+        this(service, ownerId, needsQuorum, isUsable, missingParts, reason, Caveat.NONE);
+    }
+
     public ServiceOffer {
         missingParts = Set.copyOf(missingParts);
     }
@@ -31,5 +52,9 @@ public record ServiceOffer(
     /** Returns the offer of a node that cannot provide the service now. */
     public static ServiceOffer unusable(ServiceId service, int ownerId, boolean needsQuorum, String reason) {
         return new ServiceOffer(service, ownerId, needsQuorum, false, Set.of(), reason);
+    }
+
+    public ServiceOffer with(Caveat next) {
+        return new ServiceOffer(service, ownerId, needsQuorum, isUsable, missingParts, reason, next);
     }
 }

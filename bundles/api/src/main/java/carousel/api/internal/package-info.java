@@ -4,7 +4,7 @@
  */
 @Export(attribute = "x-internal:=true")
 @NullMarked
-@Version("0.8.0")
+@Version("0.9.0")
 package carousel.api.internal;
 
 import org.jspecify.annotations.NullMarked;

@@ -7,7 +7,8 @@ package carousel.api.maintenance;
  * @param singleton the name of the singleton; empty for an action on a node
  * @param nodeId the node to act on, or the destination of a move; otherwise 0
  * @param isForced whether to ignore ring members that have no supervisor, and frozen singletons on a node that goes
- *     into standby. With ENABLE, the singleton also starts without the modes that those members may know
+ *     into standby. With ENABLE, the singleton also starts without the modes that those members may know.
+ *     With MOVE, the destination tries although it seems to lack something
  */
 public record MaintenanceRequest(Action action, String singleton, int nodeId, boolean isForced) {
     /** The kind of a change. */

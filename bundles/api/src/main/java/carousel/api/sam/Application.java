@@ -3,6 +3,7 @@ package carousel.api.sam;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param needsQuorum whether the application may run only while the node is quorate
  * @param publishesKeys whether the node publishes the cmap keys {@code resources.process.PID.*} for the application
  * @param warningSignal the name of the signal that asks the application to exit, such as {@code TERM}
- * @param stopTimeoutMillis the time between the warning signal and SIGKILL when the application is stopped. With
- *     {@code unit}, it may be {@link #STOP_TIMEOUT_OF_UNITS}
+ * @param stopTimeoutMillis the time between the warning signal and SIGKILL when the application is stopped, or
+ *     {@link #STOP_TIMEOUT_OF_UNITS}
  * @param restarts the restart delays and limits
  * @param hasSpare whether the process of the next instance is started in advance. Each instance must then read a line
  *     from standard input before it begins its work
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param fall the number of consecutive failed checks of a command or URL after which the application has failed
  * @param diskTimeoutMillis how long a singleton's disk may be unreadable before its owner gives way to another node
  * @param reservesDisks whether a singleton holds SCSI-3 persistent reservations on the disks of its mounts
+ * @param acceptedRisks the dangerous set-ups of its units with which the application still starts
  */
 public record Application(
         String name,
@@ -62,14 +64,16 @@ public record Application(
         boolean allowsMountWithoutWatchdog,
         int fall,
         long diskTimeoutMillis,
-        boolean reservesDisks) {
+        boolean reservesDisks,
+        Set<Risk> acceptedRisks) {
 
-    /** The default for {@link #stopTimeoutMillis} of a command: 5 seconds. */
+    /** The time to stop after a fault, unless {@link #stopTimeoutMillis} sets another one: 5 seconds. */
     public static final long STOP_TIMEOUT_MILLIS = 5000;
 
     /**
-     * The default for {@link #stopTimeoutMillis} of units. In a planned stop, each unit gets its own {@code
-     * TimeoutStopSec}, and all together at most 20 minutes. After a fault, they get {@link #STOP_TIMEOUT_MILLIS}.
+     * The default for {@link #stopTimeoutMillis}. In a planned stop, each unit gets its own {@code TimeoutStopSec},
+     * and all together at most 20 minutes. A command gets 90 seconds, which is systemd's default for a unit. After a
+     * fault, both get {@link #STOP_TIMEOUT_MILLIS}.
      */
     public static final long STOP_TIMEOUT_OF_UNITS = 0;
 
@@ -78,6 +82,58 @@ public record Application(
 
     /** The default for {@link #diskTimeoutMillis}: twice Linux's timeout of a SCSI command, which a path switch awaits. */
     public static final long DEFAULT_DISK_TIMEOUT_MILLIS = 60_000;
+
+    /** Creates settings that accept no risk. */
+    public Application(
+            String name,
+            List<String> command,
+            @Nullable Path workingDirectory,
+            Map<String, String> environment,
+            Health health,
+            long intervalMillis,
+            long startTimeoutMillis,
+            Recovery recovery,
+            boolean needsQuorum,
+            boolean publishesKeys,
+            String warningSignal,
+            long stopTimeoutMillis,
+            RestartRules restarts,
+            boolean hasSpare,
+            String user,
+            String group,
+            boolean isSingleton,
+            String unit,
+            ResourceLimits limits,
+            boolean allowsMountWithoutWatchdog,
+            int fall,
+            long diskTimeoutMillis,
+            boolean reservesDisks) {
+        this(
+                name,
+                command,
+                workingDirectory,
+                environment,
+                health,
+                intervalMillis,
+                startTimeoutMillis,
+                recovery,
+                needsQuorum,
+                publishesKeys,
+                warningSignal,
+                stopTimeoutMillis,
+                restarts,
+                hasSpare,
+                user,
+                group,
+                isSingleton,
+                unit,
+                limits,
+                allowsMountWithoutWatchdog,
+                fall,
+                diskTimeoutMillis,
+                reservesDisks,
+                Set.of());
+    }
 
     /** Creates settings with the defaults for {@link #fall} and {@link #diskTimeoutMillis}, and without reservations. */
     public Application(
@@ -265,7 +321,7 @@ public record Application(
                 false,
                 false,
                 "TERM",
-                STOP_TIMEOUT_MILLIS,
+                STOP_TIMEOUT_OF_UNITS,
                 RestartRules.DEFAULT,
                 false);
     }
@@ -274,7 +330,6 @@ public record Application(
     public static Application ofUnit(String name, String unit) {
         Builder builder = new Builder(of(name, List.of()));
         builder.unit = unit;
-        builder.stopTimeoutMillis = STOP_TIMEOUT_OF_UNITS;
         return builder.build();
     }
 
@@ -287,6 +342,13 @@ public record Application(
     public Application withMountWithoutWatchdog() {
         Builder builder = new Builder(this);
         builder.allowsMountWithoutWatchdog = true;
+        return builder.build();
+    }
+
+    /** Returns a copy with different {@link #acceptedRisks}. */
+    public Application withAcceptedRisks(Set<Risk> newRisks) {
+        Builder builder = new Builder(this);
+        builder.acceptedRisks = Set.copyOf(newRisks);
         return builder.build();
     }
 
@@ -400,7 +462,6 @@ public record Application(
         private Recovery recovery;
         private boolean needsQuorum;
         private boolean publishesKeys;
-        private long stopTimeoutMillis;
         private RestartRules restarts;
         private boolean hasSpare;
         private String user;
@@ -412,6 +473,7 @@ public record Application(
         private int fall;
         private long diskTimeoutMillis;
         private boolean reservesDisks;
+        private Set<Risk> acceptedRisks;
 
         Builder(Application before) {
             this.before = before;
@@ -420,7 +482,6 @@ public record Application(
             recovery = before.recovery;
             needsQuorum = before.needsQuorum;
             publishesKeys = before.publishesKeys;
-            stopTimeoutMillis = before.stopTimeoutMillis;
             restarts = before.restarts;
             hasSpare = before.hasSpare;
             user = before.user;
@@ -432,6 +493,7 @@ public record Application(
             fall = before.fall;
             diskTimeoutMillis = before.diskTimeoutMillis;
             reservesDisks = before.reservesDisks;
+            acceptedRisks = before.acceptedRisks;
         }
 
         Application build() {
@@ -447,7 +509,7 @@ public record Application(
                     needsQuorum,
                     publishesKeys,
                     before.warningSignal,
-                    stopTimeoutMillis,
+                    before.stopTimeoutMillis,
                     restarts,
                     hasSpare,
                     user,
@@ -458,7 +520,8 @@ public record Application(
                     allowsMountWithoutWatchdog,
                     fall,
                     diskTimeoutMillis,
-                    reservesDisks);
+                    reservesDisks,
+                    acceptedRisks);
         }
     }
 }

@@ -31,7 +31,6 @@ final class SectionReview {
     private final List<String> warnings = new ArrayList<>();
     private final List<ChangeEffect> effects = new ArrayList<>();
     private final List<Findings.Rejection> rejections = new ArrayList<>();
-    private final List<Findings.Resource> resources = new ArrayList<>();
 
     SectionReview(ClusterConfiguration running, ClusterConfiguration next) {
         this.running = running;
@@ -81,9 +80,6 @@ final class SectionReview {
         effects.addAll(validator.effects(running, next));
         warnings.addAll(
                 added(validator.warningsOfHost(running), validator.warningsOfHost(next), UnaryOperator.identity()));
-        validator
-                .newExclusiveResources(running, next)
-                .forEach((name, consequence) -> resources.add(new Findings.Resource(name, consequence)));
     }
 
     /** Returns the new mistakes, for which a change needs --force. */
@@ -103,6 +99,6 @@ final class SectionReview {
             shown.add(new ChangeEffect(
                     "There are " + rest.size() + " more effects.", rest.stream().anyMatch(ChangeEffect::isDisruptive)));
         }
-        return new Findings(shown, rejections, resources);
+        return new Findings(shown, rejections);
     }
 }

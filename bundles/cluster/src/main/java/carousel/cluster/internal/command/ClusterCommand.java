@@ -1,9 +1,6 @@
 package carousel.cluster.internal.command;
 
-import carousel.api.internal.ClusterAssessment;
-import carousel.api.internal.ServiceId;
-import carousel.api.internal.StopImpact;
-import carousel.api.node.NodeNames;
+import carousel.api.internal.ApplicationStops;
 import carousel.cluster.internal.ClusterComponent;
 import carousel.cluster.internal.ManagedNode;
 import carousel.cluster.internal.net.JoinToken;
@@ -16,6 +13,7 @@ import carousel.text.command.CommandLine;
 import carousel.text.command.ToolOutput;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Descriptor;
@@ -31,7 +29,19 @@ import org.osgi.service.component.annotations.Reference;
         service = ClusterCommand.class,
         property = {"osgi.command.scope=carousel", "osgi.command.function=cluster"})
 public final class ClusterCommand {
-    private static final int NOT_OK_TO_STOP = 2;
+    private static final Set<String> MAY_WAIT_FOR_STOPS = Set.of(
+            "ok-to-stop",
+            "stop",
+            "standby",
+            "unstandby",
+            "move",
+            "disable",
+            "enable",
+            "unfreeze",
+            "apply",
+            "edit",
+            "rollback",
+            "remove");
 
     private final ClusterComponent component;
     private final MaintenanceCommand maintenance;
@@ -55,15 +65,21 @@ public final class ClusterCommand {
             return;
         }
         CommandContext context = new CommandContext(line, session::get, terminal, component);
-        try {
+        Consumer<String> errors = text -> terminal.error(ClusterSyntax.printable(text));
+        StopCommands stops = new StopCommands(line, status, maintenance, output, errors);
+        // A script that reads JSON from both streams would fail on a line of progress.
+        try (ApplicationStops.Progress _ = line.isJson() || !MAY_WAIT_FOR_STOPS.contains(line.subcommand())
+                ? ApplicationStops.Progress.NONE
+                : maintenance.showProgress(errors)) {
             switch (line.subcommand()) {
                 case "init", "join", "restore" ->
                     throw new ClusterException("Run \"carousel cluster " + line.subcommand()
                             + "\" outside the node's shell, with all options after it.");
                 case "status" -> status.run(line, output);
-                case "ok-to-stop" -> okToStop(line, output);
+                case "ok-to-stop" -> stops.okToStop();
+                case "stop" -> stops.stop();
                 case "standby", "unstandby", "move", "disable", "enable", "freeze", "unfreeze" ->
-                    output.accept(maintenance.run(line, text -> terminal.error(ClusterSyntax.printable(text))));
+                    output.accept(maintenance.run(line));
                 case "token" -> token(line, output);
                 case "adopt" -> adopt(line, context.caller().user(), output);
                 case "history" -> new HistoryCommands(context).history();
@@ -74,33 +90,6 @@ public final class ClusterCommand {
         } catch (ClusterException e) {
             throw new CommandFailure(ClusterSyntax.printable(e.reason()));
         }
-    }
-
-    private void okToStop(CommandLine line, Consumer<String> output) throws ClusterException, CommandFailure {
-        ClusterAssessment assessment = status.assess();
-        NodeNames names = assessment.report().names();
-        int nodeId = line.operands().isEmpty()
-                ? assessment.report().diagnosis().localNodeId()
-                : MaintenanceCommand.nodeId(line.operands().get(0), names);
-        StopImpact impact = assessment.impactOf(nodeId);
-        String message = names.name(nodeId) + (impact.isSafe() ? " may stop. " : " must not stop. ") + impact.message();
-        output.accept(
-                line.isJson()
-                        ? new JsonObject()
-                                .withNode("id", nodeId)
-                                .with("ok_to_stop", impact.isSafe())
-                                .with("stopped", labels(impact.stopped()))
-                                .with("moved", labels(impact.moved()))
-                                .with("message", message)
-                                .text()
-                        : message);
-        if (!impact.isSafe()) {
-            throw new CommandFailure(NOT_OK_TO_STOP, "");
-        }
-    }
-
-    private static List<String> labels(List<ServiceId> services) {
-        return services.stream().map(ServiceId::toString).toList();
     }
 
     private void token(CommandLine line, Consumer<String> output) throws ClusterException, CommandFailure {

@@ -24,9 +24,11 @@ final class ClusterSyntax {
                   Print a new join command.
               cluster [status] [--wait] [--check] [--json]
                   Show quorum, nodes, links and services, and the problems with their remedies.
-              cluster ok-to-stop [NODE] [--json]
+              cluster ok-to-stop [NODE] [--prove] [--json]
                   Say what stops if NODE (default: this node) stops. Exit with 0 if quorum and all
                   services are safe, and with 2 if they are not or if that is unknown.
+              cluster stop [--json]
+                  Stop the applications of all nodes, and then the nodes.
               cluster remove NODE... [--dry-run] [--overwrite] [--yes] [--json]
                   Stop other nodes and remove them.
               cluster add-link NODE=ADDRESS... [--transport NAME] [--dry-run] [--overwrite] [--yes] [--json]
@@ -52,9 +54,10 @@ final class ClusterSyntax {
                   Rebuild a lost cluster from a backup, beginning with this machine, and print join commands.
               cluster standby|unstandby [NODE] [--json]
                   Move singletons and floating addresses off NODE (default: this node) and drain its
-                  backends, or bring it back.
+                  backends, or bring it back. Stopping a service's last server needs --force.
               cluster move SINGLETON [NODE] [--clear] [--json]
-                  Move a singleton to NODE, which becomes its preferred node.
+                  Move a singleton to NODE, which becomes its preferred node. If the move fails, the
+                  singleton returns. With --force, try a node that seems to lack something.
               cluster disable|enable SINGLETON [--json]
                   Stop a singleton on all nodes, or let it run again. "enable --force" also starts one that
                   waits for the maintenance modes of a node whose supervisor does not respond.
@@ -88,13 +91,14 @@ final class ClusterSyntax {
               --wait                    Wait up to 60 s until all running nodes are current, or fail.
               --check                   Report like a Nagios plugin: exit with 0 (OK), 1 (warning),
                                         2 (critical) or 3 (unknown).
+              --prove                   First make the moves that would prove a spare for each singleton.
               --clear                   Forget the preferred node instead.
               --dry-run                 Validate the change and show its effect, but do not make it.
               --overwrite               Replace files that were edited by hand, and keep backups. backup:
                                         replace a FILE that is not a backup.
               -y, --yes                 Do not ask before a change that interrupts a service.
               --force                   Setup: replace an existing configuration. remove, history, diff,
-                                        backup: proceed without a majority. Any change, join:
+                                        backup: proceed without a majority. Any change, join, stop:
                                         accept the risk that it reported, such as a missing quorum.
               --json                    Print JSON.
 

@@ -1,9 +1,11 @@
 package carousel.cluster.internal.command;
 
+import carousel.api.CorosyncException;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ApplicationStops;
 import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.ClusterStop;
 import carousel.api.internal.StopImpact;
 import carousel.api.maintenance.Maintenance;
 import carousel.api.maintenance.MaintenanceRequest;
@@ -68,38 +70,30 @@ public final class MaintenanceCommand {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     volatile @Nullable ApplicationStops stops;
 
-    /**
-     * Runs a subcommand that is named after an {@link Action}, and returns its output.
-     *
-     * @param warnings receives the lines for standard error, before anything is changed
-     */
-    String run(CommandLine line, Consumer<String> warnings) throws CommandFailure {
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    volatile @Nullable ClusterStop clusterStop;
+
+    /** Runs a subcommand that is named after an {@link Action}, and returns its output. */
+    String run(CommandLine line) throws CommandFailure {
         Node running = node;
         if (running == null) {
             throw new CommandFailure("The node is starting or stopping. Try again.");
         }
         ClusterConfiguration configuration = await(running.configuration(), NODE_TIMEOUT);
-        return run(line, configuration.totem().nodeId(), NodeNames.of(configuration), warnings);
+        return run(line, configuration.totem().nodeId(), NodeNames.of(configuration));
     }
 
-    String run(CommandLine line, int localId, NodeNames names, Consumer<String> warnings) throws CommandFailure {
+    String run(CommandLine line, int localId, NodeNames names) throws CommandFailure {
         MaintenanceRequest request = parse(line, localId, names);
         Maintenance service = maintenance;
         if (service == null) {
             throw new CommandFailure("Maintenance modes are not available. Start the bundle carousel.service.sam.");
         }
-        List<Problem> problems = new ArrayList<>();
-        if (request.action() == Action.STANDBY) {
+        if (request.action() == Action.STANDBY && !request.isForced()) {
             StopImpact impact = impactOfStandby(request.nodeId());
             if (!impact.isSafe()) {
-                warnings.accept("Warning: " + impact.message());
-                problems.add(new Problem(
-                        Problem.Severity.WARNING,
-                        "no_redundancy",
-                        names.name(request.nodeId()),
-                        List.of(request.nodeId()),
-                        impact.message(),
-                        ""));
+                throw new CommandFailure(Printable.of(impact.message()) + " Nothing was changed. Use --force to put "
+                        + names.name(request.nodeId()) + " in standby anyway.");
             }
         }
         LOG.info(
@@ -116,12 +110,33 @@ public final class MaintenanceCommand {
             throw new CommandFailure(new StopWarnings(kills.await(Duration.ZERO)).appendTo(e.message()));
         }
         List<Problem> killed = kills.await(REPORT_TIMEOUT);
-        problems.addAll(killed);
         return line.isJson()
-                ? new StopWarnings(problems)
+                ? new StopWarnings(killed)
                         .addTo(json(request, singletons, names))
                         .text()
                 : new StopWarnings(killed).appendTo(text(request, singletons, names));
+    }
+
+    ClusterStop.Result stopCluster(boolean isForced) throws CommandFailure {
+        ClusterStop service = clusterStop;
+        if (service == null) {
+            throw new CommandFailure("This node cannot stop the cluster. Start the bundle carousel.service.sam.");
+        }
+        LOG.info("Running \"cluster stop\"");
+        try {
+            return service.stop(isForced);
+        } catch (CorosyncException e) {
+            throw new CommandFailure(Printable.of(String.valueOf(e.getMessage())));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailure("The command was interrupted. The nodes may still stop.");
+        }
+    }
+
+    /** Prints what the applications are waiting for, until the result is closed. */
+    ApplicationStops.Progress showProgress(Consumer<String> lines) {
+        ApplicationStops service = stops;
+        return service == null ? ApplicationStops.Progress.NONE : service.showProgress(lines);
     }
 
     /** Opens a watch for the kills that a command causes. */

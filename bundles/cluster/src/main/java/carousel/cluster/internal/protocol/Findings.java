@@ -9,8 +9,7 @@ import java.io.IOException;
 import java.util.List;
 
 /** One node's result of validating a change. The coordinator compares the results of all nodes. */
-public record Findings(List<ChangeEffect> effects, List<Rejection> rejections, List<Resource> resources)
-        implements ClusterCodec.Writer {
+public record Findings(List<ChangeEffect> effects, List<Rejection> rejections) implements ClusterCodec.Writer {
     public static final Findings NONE = new Findings(List.of(), List.of());
 
     /**
@@ -20,13 +19,6 @@ public record Findings(List<ChangeEffect> effects, List<Rejection> rejections, L
      * @param isNew false if the host rejects the running configuration for the same reason
      */
     public record Rejection(String subject, String reason, boolean isNew) {}
-
-    /** Something that the change makes this host use, and that no second node may use. */
-    public record Resource(String name, String consequence) {}
-
-    public Findings(List<ChangeEffect> effects, List<Rejection> rejections) {
-        this(effects, rejections, List.of());
-    }
 
     @Override
     public void write(DataOutputStream out) throws IOException {
@@ -50,23 +42,5 @@ public record Findings(List<ChangeEffect> effects, List<Rejection> rejections, L
                         in,
                         data -> new Rejection(
                                 ClusterCodec.readText(data), ClusterCodec.readText(data), data.readBoolean())));
-    }
-
-    /** Writes the resources, which have their own place in a reply. */
-    void writeResources(DataOutputStream out) throws IOException {
-        out.writeShort(resources.size());
-        for (Resource resource : resources) {
-            ClusterCodec.writeBytes(out, Bytes.of(resource.name()));
-            ClusterCodec.writeBytes(out, Bytes.of(resource.consequence()));
-        }
-    }
-
-    /** Returns a copy with the resources of a reply. */
-    Findings readResources(DataInputStream in) throws IOException {
-        return new Findings(
-                effects,
-                rejections,
-                ClusterCodec.readList(
-                        in, data -> new Resource(ClusterCodec.readText(data), ClusterCodec.readText(data))));
     }
 }

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Decides whether a change may go ahead although hosts lack something that it needs, or share what they must not. */
+/** Decides whether a change may go ahead although hosts lack something that it needs. */
 final class HostRejections {
     private HostRejections() {}
 
@@ -36,7 +36,7 @@ final class HostRejections {
         });
         nodesBySubjectAndReason.keySet().retainAll(worsened);
 
-        List<String> warnings = checkResources(validations, isForced);
+        List<String> warnings = new ArrayList<>();
         List<String> errors = new ArrayList<>();
         nodesBySubjectAndReason.forEach((subject, nodesByReason) -> {
             Set<Integer> nodes =
@@ -52,29 +52,5 @@ final class HostRejections {
                     + "\nCorrect the file or prepare the hosts, or use --force to make the change anyway.");
         }
         return warnings;
-    }
-
-    /** Rejects a change that makes two nodes use one exclusive resource, or returns warnings if it is forced. */
-    private static List<String> checkResources(MemberReplies validations, boolean isForced) throws ClusterException {
-        Map<String, List<Integer>> users = new TreeMap<>();
-        Map<String, String> consequences = new TreeMap<>();
-        validations.byNode().forEach((id, reply) -> {
-            for (Findings.Resource resource : reply.findings().resources()) {
-                users.computeIfAbsent(resource.name(), unused -> new ArrayList<>())
-                        .add(id);
-                consequences.put(resource.name(), resource.consequence());
-            }
-        });
-        List<String> conflicts = new ArrayList<>();
-        users.forEach((name, ids) -> {
-            if (ids.size() > 1) {
-                conflicts.add(
-                        validations.revision().names(ids) + " see the same " + name + ". " + consequences.get(name));
-            }
-        });
-        if (!conflicts.isEmpty() && !isForced) {
-            throw new ClusterException(String.join("\n", conflicts) + "\nNothing was changed.");
-        }
-        return conflicts;
     }
 }

@@ -7,6 +7,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,7 +98,7 @@ public record MemberReply(
         findings.write(out);
         Revision.writeOrigin(out, revision);
         Revision.writeSignature(out, revision);
-        findings.writeResources(out);
+        out.writeShort(0); // release 0.8.0 expects a list of the file systems that only one node may mount
         out.writeLong(progress.settledSequence());
     }
 
@@ -111,7 +112,7 @@ public record MemberReply(
             Findings findings = Findings.read(in);
             revision = Revision.readOrigin(in, revision);
             revision = Revision.readSignature(in, revision);
-            findings = findings.readResources(in);
+            ClusterCodec.readList(in, data -> List.of(ClusterCodec.readText(data), ClusterCodec.readText(data)));
             return new MemberReply(result, text, progress.withSettled(in.readLong()), revision, findings);
         } catch (EOFException e) {
             throw new IOException(

@@ -6,6 +6,7 @@ import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The result of {@code cluster status --check}, in the format of a Nagios plugin.
@@ -48,7 +49,7 @@ record CheckResult(Level level, String summary, String performance, List<String>
         long members =
                 overview.nodes().stream().filter(Overview.NodeRow::isInRing).count();
         String summary = faults.isEmpty()
-                ? members + " of " + overview.nodes().size() + " nodes in the ring, no faults"
+                ? members + " of " + overview.nodes().size() + " nodes in the ring, no faults" + unchecked(overview)
                 : faults.get(0).message() + (faults.size() == 1 ? "" : " (and " + (faults.size() - 1) + " more)");
         return new CheckResult(
                 critical > 0 ? Level.CRITICAL : faults.isEmpty() ? Level.OK : Level.WARNING,
@@ -59,6 +60,17 @@ record CheckResult(Level level, String summary, String performance, List<String>
                         .map(fault -> fault.severity() + ": " + (fault.message() + " " + fault.advice()).strip())
                         .toList(),
                 StatusJson.of(overview));
+    }
+
+    /** Names the applications without a health check, for which the absence of a fault means little. */
+    private static String unchecked(Overview overview) {
+        List<String> names = overview.problems().stream()
+                .filter(problem -> problem.kind().equals("health_unknown"))
+                .flatMap(problem -> Stream.of(problem.subject().split(", ")))
+                .distinct()
+                .sorted()
+                .toList();
+        return names.isEmpty() ? "" : "; no health check for " + String.join(", ", names);
     }
 
     String text() {

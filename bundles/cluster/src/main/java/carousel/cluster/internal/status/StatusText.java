@@ -70,7 +70,9 @@ final class StatusText {
                 ClusterAssessment assessment = overview.assessment();
                 boolean mayAnyStop = overview.nodes().stream()
                         .filter(Overview.NodeRow::isInRing)
-                        .allMatch(node -> overview.impactOf(node.id()).isSafe());
+                        .map(node -> overview.impactOf(node.id()))
+                        .allMatch(impact ->
+                                impact.isSafe() || !impact.provingMoves().isEmpty());
                 int spare =
                         assessment != null && mayAnyStop ? Math.min(votes.spareNodes(), assessment.spareServers()) : 0;
                 return new ConfiguredVotes(votes.expected(), votes.needed(), votes.present(), spare).describe();
@@ -202,6 +204,9 @@ final class StatusText {
             if (!stopped.isEmpty()) {
                 lines.add("Without " + names.name(node.id()) + ", the cluster would lose " + String.join(", ", stopped)
                         + ".");
+            }
+            if (!overview.impactOf(node.id()).provingMoves().isEmpty()) {
+                lines.add(overview.impactOf(node.id()).message());
             }
         }
         if (overview.nodes().stream().anyMatch(node -> node.isWitness() && node.id() == overview.localId())) {

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -38,15 +39,13 @@ class MaintenanceCommandTest {
     private final MaintenanceCommand command = new MaintenanceCommand();
     private final List<MaintenanceRequest> requests = new ArrayList<>();
 
-    /** Each warning, after the number of requests that had been made before it. */
-    private final List<String> warnings = new ArrayList<>();
-
     private CompletableFuture<SortedMap<String, SingletonStatus>> result =
             CompletableFuture.completedFuture(new TreeMap<>(
                     Map.of("db", new SingletonStatus(0, 0, "It is frozen."), "web", new SingletonStatus(3, 9, ""))));
 
     @BeforeEach
     void bind() {
+        assessStandbyAsUnsafeFor(Set.of());
         command.maintenance = new Maintenance() {
             @Override
             public MaintenanceState state() {
@@ -67,11 +66,7 @@ class MaintenanceCommandTest {
     }
 
     private String run(String line) throws CommandFailure {
-        return command.run(
-                ClusterSyntax.parse(line.split(" ", -1)),
-                1,
-                NAMES,
-                warning -> warnings.add(requests.size() + " " + warning));
+        return command.run(ClusterSyntax.parse(line.split(" ", -1)), 1, NAMES);
     }
 
     private String failure(String line) {
@@ -86,6 +81,11 @@ class MaintenanceCommandTest {
             @Override
             public Duration stopTimeout(String name) {
                 throw new AssertionError("the maintenance service has the timeouts");
+            }
+
+            @Override
+            public Progress showProgress(Consumer<String> lines) {
+                return Progress.NONE;
             }
 
             @Override
@@ -148,30 +148,30 @@ class MaintenanceCommandTest {
         }
     }
 
-    @Test
-    void standbyWarnsBeforeItStopsTheLastServerAndStillSucceeds() throws CommandFailure {
+    private void assessStandbyAsUnsafeFor(Set<Integer> lastServers) {
         HealthReport report = HealthReport.of(
                 new Diagnosis(1, NAMES.byId(), List.of(1, 2, 3), ConnectivityView.NONE, FailoverStatus.OFF), List.of());
         command.health = () -> CompletableFuture.completedFuture(new ClusterAssessment(
                 report,
                 (operation, nodeIds) -> new StopImpact(
-                        operation != ClusterAssessment.Operation.STANDBY || !nodeIds.contains(1),
+                        operation != ClusterAssessment.Operation.STANDBY || !lastServers.containsAll(nodeIds),
                         List.of(),
                         List.of(),
                         "The cluster would lose singleton db."),
                 Map.of(),
                 0));
-        String json = run("standby alpha --json");
-        assertTrue(
-                json.startsWith("{") && json.contains("\"message\": \"The cluster would lose singleton db.\""), json);
+    }
+
+    @Test
+    void standbyOfTheLastServerNeedsForce() throws CommandFailure {
+        assessStandbyAsUnsafeFor(Set.of(1));
+        assertTrue(failure("standby alpha").startsWith("The cluster would lose singleton db. Nothing was changed."));
+        assertEquals(List.of(), requests);
+        run("standby alpha --force");
         run("standby gamma");
         command.health = () -> CompletableFuture.failedFuture(new IllegalStateException());
-        run("standby gamma");
-        assertEquals(
-                List.of(
-                        "0 Warning: The cluster would lose singleton db.",
-                        "2 Warning: The impact cannot be predicted. The services have not reported."),
-                warnings);
+        assertTrue(failure("standby gamma").startsWith("The impact cannot be predicted."));
+        run("standby gamma --force");
         assertEquals(3, requests.size());
     }
 

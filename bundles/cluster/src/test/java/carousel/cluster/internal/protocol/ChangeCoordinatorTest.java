@@ -245,21 +245,6 @@ class ChangeCoordinatorTest {
         first.change(setToken(1), FORCE);
     }
 
-    private void uses(int id, String name) {
-        cluster.node(id).host.findings =
-                new Findings(List.of(), List.of(), List.of(new Findings.Resource(name, "It would break.")));
-    }
-
-    @Test
-    void rejectsAResourceOnlyIfTwoNodesWouldUseIt() throws ClusterException {
-        uses(1, "disk a");
-        uses(3, "disk a");
-        Failures.expect("n1, n3 see the same disk a. It would break.", () -> first.change(setToken(1)));
-        assertEquals(before, cluster.newest());
-        uses(3, "disk b");
-        first.change(setToken(1));
-    }
-
     @Test
     void oldRejectionDoesNotBlockOtherChanges() throws ClusterException {
         List.of(1, 2, 3).forEach(id -> lacksProgram(id, "no program", false));

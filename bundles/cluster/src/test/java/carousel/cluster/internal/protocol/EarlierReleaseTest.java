@@ -98,8 +98,7 @@ class EarlierReleaseTest {
 
         Findings findings = new Findings(
                 List.of(ChangeEffect.disruptive("Web stops.")),
-                List.of(new Findings.Rejection("web", "no user", true)),
-                List.of(new Findings.Resource("disk", "It would break.")));
+                List.of(new Findings.Rejection("web", "no user", true)));
         MemberReply.Progress progress = new MemberReply.Progress(1, 2, 3, 4, 5, true, 6);
         MemberReply reply = new MemberReply(MemberReply.Result.OK, "", progress, revision, findings);
         MemberReply read = ClusterCodec.decode(ClusterCodec.encode(reply), MemberReply::read);

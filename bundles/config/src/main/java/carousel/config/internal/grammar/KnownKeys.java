@@ -91,7 +91,7 @@ final class KnownKeys {
                     + " quorum cmap warn_signal stop_timeout restart_delay restart_max_delay restart_settling"
                     + " restart_limit final_statuses spare user group singleton folder restart_pause"
                     + " restart_longest_pause unit memory_max tasks_max mount_without_watchdog fall disk_timeout"
-                    + " disk_reservation",
+                    + " disk_reservation accept_risks",
             "satellites",
             "secretfile extra_secretfile certfile keyfile cafile rebalance rebalance_delay rebalance_rate",
             SATELLITE,

@@ -2,45 +2,32 @@ package carousel.engine.internal.health;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.FailureDetection;
-import carousel.api.diagnosis.Diagnosis;
 import carousel.api.diagnosis.Problem;
-import carousel.api.knet.PeerKind;
-import carousel.api.node.NodeNames;
-import carousel.api.totem.FailoverTimes.Guarantee;
-import java.util.List;
-import java.util.Optional;
+import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.StopImpact;
 
-/** Warns when the mode of failure detection does not suit the software that uses the ring. */
+/** Allows for the cluster software that uses the ring: dlm_controld and Pacemaker. */
 final class DetectionProblems {
     /** The process group that every dlm_controld joins. Its name includes the terminating zero. */
     static final String DLM_GROUP = "dlm:controld\0";
 
+    /** The process group of Pacemaker's controller. */
+    static final String PACEMAKER_GROUP = "crmd\0";
+
     private DetectionProblems() {}
 
-    /**
-     * Returns the problem of a singleton or floating address on a ring that lacks the lease only because some files do
-     * not ask for it. A daemon or the value {@code corosync} is the administrator's choice, and causes no warning.
-     */
-    static Optional<Problem> missingLease(Diagnosis diagnosis) {
-        List<Integer> lacking = diagnosis.failover().legacyMembers();
-        boolean isChosen = diagnosis.connectivity().reports().stream()
-                .filter(report -> report.nodeId() == diagnosis.localNodeId())
-                .flatMap(report -> report.peers().stream())
-                .anyMatch(peer -> lacking.contains(peer.nodeId()) && peer.kind() != PeerKind.CAROUSEL);
-        if (lacking.isEmpty()
-                || isChosen
-                || diagnosis.nodeNames().size() < 2
-                || diagnosis.failover().times().guarantee() != Guarantee.TIMEOUTS) {
-            return Optional.empty();
-        }
-        return Optional.of(new Problem(
-                Problem.Severity.WARNING,
-                "lease_missing",
-                "",
-                "The ring has no quorum lease, so a frozen node can keep a singleton or floating address while another"
-                        + " takes over.",
-                "Set " + FailureDetection.KEY + " to tolerant on " + new NodeNames(diagnosis.nodeNames()).list(lacking)
-                        + ", and reload. The value corosync accepts the risk."));
+    /** Returns an assessment whose predictions of a stop say that they omit Pacemaker's resources. */
+    static ClusterAssessment underPacemaker(ClusterAssessment assessment) {
+        String scope = assessment.successors().isEmpty() ? "the votes" : "the votes and Carousel's own services";
+        String note = "Pacemaker runs on this ring. This answer covers only " + scope + ", not Pacemaker's resources.";
+        return new ClusterAssessment(
+                assessment.report(),
+                (operation, nodeIds) -> {
+                    StopImpact impact = assessment.prediction().of(operation, nodeIds);
+                    return operation == ClusterAssessment.Operation.STOP ? impact.plus(note) : impact;
+                },
+                assessment.successors(),
+                assessment.spareServers());
     }
 
     static boolean mayRelay(ClusterConfiguration configuration) {

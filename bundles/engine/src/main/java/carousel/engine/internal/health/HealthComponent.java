@@ -211,10 +211,7 @@ public final class HealthComponent implements ClusterHealth, ClusterAssessment.S
                 new ExpectedVotes(configuration.quorum(), status.ring().members()),
                 needsOffers);
         List<Problem> problems = new ArrayList<>();
-        if (snapshot.reliesOnLease()) {
-            DetectionProblems.missingLease(await(Diagnosis.of(node))).ifPresent(problems::add);
-        }
-        if (DetectionProblems.mayRelay(configuration) && await(hasDlm())) {
+        if (DetectionProblems.mayRelay(configuration) && await(hasMembers(DetectionProblems.DLM_GROUP))) {
             problems.add(DetectionProblems.relayUnderDlm());
         }
         boolean mayLackAddress = needsOffers || !status.links().stream().allMatch(LinkStatus::connected);
@@ -235,12 +232,11 @@ public final class HealthComponent implements ClusterHealth, ClusterAssessment.S
                 .anyMatch(map -> !map.entries(MANAGED_KEY).isEmpty());
     }
 
-    /** The query fails while the cpg service is not running, and dlm_controld then exits too. */
-    private synchronized CompletableFuture<Boolean> hasDlm() {
+    /** The query fails while the cpg service is not running, and its clients then exit too. */
+    private synchronized CompletableFuture<Boolean> hasMembers(String groupName) {
         return cpg == null
                 ? CompletableFuture.completedFuture(false)
-                : cpg.members(DetectionProblems.DLM_GROUP)
-                        .handle((members, failure) -> failure == null && !members.isEmpty());
+                : cpg.members(groupName).handle((members, failure) -> failure == null && !members.isEmpty());
     }
 
     @Override
@@ -267,12 +263,16 @@ public final class HealthComponent implements ClusterHealth, ClusterAssessment.S
                                     id, diagnosis.failover().recentDepartures()))
                     .toList();
             Optional<Votequorum> votes = local.isSatellite() ? Optional.empty() : services.first(Votequorum.class);
-            return new Evidence(diagnosis, own, query.responses().expecting(obliged), exchangesReports())
+            ClusterAssessment assessment = new Evidence(
+                            diagnosis, own, query.responses().expecting(obliged), exchangesReports())
                     .assess(
                             await(new ExpectedVotes(configuration.quorum(), diagnosis.members())
                                     .remainingQuorum(votes, NodeNames.of(configuration))),
                             new RequiredBundles(services, configuration.keys()).needsParent() && !local.isSatellite(),
                             await(node.status()));
+            return await(hasMembers(DetectionProblems.PACEMAKER_GROUP))
+                    ? DetectionProblems.underPacemaker(assessment)
+                    : assessment;
         }
     }
 

@@ -50,11 +50,6 @@ final class LocalHealth {
             BalancerStatus balancer,
             MaintenanceState maintenance,
             NodeHealth health) {
-        boolean reliesOnLease() {
-            return !balancer.floating().isEmpty()
-                    || applications.stream().anyMatch(application -> application.singleton() != null);
-        }
-
         Snapshot with(NodeHealth other) {
             return new Snapshot(applications, balancer, maintenance, other);
         }

@@ -3,6 +3,7 @@ package carousel.engine.internal.health;
 import carousel.api.internal.ServiceId;
 import carousel.api.internal.ServiceId.Kind;
 import carousel.api.internal.ServiceOffer;
+import carousel.api.internal.ServiceOffer.Caveat;
 import carousel.common.wire.Decoder;
 import carousel.common.wire.Encoder;
 import java.util.ArrayList;
@@ -15,8 +16,8 @@ import java.util.stream.Stream;
 /**
  * The offers of one node, and their format in a health message.
  *
- * <p>The message begins with the list that release 0.7.0 reads. There, a tag and a name identify each service, and an
- * offer without a reason is usable. The two flags and the exact state of each offer follow, which that release ignores.
+ * <p>The message begins with a list in which a tag and a name identify each service. The two flags and the exact state
+ * of each offer follow. The caveats come last. Release 0.8.0 sends none, so its singletons count as unproven.
  *
  * @param isComplete false if a bundle has not responded, so that the node may provide further services
  * @param isStopping whether the node's shutdown has begun
@@ -55,6 +56,7 @@ record NodeOffers(List<ServiceOffer> list, boolean isComplete, boolean isStoppin
                 list,
                 (offer, part) ->
                         part.putBoolean(offer.isUsable()).putList(offer.missingParts(), (id, ids) -> ids.putInt(id)));
+        out.putList(list, (offer, part) -> part.putString(offer.caveat().name()));
     }
 
     /** Returns why a node could not take over all of a service, which is empty only if it could. */
@@ -72,17 +74,17 @@ record NodeOffers(List<ServiceOffer> list, boolean isComplete, boolean isStoppin
     static NodeOffers read(Decoder in, String release) {
         List<Listed> listed =
                 in.getList(part -> new Listed(part.getString(), part.getInt(), part.getBoolean(), part.getString()));
-        boolean hasStates = !release.startsWith("0.7.");
-        boolean isComplete = !hasStates || in.getBoolean();
-        boolean isStopping = hasStates && in.getBoolean();
-        List<State> states = hasStates
-                ? in.getList(part -> new State(part.getBoolean(), new HashSet<>(part.getList(Decoder::getInt))))
-                : List.of();
+        boolean isComplete = in.getBoolean();
+        boolean isStopping = in.getBoolean();
+        List<State> states =
+                in.getList(part -> new State(part.getBoolean(), new HashSet<>(part.getList(Decoder::getInt))));
+        List<String> caveats = release.startsWith("0.8.") ? List.of() : in.getList(Decoder::getString);
         List<ServiceOffer> offers = new ArrayList<>();
         for (int i = 0; i < listed.size(); i++) {
             Listed offer = listed.get(i);
             State state =
                     i < states.size() ? states.get(i) : new State(offer.reason().isEmpty(), Set.of());
+            String caveat = i < caveats.size() ? caveats.get(i) : "";
             serviceOf(offer.service())
                     .ifPresent(service -> offers.add(new ServiceOffer(
                             service,
@@ -90,10 +92,18 @@ record NodeOffers(List<ServiceOffer> list, boolean isComplete, boolean isStoppin
                             offer.needsQuorum(),
                             state.isUsable(),
                             state.missingParts(),
-                            offer.reason())));
+                            offer.reason(),
+                            caveatOf(caveat, service))));
         }
         // A later release can have a kind of service that this one cannot judge.
         return new NodeOffers(offers, isComplete && offers.size() == listed.size(), isStopping);
+    }
+
+    private static Caveat caveatOf(String name, ServiceId service) {
+        return Stream.of(Caveat.values())
+                .filter(caveat -> caveat.name().equals(name))
+                .findAny()
+                .orElse(service.kind() == Kind.SINGLETON ? Caveat.UNPROVEN : Caveat.NONE);
     }
 
     private static Optional<ServiceId> serviceOf(String tagAndName) {

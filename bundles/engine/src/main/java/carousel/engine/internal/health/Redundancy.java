@@ -4,6 +4,7 @@ import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ClusterAssessment.Operation;
 import carousel.api.internal.ServiceId;
 import carousel.api.internal.ServiceOffer;
+import carousel.api.internal.ServiceOffer.Caveat;
 import carousel.api.internal.StopImpact;
 import carousel.api.node.NodeNames;
 import carousel.common.quorum.RemainingQuorum;
@@ -12,6 +13,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -82,6 +84,15 @@ final class Redundancy {
             return nodeIds.stream().anyMatch(this::dependsOn) && successorsWithout(nodeIds) == 0;
         }
 
+        /** Returns a usable successor, if the service needs one and none of them has ever run it. */
+        Optional<Integer> unprovenSuccessor(Set<Integer> nodeIds) {
+            Map<Integer, ServiceOffer> usable = usableWithout(nodeIds);
+            return nodeIds.stream().anyMatch(this::dependsOn)
+                            && usable.values().stream().allMatch(offer -> offer.caveat() == Caveat.UNPROVEN)
+                    ? usable.keySet().stream().findFirst()
+                    : Optional.empty();
+        }
+
         List<String> obstacles(Set<Integer> nodeIds) {
             List<String> obstacles = new ArrayList<>();
             offers.forEach((nodeId, offer) -> {
@@ -130,7 +141,8 @@ final class Redundancy {
             }
         }
         if (operation == Operation.STOP) {
-            return ofStop(nodeIds);
+            StopImpact impact = ofStop(nodeIds);
+            return impact.isSafe() ? withCaveats(impact, nodeIds) : impact;
         }
         List<Service> affected = new ArrayList<>(services);
         if (operation == Operation.STANDBY) {
@@ -141,6 +153,29 @@ final class Redundancy {
 
     static StopImpact unknown(String reason) {
         return StopImpact.unknown("The impact cannot be predicted. " + reason);
+    }
+
+    /** Makes a safe stop unknown if it relies on a spare without evidence, or would interrupt a stop. */
+    private StopImpact withCaveats(StopImpact safe, Set<Integer> nodeIds) {
+        Map<String, Integer> moves = new TreeMap<>();
+        for (Service service : services) {
+            for (int nodeId : nodeIds) {
+                ServiceOffer own = service.offers.get(nodeId);
+                if (own != null && own.caveat() == Caveat.STOPPING) {
+                    return unknown(names.name(nodeId) + " is still stopping " + service.id + ".");
+                }
+            }
+            service.unprovenSuccessor(nodeIds).ifPresent(nodeId -> moves.put(service.id.name(), nodeId));
+        }
+        if (moves.isEmpty()) {
+            return safe;
+        }
+        String message = moves.entrySet().stream()
+                .map(move -> "No usable spare has run singleton " + move.getKey() + " with its present settings."
+                        + " \"carousel cluster move " + move.getKey() + " " + names.name(move.getValue())
+                        + "\" would prove one.")
+                .collect(Collectors.joining(" "));
+        return new StopImpact(StopImpact.Answer.UNKNOWN, List.of(), safe.moved(), moves, message);
     }
 
     private StopImpact ofStop(Set<Integer> nodeIds) {

@@ -27,7 +27,7 @@ class LocalHealthTest implements NodeServices {
     private final List<Found<?>> services = new ArrayList<>();
     private final Map<String, BundleState> bundles = new HashMap<>();
     private final SortedMap<String, String> keys = new TreeMap<>();
-    private final LocalHealth health = new LocalHealth(this, Runnable::run, Duration.ZERO, "0.7.0");
+    private final LocalHealth health = new LocalHealth(this, Runnable::run, Duration.ZERO, "0.9.0");
 
     @Override
     public <S> List<Found<S>> all(Class<S> type) {

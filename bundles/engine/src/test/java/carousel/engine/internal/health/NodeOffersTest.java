@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Compares the format with that of release 0.7.0, which sends and reads only the first list. */
+/** Compares the format with that of release 0.8.0, which has no caveats. */
 class NodeOffersTest {
     private record Released(String service, int ownerId, boolean needsQuorum, String obstacle) {}
 
@@ -24,7 +24,8 @@ class NodeOffersTest {
             new Released("the satellites", 0, false, ""));
 
     private static final List<ServiceOffer> TYPED = List.of(
-            ServiceOffer.unusable(new ServiceId(Kind.SINGLETON, "db"), 1, true, "It is in standby."),
+            ServiceOffer.unusable(new ServiceId(Kind.SINGLETON, "db"), 1, true, "It is in standby.")
+                    .with(ServiceOffer.Caveat.UNPROVEN),
             ServiceOffer.usable(new ServiceId(Kind.APPLICATION, "singleton x"), 0, false),
             ServiceOffer.usable(new ServiceId(Kind.FLOATING_ADDRESS, "web"), 2, true),
             ServiceOffer.usable(new ServiceId(Kind.VIRTUAL_ADDRESS, "shop"), 0, false),
@@ -37,8 +38,14 @@ class NodeOffersTest {
                         (offer, part) -> part.putString(offer.service())
                                 .putInt(offer.ownerId())
                                 .putBoolean(offer.needsQuorum())
-                                .putString(offer.obstacle()));
-        return NodeOffers.read(new Decoder(out.toBuffer()), "0.7.0");
+                                .putString(offer.obstacle()))
+                .putBoolean(true)
+                .putBoolean(false)
+                .putList(
+                        offers,
+                        (offer, part) -> part.putBoolean(offer.obstacle().isEmpty())
+                                .putList(List.<Integer>of(), (id, ids) -> ids.putInt(id)));
+        return NodeOffers.read(new Decoder(out.toBuffer()), "0.8.0");
     }
 
     private static List<Released> forRelease(NodeOffers offers) {

@@ -95,7 +95,7 @@ class RedundancyTest {
     }
 
     private void offer(int id, ServiceOffer... offers) {
-        report(id, HEALTHY.withOffers("0.8.0", new NodeOffers(List.of(offers), true, false)));
+        report(id, HEALTHY.withOffers("0.9.0", new NodeOffers(List.of(offers), true, false)));
     }
 
     private void beginShutdown(int id) {
@@ -144,6 +144,35 @@ class RedundancyTest {
         assertEquals(new StopImpact(true, List.of(), List.of(), "Votes."), assess().impactOf(2));
         assertEquals(1, assess().spareServers());
         assertEquals(Map.of(DB, List.of(2)), assess().successors());
+    }
+
+    @Test
+    void ownerMayStopOnlyWithAProvenSpare() {
+        offer(1, READY);
+        offer(2, READY.with(ServiceOffer.Caveat.UNPROVEN));
+        offer(3, BROKEN);
+        assertResult(List.of(2, 3));
+        assertEquals(StopImpact.Answer.UNKNOWN, assess().impactOf(1).answer());
+        assertEquals(Map.of("db", 2), assess().impactOf(1).provingMoves());
+        assertTrue(predict(Operation.STANDBY, 1).isSafe());
+        offer(3, READY);
+        assertResult(ALL);
+    }
+
+    @Test
+    void nodeThatIsStillStoppingAnInstanceMustWait() {
+        offer(1, READY);
+        offer(2, READY.with(ServiceOffer.Caveat.STOPPING));
+        offer(3, READY);
+        assertEquals(StopImpact.Answer.UNKNOWN, assess().impactOf(2).answer());
+        assertEquals(Map.of(), assess().impactOf(2).provingMoves());
+    }
+
+    @Test
+    void answerUnderPacemakerSaysThatItCoversOnlyTheVotes() {
+        assertEquals(
+                "Votes. Pacemaker runs on this ring. This answer covers only the votes, not Pacemaker's resources.",
+                DetectionProblems.underPacemaker(assess()).impactOf(1).message());
     }
 
     @Test
@@ -242,7 +271,7 @@ class RedundancyTest {
     @Test
     void silentNodeOrBundleIsNeitherASuccessorNorSafeToStop() {
         offer(1, READY);
-        report(2, HEALTHY.withOffers("0.8.0", new NodeOffers(List.of(), false, false)));
+        report(2, HEALTHY.withOffers("0.9.0", new NodeOffers(List.of(), false, false)));
         assertResult(List.of(3));
         assertTrue(assess().impactOf(1).message().startsWith("The cluster could lose"));
         reports.remove(2);

@@ -5,6 +5,7 @@ import carousel.api.cfg.ReloadResult;
 import carousel.api.cfg.ShutdownMode;
 import carousel.api.config.ConfigurationProblem;
 import carousel.api.config.ConfigurationReader;
+import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ApplicationStops;
 import carousel.api.node.Node;
 import carousel.api.node.NodeNames;
@@ -103,7 +104,13 @@ public final class ControlCommands {
         if (lines.isEmpty()) {
             lines.add("No changes: the file matches the running configuration.");
         }
-        return Responses.withWarnings(String.join("\n", lines), kills.await(RELOAD_STOP_TIMEOUT));
+        return Responses.withWarnings(String.join("\n", lines), awaitStops(kills, RELOAD_STOP_TIMEOUT));
+    }
+
+    private List<Problem> awaitStops(ApplicationStops.Watch kills, Duration timeout) {
+        try (ApplicationStops.Progress _ = Responses.showProgress(stops)) {
+            return kills.await(timeout);
+        }
     }
 
     private ApplicationStops.Watch watch(Function<ApplicationStops, ApplicationStops.Watch> open) {
@@ -162,6 +169,6 @@ public final class ControlCommands {
         boolean force = line.has("--force");
         ApplicationStops.Watch kills = watch(ApplicationStops::watchShutdown);
         Responses.await(cfg().tryShutdown(force ? ShutdownMode.IMMEDIATE : ShutdownMode.REQUEST), TIMEOUT_MESSAGE);
-        return Responses.withWarnings("The node is shutting down.", kills.await(SHUTDOWN_STOP_TIMEOUT));
+        return Responses.withWarnings("The node is shutting down.", awaitStops(kills, SHUTDOWN_STOP_TIMEOUT));
     }
 }

@@ -8,6 +8,7 @@ import carousel.api.node.NodeStatus;
 import carousel.common.log.Futures;
 import carousel.text.Printable;
 import carousel.text.command.CommandFailure;
+import carousel.text.command.ToolOutput;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -85,5 +86,13 @@ public final class Responses {
     /** Returns Corosync's name for the reason of a rejection, such as {@code CS_ERR_ACCESS}. */
     public static String errorName(CorosyncException rejected) {
         return "CS_ERR_" + rejected.status().name();
+    }
+
+    /** Prints on standard error what the applications are waiting for, until the result is closed. */
+    public static ApplicationStops.Progress showProgress(@Nullable ApplicationStops stops) {
+        ToolOutput terminal = ToolOutput.ofCommand();
+        return stops == null
+                ? ApplicationStops.Progress.NONE
+                : stops.showProgress(line -> terminal.error(Printable.of(line)));
     }
 }

@@ -93,17 +93,21 @@ public final class SamCommand {
         ApplicationStops.Watch kills = watches == null ? ApplicationStops.Watch.NONE : watches.watchNode();
         int seconds = Responses.TIMEOUT_SECONDS
                 + (watches == null ? 0 : (int) watches.stopTimeout(name).toSeconds());
-        return switch (line.subcommand()) {
-            case "start" -> confirm(service.start(name), seconds, name + (isSingleton ? started : " is started"));
-            case "stop" ->
-                Responses.withWarnings(
-                        confirm(service.stop(name), seconds, name + " is stopped" + scope), kills.await(Duration.ZERO));
-            case "restart" ->
-                Responses.withWarnings(
-                        confirm(service.restart(name), seconds, name + " is restarted"), kills.await(Duration.ZERO));
-            case "takeover" -> confirm(service.takeOver(name), seconds, name + " may start without the other node");
-            default -> confirm(service.markFailed(name), seconds, name + " is marked as failed" + scope);
-        };
+        try (ApplicationStops.Progress _ = Responses.showProgress(watches)) {
+            return switch (line.subcommand()) {
+                case "start" -> confirm(service.start(name), seconds, name + (isSingleton ? started : " is started"));
+                case "stop" ->
+                    Responses.withWarnings(
+                            confirm(service.stop(name), seconds, name + " is stopped" + scope),
+                            kills.await(Duration.ZERO));
+                case "restart" ->
+                    Responses.withWarnings(
+                            confirm(service.restart(name), seconds, name + " is restarted"),
+                            kills.await(Duration.ZERO));
+                case "takeover" -> confirm(service.takeOver(name), seconds, name + " may start without the other node");
+                default -> confirm(service.markFailed(name), seconds, name + " is marked as failed" + scope);
+            };
+        }
     }
 
     /** Returns the configuration, or nothing while the engine is being replaced. Supervision continues meanwhile. */

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class SamCommandTest {
@@ -146,6 +147,11 @@ class SamCommandTest {
             public Duration stopTimeout(String name) {
                 timedNames.add(name);
                 return Duration.ofMinutes(20);
+            }
+
+            @Override
+            public Progress showProgress(Consumer<String> lines) {
+                return Progress.NONE;
             }
 
             @Override

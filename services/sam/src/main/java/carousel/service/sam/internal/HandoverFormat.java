@@ -8,7 +8,6 @@ import carousel.service.sam.internal.host.ReapedProcess;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,9 +22,8 @@ final class HandoverFormat {
         ApplicationSnapshot snapshot = handover.snapshot();
         Map<String, Object> entries = new HashMap<>();
         entries.put("settings", ApplicationKeys.withDeprecatedNames(handover.settings()));
-        if (handover.settings().keySet().containsAll(Set.of("unit", "stop_timeout"))) {
-            entries.put("hasExplicitStopTimeout", true);
-        }
+        entries.put("hasExplicitStopTimeout", true);
+        entries.put("omitsDefaults", true);
         entries.put("isConfigured", handover.isConfigured());
         entries.put("state", snapshot.state().name());
         entries.put("shownId", snapshot.publishedPid());
@@ -56,10 +54,12 @@ final class HandoverFormat {
         if (entries.get("settings") instanceof Map<?, ?> keys) {
             keys.forEach((key, value) -> settings.put(String.valueOf(key), String.valueOf(value)));
         }
-        if (!entries.containsKey("hasExplicitStopTimeout") && settings.containsKey("unit")) {
-            // Up to release 0.7.0, the default was written as a value. A difference from the file would cause a
-            // restart.
-            settings.remove("stop_timeout", Long.toString(Application.STOP_TIMEOUT_MILLIS));
+        if (!entries.containsKey("omitsDefaults")) {
+            // Release 0.8.0 writes these defaults as values. A difference from the file would cause a restart.
+            settings.remove("singleton", "no");
+            if (!entries.containsKey("hasExplicitStopTimeout")) {
+                settings.remove("stop_timeout", Long.toString(Application.STOP_TIMEOUT_MILLIS));
+            }
         }
         State state = state(entries.get("state"));
         ApplicationSnapshot snapshot = new ApplicationSnapshot(

@@ -1,100 +1,72 @@
 package carousel.service.sam.internal;
 
-import carousel.api.diagnosis.Problem;
 import carousel.api.loop.EventLoop;
-import carousel.api.loop.LoopTimer;
-import carousel.api.sam.Application;
 import carousel.common.log.Futures;
 import carousel.service.sam.internal.application.SupervisedApplication;
 import carousel.service.sam.internal.host.Units;
-import java.util.List;
+import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the warnings about dangerous units up to date, and logs each once. Use only on the supervisor's event loop. */
+/**
+ * Stops a new instance of a singleton if it shows a danger that was hidden before its start, such as a container that a
+ * script creates. A danger that arises later stops nothing: the check of the host reports it, and prevents the next
+ * start. Use only on the supervisor's event loop.
+ */
 final class HazardWatch {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
-    /** A script starts its container some time after its unit has become active, so each search is repeated once. */
+    /** A script starts its container some time after its unit has become active, so the search is repeated once. */
     private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private final EventLoop loop;
     private final Units units;
     private final Supervisor supervisor;
-    private final LoopTimer repetition;
-    private Set<String> undecided = Set.of();
-    private List<Object> searchedFor = List.of();
-    private List<Problem> problems = List.of();
-    private boolean isSearching;
+
+    /** The fencing tokens of the instances whose examination has begun. */
+    private Set<Long> examined = Set.of();
 
     HazardWatch(EventLoop loop, Units units, Supervisor supervisor) {
         this.loop = loop;
         this.units = units;
         this.supervisor = supervisor;
-        repetition = loop.newTimer(this::search);
     }
 
-    /** Sets the applications that lack the key {@code singleton}. */
-    void configure(Set<String> names) {
-        undecided = names;
-        check();
-    }
-
-    /** Searches again if the settings, the running instances, systemd's units or the disks' layers have changed. */
+    /** Examines the instances that have become ready since the last call. */
     void check() {
-        List<Application> applications = applications();
-        if (applications.isEmpty()) {
-            problems = List.of();
-            searchedFor = List.of();
-            return;
+        Set<Long> serving = new HashSet<>();
+        for (SupervisedApplication singleton : supervisor.applications()) {
+            long token = singleton.fencingToken();
+            if (token != 0
+                    && singleton.isServing()
+                    && !singleton.settings().unit().isEmpty()) {
+                serving.add(token);
+                if (!examined.contains(token)) {
+                    search(singleton, token);
+                    loop.newTimer(() -> search(singleton, token)).start(REPEAT_NANOS);
+                }
+            }
         }
-        List<Boolean> serving = supervisor.applications().stream()
-                .map(SupervisedApplication::isServing)
-                .toList();
-        List<Object> basis = List.of(applications, undecided, serving, units.fingerprint(), units.unsupportedLayers());
-        if (!isSearching && !basis.equals(searchedFor)) {
-            searchedFor = basis;
-            repetition.start(REPEAT_NANOS);
-            search();
-        }
+        examined = serving;
     }
 
-    private List<Application> applications() {
-        return supervisor.applications().stream()
-                .map(SupervisedApplication::settings)
-                .filter(settings -> !settings.unit().isEmpty())
-                .toList();
-    }
-
-    private void search() {
-        if (!isSearching) {
-            isSearching = true;
+    private void search(SupervisedApplication singleton, long token) {
+        if (singleton.fencingToken() == token) {
             Futures.whenDone(
-                    units.hazards(applications(), undecided),
+                    units.danger(singleton.settings()),
                     LOG,
-                    "Checking the units of applications",
-                    (found, failure) -> loop.tryExecute(() -> searched(found)));
+                    "Checking the units of " + singleton.settings().name(),
+                    (found, failure) -> loop.tryExecute(
+                            () -> searched(singleton, token, found == null ? Optional.empty() : found)));
         }
     }
 
-    private void searched(@Nullable List<Problem> found) {
-        isSearching = false;
-        if (found == null) {
-            repetition.start(REPEAT_NANOS);
-        } else {
-            found.stream()
-                    .filter(problem -> !problems.contains(problem))
-                    .forEach(problem -> LOG.warn("{} {}", problem.message(), problem.advice()));
-            problems = found;
+    private static void searched(SupervisedApplication singleton, long token, Optional<String> danger) {
+        if (singleton.fencingToken() == token && singleton.isServing() && !singleton.isFrozen()) {
+            danger.ifPresent(singleton::reject);
         }
-        check();
-    }
-
-    List<Problem> problems() {
-        check();
-        return problems;
     }
 }

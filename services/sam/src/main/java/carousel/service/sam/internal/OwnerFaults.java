@@ -148,9 +148,13 @@ final class OwnerFaults {
                         "Stopping singleton {} so that another node takes over, because this node {}.",
                         name,
                         fitness.reason());
-                application.giveWay(fitness.reason());
+                application.giveWay(fitness.reason(), !hasDiskFailed(name));
             }
         }
+    }
+
+    private boolean hasDiskFailed(String name) {
+        return units.disks().fitness(name).level().compareTo(Fitness.Level.UNFIT) >= 0;
     }
 
     private boolean canBePreempted(String name) {
@@ -164,9 +168,7 @@ final class OwnerFaults {
         String name = application.settings().name();
         long nowMillis = time.millis();
         // After a planned stop, the service could still run here, unless the disk has failed.
-        boolean hasFailed = application.hasFailed()
-                || units.hasLeftovers(name)
-                || units.disks().fitness(name).level().compareTo(Fitness.Level.UNFIT) >= 0;
+        boolean hasFailed = application.hasFailed() || units.hasLeftovers(name) || hasDiskFailed(name);
         if (!hasFailed
                 || !successorNanos.containsKey(name)
                 || application.isFrozen()

@@ -1,8 +1,12 @@
 package carousel.service.sam.internal;
 
+import carousel.api.config.QuorumConfiguration;
 import carousel.api.loop.EventLoop;
 import carousel.api.quorum.Votequorum;
 import carousel.common.log.Futures;
+import carousel.common.quorum.QuorumPrediction;
+import carousel.service.sam.internal.singleton.PlacementService;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -12,8 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stops the applications before the node stops, or only the singletons before this bundle stops. Each application gets
- * its own stop timeout, and the whole stop has a deadline that does not depend on the supervisor's event loop.
- * Thread-safe.
+ * its own stop timeout, and the whole stop has a deadline that does not depend on the supervisor's event loop. A node
+ * that takes quorum with it also waits for the applications of the other nodes. Thread-safe.
  */
 final class PlannedStop {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
@@ -38,7 +42,9 @@ final class PlannedStop {
     private CompletableFuture<?> handedOver = CompletableFuture.completedFuture(null);
     private CompletableFuture<?> stopped = CompletableFuture.completedFuture(null);
     private CompletableFuture<?> voteQuery = CompletableFuture.completedFuture(null);
+    private @Nullable QuorumConfiguration rules;
     private long deadlineNanos;
+    private long awaitedMillis;
     private boolean isNodeStopping;
     private boolean hasNodeFailed;
     private boolean isOverdue;
@@ -48,6 +54,10 @@ final class PlannedStop {
         this.supervisor = supervisor;
         this.singletons = singletons;
         this.votes = votes;
+    }
+
+    synchronized void configure(QuorumConfiguration next) {
+        rules = next;
     }
 
     /** Begins to move the singletons to other nodes, unless the node is stopping anyway. */
@@ -109,6 +119,7 @@ final class PlannedStop {
         if (isOverdue || (handedOver.isDone() && stopped.isDone())) {
             return 0;
         }
+        extendForOtherNodes();
         long leftMillis = millisToDeadline();
         if (leftMillis <= 0) {
             isOverdue = true;
@@ -120,21 +131,44 @@ final class PlannedStop {
             return 0;
         }
         if (isNodeStopping && !handedOver.isDone() && voteQuery.isDone()) {
-            queryVotes();
+            singletons.startedPlacement().ifPresent(this::queryVotes);
         }
         return leftMillis;
     }
 
-    /** Repeats the query during the stop, because other nodes may leave or return. */
-    private void queryVotes() {
+    /** The stops on the other nodes can begin long after this one, when a further node shuts down. */
+    private void extendForOtherNodes() {
+        long millis = singletons
+                .startedPlacement()
+                .map(PlacementService::awaitedStopMillis)
+                .orElse(0L);
+        if (millis > awaitedMillis && isNodeStopping && !hasNodeFailed) {
+            LOG.info("This node waits for the applications of other nodes, which need its vote while they stop.");
+            awaitedMillis = millis;
+            setDeadline(Math.max(millisToDeadline(), millis + MARGIN_MILLIS));
+        }
+    }
+
+    /** Repeats the query during the stop, because other nodes may return. */
+    private void queryVotes(PlacementService placement) {
         Votequorum service = votes.get();
-        if (service == null) {
-            singletons.setNeededForQuorum(false);
+        QuorumConfiguration configured = rules;
+        if (service == null || configured == null) {
+            placement.setVotes(members -> true);
             return;
         }
         voteQuery = service.info(0)
-                .whenComplete((info, failure) -> singletons.setNeededForQuorum(
-                        info != null && info.totalVotes() - info.node().votes() < info.quorum()));
+                .thenCombine(service.nodes(), (info, nodes) -> QuorumPrediction.of(info, nodes, configured))
+                .whenComplete(
+                        (ring, failure) -> placement.setVotes(members -> ring == null || isQuorate(ring, members)));
+    }
+
+    private static boolean isQuorate(QuorumPrediction ring, Set<Integer> members) {
+        QuorumPrediction left = ring;
+        for (int nodeId : ring.members().keySet()) {
+            left = members.contains(nodeId) ? left : left.without(nodeId);
+        }
+        return left.isQuorate();
     }
 
     /**

@@ -2,6 +2,8 @@ package carousel.service.sam.internal;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
+import carousel.api.cfg.Cfg;
+import carousel.api.cfg.ShutdownMode;
 import carousel.api.cmap.CmapEvent;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.Icmap;
@@ -10,7 +12,9 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.cpg.Cpg;
 import carousel.api.internal.ApplicationStops;
 import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.ClusterStop;
 import carousel.api.internal.ServiceReport;
+import carousel.api.loop.EventLoop;
 import carousel.api.maintenance.Maintenance;
 import carousel.api.node.Node;
 import carousel.api.os.HostWatchdog;
@@ -23,6 +27,7 @@ import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.Sam;
 import carousel.api.totem.Lease;
+import carousel.common.log.Futures;
 import carousel.service.sam.internal.io.SupervisorLoop;
 import carousel.service.sam.internal.report.SupervisorReport;
 import carousel.service.sam.internal.singleton.NodeLease;
@@ -79,7 +84,7 @@ public final class SamComponent implements Sam {
     private static final String LAZY = "carousel.sam.lazy";
 
     /** Holds the sockets of applications that run as another user, who cannot enter the state directory. */
-    private static final Path RUNTIME_DIRECTORY = Path.of("/run/carousel-sam");
+    static final Path RUNTIME_DIRECTORY = Path.of("/run/carousel-sam");
 
     private final Bundle framework;
     private final BundleContext bundleContext;
@@ -114,6 +119,12 @@ public final class SamComponent implements Sam {
             policyOption = ReferencePolicyOption.GREEDY,
             cardinality = ReferenceCardinality.OPTIONAL)
     private volatile @Nullable Votequorum votes;
+
+    @Reference(
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY,
+            cardinality = ReferenceCardinality.OPTIONAL)
+    private volatile @Nullable Cfg cfg;
 
     @Reference(
             policy = ReferencePolicy.DYNAMIC,
@@ -167,6 +178,8 @@ public final class SamComponent implements Sam {
 
     @Activate
     void activate(BundleContext bundle) {
+        StopWatches watches =
+                new StopWatches(new StopSources(bundle, () -> supervision), System::nanoTime, Thread::sleep);
         registrations = List.of(
                 bundle.registerService(Sam.class, this, null),
                 bundle.registerService(ServiceReport.Source.class, this::report, null),
@@ -174,9 +187,15 @@ public final class SamComponent implements Sam {
                         Runnable.class,
                         () -> ifStarted(started -> onLoop(started.singletons()::balancerChanged)),
                         FrameworkUtil.asDictionary(Map.of("carousel.maglev.on-change", true))),
+                bundle.registerService(ApplicationStops.class, watches, null),
                 bundle.registerService(
-                        ApplicationStops.class,
-                        new StopWatches(new StopSources(bundle, () -> supervision), System::nanoTime, Thread::sleep),
+                        ClusterStop.class,
+                        new ClusterShutdown(
+                                () -> loop.call(() -> supervision().singletons().placement()),
+                                () -> cpg,
+                                () -> cfg,
+                                this::drain,
+                                watches),
                         null),
                 bundle.registerService(
                         LongSupplier.class, this::drain, FrameworkUtil.asDictionary(Map.of("carousel.drain", true))));
@@ -221,7 +240,7 @@ public final class SamComponent implements Sam {
             }
             supervision = present;
             maintenance.attach(present.singletons());
-            present.supervisor().resume(HandoverStore.take(framework.getBundleContext()));
+            present.resume(HandoverStore.take(framework.getBundleContext()));
             readConfiguration(); // a singleton that is added through the API needs the nodelist
         }
         return present;
@@ -238,7 +257,22 @@ public final class SamComponent implements Sam {
                 () -> SingletonAddresses.query(bundleContext),
                 () -> votes,
                 () -> startHooks.forEach(Runnable::run),
-                () -> changeHooks.forEach(Runnable::run));
+                () -> changeHooks.forEach(Runnable::run),
+                this::requestShutdown);
+    }
+
+    private void requestShutdown() {
+        Cfg service = cfg;
+        if (service != null && !isDraining) {
+            LOG.info("Shutting down, because an administrator has run \"carousel cluster stop\".");
+            Futures.whenDone(service.tryShutdown(ShutdownMode.REQUEST), LOG, "Shutting down", (nothing, failure) -> {
+                if (failure != null) {
+                    LOG.warn(
+                            "This node keeps running: {}",
+                            Futures.cause(failure).getMessage());
+                }
+            });
+        }
     }
 
     private QuorumState currentQuorum() {
@@ -401,6 +435,20 @@ public final class SamComponent implements Sam {
     void unbindWatchdog(HostWatchdog watchdog) {
         if (lease.usesWatchdog(watchdog)) {
             lease.useWatchdog(null);
+        }
+    }
+
+    @Reference(
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY,
+            cardinality = ReferenceCardinality.OPTIONAL)
+    void bindLoop(EventLoop nodeLoop) {
+        lease.useLoop(nodeLoop);
+    }
+
+    void unbindLoop(EventLoop nodeLoop) {
+        if (lease.usesLoop(nodeLoop)) {
+            lease.useLoop(null);
         }
     }
 

@@ -7,24 +7,23 @@ import carousel.api.sam.Application;
 import carousel.service.sam.internal.config.ConfigurationSection;
 import carousel.service.sam.internal.config.SamConfiguration;
 import carousel.service.sam.internal.host.HostRequirements;
-import carousel.service.sam.internal.host.UnitHazards;
+import carousel.service.sam.internal.host.UnitSafety;
 import carousel.service.sam.internal.singleton.RestoredState;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 
 /** Validates the section {@code sam} for {@code carousel check} and {@code carousel cluster apply}. */
 public final class SamValidator implements SectionValidator {
-    /** Returns the misspelt keys, and the invalid ones of a restore. Both prevent the start of applications. */
+    /** Returns the misspelt keys, the invalid ones of a restore, and the dangerous units. All prevent a start. */
     @Override
     public List<String> errors(ClusterConfiguration configuration) {
         List<String> errors = new ArrayList<>(messages(ConfigurationSection.misspelt(configuration)));
         errors.addAll(RestoredState.of(configuration.keys()).errors());
+        errors.addAll(messages(dangers(configuration)));
         return errors;
     }
 
@@ -48,38 +47,18 @@ public final class SamValidator implements SectionValidator {
         return reasons;
     }
 
-    @Override
-    public List<String> warningsOfHost(ClusterConfiguration configuration) {
-        try {
-            return UnitHazards.of(
-                            read(configuration).applications(), ConfigurationSection.withoutSingletonKey(configuration))
-                    .stream()
-                    .map(problem -> "sam: " + problem.message() + " " + problem.advice())
-                    .toList();
-        } catch (IOException e) {
-            return List.of("sam: the units of the applications cannot be checked: " + e.getMessage());
-        }
-    }
-
-    /** Leaves out the units that already run on all nodes, because the separate disks of cloned hosts have one UUID. */
-    @Override
-    public Map<String, String> newExclusiveResources(ClusterConfiguration running, ClusterConfiguration next) {
-        List<String> everywhere = read(running).applications().stream()
-                .filter(application -> !application.isSingleton())
-                .map(Application::unit)
-                .toList();
-        Set<String> undecided = ConfigurationSection.withoutSingletonKey(next);
-        Map<String, String> resources = new TreeMap<>();
-        try {
-            for (Application application : read(next).applications()) {
-                if (undecided.contains(application.name()) && !everywhere.contains(application.unit())) {
-                    resources.putAll(UnitHazards.fileSystems(application));
-                }
+    private static Map<String, String> dangers(ClusterConfiguration configuration) {
+        Map<String, String> reasons = new TreeMap<>();
+        boolean hasWatchdog = ConfigurationSection.hasWatchdog(configuration.keys());
+        for (Application application : read(configuration).applications()) {
+            try {
+                UnitSafety.problem(application, hasWatchdog, SamComponent.RUNTIME_DIRECTORY)
+                        .ifPresent(reason -> reasons.put(application.name(), reason));
+            } catch (IOException e) {
+                reasons.put(application.name(), "its units cannot be checked: " + e.getMessage());
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
-        return resources;
+        return reasons;
     }
 
     @Override

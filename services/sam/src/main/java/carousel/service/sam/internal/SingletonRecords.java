@@ -2,30 +2,35 @@ package carousel.service.sam.internal;
 
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.Problem.Severity;
+import carousel.api.sam.Application;
 import carousel.common.file.AtomicFiles;
+import carousel.service.sam.internal.config.ApplicationKeys;
 import carousel.text.Printable;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.UUID;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What this node remembers about its singletons across restarts: that it gave one up, that it was reset for one, and
- * that it was the last owner of a frozen one. The loss of these records cannot cause a second instance, so an error of
- * the file is only logged. Use only on the supervisor's event loop.
+ * What this node remembers about its singletons across restarts: that it has run one, that it gave one up, that it was
+ * reset for one, and that it was the last owner of a frozen one. The loss of these records cannot cause a second
+ * instance, so an error of the file is only logged. Use only on the supervisor's event loop.
  */
 final class SingletonRecords {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
     private static final String GAVE_UP = "gave_up.";
     private static final String OWNED = "owned.";
+    private static final String PROVEN = "proven.";
     private static final String RESET = "reset.";
 
     private final Path file;
@@ -45,6 +50,22 @@ final class SingletonRecords {
 
     void gaveUp(String name, String lastFailure) {
         set(GAVE_UP + name, lastFailure);
+        set(PROVEN + name, null);
+    }
+
+    /** Records that an instance with these settings has run here, and has passed its health check if it has one. */
+    void setProven(Application settings) {
+        set(PROVEN + settings.name(), digest(settings));
+    }
+
+    boolean isProven(Application settings) {
+        return digest(settings).equals(records.getProperty(PROVEN + settings.name()));
+    }
+
+    /** The settings may contain passwords, so the file has only a digest of them. */
+    private static String digest(Application settings) {
+        return UUID.nameUUIDFromBytes(ApplicationKeys.of(settings).toString().getBytes(StandardCharsets.UTF_8))
+                .toString();
     }
 
     void clearGaveUp(String name) {

@@ -7,6 +7,7 @@ import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.maintenance.MaintenanceState;
 import carousel.api.node.NodeNames;
+import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.SingletonStatus;
 import carousel.api.sam.SingletonStatus.Phase;
@@ -22,6 +23,7 @@ import carousel.service.sam.internal.report.SingletonOffers;
 import carousel.service.sam.internal.singleton.Availability;
 import carousel.service.sam.internal.singleton.EarlierOwners;
 import carousel.service.sam.internal.singleton.FencingTokens;
+import carousel.service.sam.internal.singleton.LocalFacts;
 import carousel.service.sam.internal.singleton.LocalState;
 import carousel.service.sam.internal.singleton.MaintenanceFile;
 import carousel.service.sam.internal.singleton.MaintenanceModes;
@@ -44,6 +46,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -167,9 +170,27 @@ final class Singletons {
                         .map(present -> present.service().candidacies())
                         .orElse(CompletableFuture.completedFuture(Map.of())))
                 .thenApplyAsync(
-                        candidacies ->
-                                new SingletonOffers(candidacies, fitness.hostProblems(), fitness::earlierFailure),
+                        candidacies -> new SingletonOffers(
+                                candidacies,
+                                fitness.hostProblems(),
+                                name -> fitness.earlierFailure(name).or(() -> units.restrictionProblem(name)),
+                                proven()),
                         loop);
+    }
+
+    private Set<String> proven() {
+        return singletons()
+                .map(SupervisedApplication::settings)
+                .filter(records::isProven)
+                .map(Application::name)
+                .collect(Collectors.toSet());
+    }
+
+    private LocalFacts facts() {
+        boolean needsOtherNodes = supervisor.applications().stream()
+                .filter(each -> !each.settings().isSingleton() && !each.isStuck())
+                .anyMatch(each -> each.dependsOnQuorum() || (isLeaving && each.isStopping()));
+        return new LocalFacts(proven(), needsOtherNodes, supervisor.longestStopTimeoutMillis());
     }
 
     /** Continues after the task in which {@link #applicationsChanged} passes the check's result to the placement. */
@@ -277,7 +298,7 @@ final class Singletons {
         if (running == null
                 && settings != null
                 && !isLeaving
-                && (isRequested || isJoinRequested || restored.isPresent() || supervisor.hasSingletons())) {
+                && (isRequested || isJoinRequested || restored.isPresent() || supervisor.needsPlacement())) {
             start(settings);
         }
         Map<String, AddressFitness.Role> roles = new HashMap<>();
@@ -292,6 +313,7 @@ final class Singletons {
             supervisor.applications().forEach(application -> returned.remove(application.fencingToken()));
             grantedTokens.removeAll(returned);
             present.service().setResources(faults.resources());
+            present.service().setFacts(facts());
             present.service().localChanged(localStates(), returned);
             awaitingStart.forEach(started -> started.complete(present.service()));
             awaitingStart.clear();
@@ -302,7 +324,11 @@ final class Singletons {
             awaitingStart.clear();
         }
         services.applicationsChanged().run();
+        Set<String> proven = proven();
         singletons().forEach(this::updateRecords); // last, so that the disk does not delay a successor
+        if (!proven.equals(proven())) {
+            applicationsChanged();
+        }
     }
 
     private void updateRecords(SupervisedApplication singleton) {
@@ -312,6 +338,7 @@ final class Singletons {
             records.gaveUp(name, progress.lastFailure());
         } else if (progress.phase() == Phase.RUNNING) {
             records.clearGaveUp(name);
+            records.setProven(singleton.settings());
         }
         if (singleton.fencingToken() != 0) {
             ownedTokens.put(name, singleton.fencingToken());
@@ -386,6 +413,7 @@ final class Singletons {
             service.setHostId(HostId.of(tokenFile.directory()));
             // The very first report must list the instances that are still running without "singleton".
             service.setResources(units.resources());
+            service.setFacts(facts());
             service.localChanged(localStates(), Set.of());
             running = new Running(own, service);
             servicesChanged();
@@ -435,12 +463,9 @@ final class Singletons {
                 : present.service().handOver(isNodeStopping);
     }
 
-    /** Sets whether the other nodes lose quorum when this stopping node leaves. Thread-safe. */
-    void setNeededForQuorum(boolean isNeeded) {
-        Running present = running;
-        if (present != null) {
-            present.service().setNeededForQuorum(isNeeded);
-        }
+    /** Returns the placement if it has started. Thread-safe. */
+    Optional<PlacementService> startedPlacement() {
+        return Optional.ofNullable(running).map(Running::service);
     }
 
     /** Stops the placement. Call it after the supervisor's event loop has stopped. */
@@ -519,6 +544,16 @@ final class Singletons {
         @Override
         public void successorsChanged(Set<String> names) {
             loop.tryExecute(() -> faults.setSuccessors(names));
+        }
+
+        @Override
+        public void quorumEndingChanged(boolean isEnding) {
+            loop.tryExecute(() -> supervisor.setQuorumEnding(isEnding));
+        }
+
+        @Override
+        public void shutdownRequested() {
+            services.requestShutdown().run();
         }
 
         @Override

@@ -4,6 +4,7 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ServiceReport;
 import carousel.api.node.NodeNames;
+import carousel.service.sam.internal.application.SupervisedApplication;
 import carousel.service.sam.internal.application.SupervisorContext;
 import carousel.service.sam.internal.config.ConfigurationSection;
 import carousel.service.sam.internal.host.LocalHost;
@@ -16,12 +17,15 @@ import carousel.service.sam.internal.singleton.PlacementSettings;
 import carousel.service.sam.internal.singleton.TokenFile;
 import carousel.service.sam.internal.stop.KillFile;
 import carousel.service.sam.internal.stop.KillLog;
+import carousel.service.sam.internal.stop.RunningMarks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /** A supervisor with its directory, socket and health probes. Use only on the supervisor's event loop. */
 final class Supervision {
@@ -34,6 +38,7 @@ final class Supervision {
     private final Singletons singletons;
     private final PlannedStop plannedStop;
     private final HazardWatch hazards;
+    private final RunningMarks marks;
 
     /** Prepares the directory and opens the socket for the applications. */
     Supervision(Path directory, Path runtimeDirectory, SupervisorLoop loop, SupervisorServices services)
@@ -43,6 +48,7 @@ final class Supervision {
         probes = new LocalProbes(host);
         userSockets = new UserSockets(host, loop, this::supervisor);
         KillFile killFile = new KillFile(host.directory());
+        marks = new RunningMarks(host.directory());
         supervisor = new Supervisor(
                 new SupervisorContext(
                         loop,
@@ -71,6 +77,20 @@ final class Supervision {
     private void applicationsChanged() {
         singletons.applicationsChanged();
         hazards.check();
+        loop.tryExecute(this::updateMarks); // a restart within one task changes no mark
+    }
+
+    private Set<String> updateMarks() {
+        return marks.set(supervisor.applications().stream()
+                .filter(SupervisedApplication::hasInstance)
+                .map(application -> application.settings().name())
+                .collect(Collectors.toSet()));
+    }
+
+    /** Takes over the previous supervisor's applications, and reports those that were killed without a supervisor. */
+    void resume(List<Handover> handovers) {
+        supervisor.resume(handovers);
+        updateMarks().forEach(supervisor.kills()::addInterrupted);
     }
 
     Supervisor supervisor() {
@@ -90,7 +110,7 @@ final class Supervision {
         supervisor.nodesChanged(NodeNames.of(configuration));
         singletons.configureKeys(configuration.keys());
         singletons.configureApplications(ConfigurationSection.read(configuration, host::javaCommand));
-        hazards.configure(ConfigurationSection.withoutSingletonKey(configuration));
+        plannedStop.configure(configuration.quorum());
         // A witness takes part, because the servers would wait for the takeover delay of a silent ring member.
         singletons.configure(
                 PlacementSettings.of(configuration),
@@ -101,7 +121,6 @@ final class Supervision {
     List<Problem> problems() {
         List<Problem> problems = new ArrayList<>(supervisor.problems());
         problems.addAll(singletons.problems());
-        problems.addAll(hazards.problems());
         return problems;
     }
 

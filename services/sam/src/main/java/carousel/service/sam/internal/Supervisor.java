@@ -9,6 +9,7 @@ import carousel.api.node.NodeNames;
 import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.ApplicationStatus.State;
+import carousel.api.sam.Health;
 import carousel.api.sam.SingletonStatus;
 import carousel.common.log.Futures;
 import carousel.service.sam.internal.application.ApplicationSnapshot;
@@ -22,6 +23,7 @@ import carousel.service.sam.internal.config.SamConfiguration;
 import carousel.service.sam.internal.io.Child;
 import carousel.service.sam.internal.io.ChildAcceptor;
 import carousel.service.sam.internal.io.ChildListener;
+import carousel.service.sam.internal.report.SupervisorReport;
 import carousel.service.sam.internal.stop.KillLog;
 import carousel.service.sam.internal.stop.StopTimeouts;
 import java.io.IOException;
@@ -73,6 +75,7 @@ final class Supervisor implements ChildAcceptor {
 
     private NodeNames nodeNames = NodeNames.NONE;
     private boolean isStoppingAll;
+    private boolean isQuorumEnding;
 
     Supervisor(SupervisorContext context, ApplicationKeys.JavaCommand java) {
         this.context = context;
@@ -231,6 +234,7 @@ final class Supervisor implements ChildAcceptor {
     private void start(Application application, ApplicationSnapshot snapshot) {
         SupervisedApplication added = new SupervisedApplication(application, context, snapshot);
         applications.put(application.name(), added);
+        added.setQuorumEnding(isQuorumEnding);
         if (!held.remove(application.name())) {
             added.start();
         }
@@ -398,6 +402,13 @@ final class Supervisor implements ChildAcceptor {
             problems.addAll(application.problems());
             problems.addAll(application.stopNotes());
         });
+        List<String> unchecked = applications.values().stream()
+                .filter(each -> each.isServing() && each.settings().health() instanceof Health.Alive)
+                .map(each -> each.settings().name())
+                .toList();
+        if (!unchecked.isEmpty()) {
+            problems.add(SupervisorReport.withoutHealthCheck(unchecked));
+        }
         return problems;
     }
 
@@ -422,9 +433,11 @@ final class Supervisor implements ChildAcceptor {
         return reasons;
     }
 
-    boolean hasSingletons() {
+    /** Returns whether an application is a singleton, or needs the shutdown of another node to wait for its stop. */
+    boolean needsPlacement() {
         return applications.values().stream()
-                .anyMatch(application -> application.settings().isSingleton());
+                .anyMatch(
+                        each -> each.settings().isSingleton() || each.settings().needsQuorum());
     }
 
     void placementChanged(Map<String, SingletonStatus> statuses) {
@@ -439,6 +452,12 @@ final class Supervisor implements ChildAcceptor {
 
     void quorumChanged(boolean isQuorate) {
         List.copyOf(applications.values()).forEach(application -> application.quorumChanged(isQuorate));
+    }
+
+    /** Stops the applications that need quorum, because a shutdown is about to end it, or lets them start again. */
+    void setQuorumEnding(boolean isEnding) {
+        isQuorumEnding = isEnding;
+        applications().forEach(application -> application.setQuorumEnding(isEnding));
     }
 
     void mapChanged() {

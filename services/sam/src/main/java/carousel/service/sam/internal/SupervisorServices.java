@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param balancer queries the load balancer
  * @param beforeStart lets other bundles prepare the host for an application; it does not wait for a disk
  * @param applicationsChanged notifies other bundles that the status of an application may have changed
+ * @param requestShutdown begins the shutdown of this node, unless a client vetoes it; it does not block
  */
 record SupervisorServices(
         Supplier<@Nullable Icmap> map,
@@ -33,4 +34,5 @@ record SupervisorServices(
         Supplier<CompletableFuture<BalancerStatus>> balancer,
         Supplier<@Nullable Votequorum> votes,
         Runnable beforeStart,
-        Runnable applicationsChanged) {}
+        Runnable applicationsChanged,
+        Runnable requestShutdown) {}

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.diagnosis.Problem;
 import carousel.api.sam.ApplicationStatus.State;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests real applications with a descendant that has neither their session, nor their environment, nor a parent. */
 @Timeout(120)
@@ -71,6 +74,40 @@ class DescendantsTest {
         assertFalse(runs(daemon));
         assertFalse(runs(main));
         assertEquals("", node.status().lastFailure());
+    }
+
+    /** The wrapper exits on SIGTERM, long before its child has saved. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "setsid"})
+    void plannedStopWaitsForAChildThatIsStillSaving(String launcher) throws Exception {
+        Path server = Files.writeString(directory.resolve("server.sh"), """
+                trap 'sleep 1; echo saved; exit' TERM
+                echo ready
+                while :; do sleep 0.05; done 2> /dev/null
+                """);
+        Path wrapper = Files.writeString(directory.resolve("app.sh"), launcher + " sh " + server + " & wait");
+        node.configure("command: sh " + wrapper);
+        node.await(() -> node.output().contains("ready"));
+        node.stop();
+        assertEquals(List.of("ready", "saved"), node.output());
+        assertEquals(List.of(), kills());
+    }
+
+    @Test
+    void killOfAChildThatOutlivesItsTimeIsReported() throws Exception {
+        Path wrapper = Files.writeString(
+                directory.resolve("app.sh"), "sh -c 'trap \"\" TERM; echo $$; exec sleep 600' & wait");
+        node.configure("command: sh " + wrapper, "stop_timeout: 500");
+        long child = daemon(1);
+        node.stop();
+        assertFalse(runs(child));
+        assertEquals(1, kills().size());
+    }
+
+    private List<Problem> kills() {
+        return node.problems().stream()
+                .filter(problem -> problem.kind().equals("application_killed"))
+                .toList();
     }
 
     @Test

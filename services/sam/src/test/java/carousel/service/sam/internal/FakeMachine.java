@@ -55,6 +55,9 @@ final class FakeMachine implements ProcessHost, HealthProbes, ChildEndpoints {
     /** The number of leftover processes that survive SIGKILL. */
     int unkillable;
 
+    /** Whether processes outlive the main process until they are killed. */
+    boolean hasDescendants;
+
     ExitReport exitReport = ExitReport.NONE;
 
     final FakeUnits units = new FakeUnits();
@@ -169,6 +172,11 @@ final class FakeMachine implements ProcessHost, HealthProbes, ChildEndpoints {
     @Override
     public void beginOutput(String name) {
         // there is none
+    }
+
+    @Override
+    public boolean hasLeftovers(String name, long spareId) {
+        return hasDescendants;
     }
 
     @Override

@@ -1,6 +1,5 @@
 package carousel.service.sam.internal;
 
-import carousel.api.diagnosis.Problem;
 import carousel.api.sam.Application;
 import carousel.service.sam.internal.disk.Disk;
 import carousel.service.sam.internal.disk.DiskProbe;
@@ -38,6 +37,7 @@ final class FakeUnits implements Units, Reservations {
     String stuck = "";
 
     String failure = "";
+    Optional<String> danger = Optional.empty();
     String fingerprint = "";
     int restrictions;
     final FakeDisk disk = new FakeDisk();
@@ -101,18 +101,13 @@ final class FakeUnits implements Units, Reservations {
     }
 
     @Override
-    public List<String> unsupportedLayers() {
-        return List.of();
-    }
-
-    @Override
     public DiskProbe probe(String name, Disk probed) {
         return disk;
     }
 
     @Override
-    public CompletableFuture<List<Problem>> hazards(List<Application> applications, Set<String> undecided) {
-        return CompletableFuture.completedFuture(List.of());
+    public CompletableFuture<Optional<String>> danger(Application application) {
+        return CompletableFuture.completedFuture(danger);
     }
 
     @Override

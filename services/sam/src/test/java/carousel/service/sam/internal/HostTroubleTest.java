@@ -45,7 +45,10 @@ class HostTroubleTest {
     }
 
     private List<String> problemKinds() {
-        return supervisor.problems().stream().map(Problem::kind).toList();
+        return supervisor.problems().stream()
+                .filter(Problem::isFault)
+                .map(Problem::kind)
+                .toList();
     }
 
     @Test

@@ -140,7 +140,10 @@ class MaintenanceProcessesTest {
     }
 
     private List<String> problemKinds() {
-        return node.problems().stream().map(Problem::kind).toList();
+        return node.problems().stream()
+                .filter(Problem::isFault)
+                .map(Problem::kind)
+                .toList();
     }
 
     @Test

@@ -135,7 +135,8 @@ class OwnerFaultsRulesTest implements HostWatchdog {
 
     private void setChain(List<String> parts, boolean needsStopCommands) {
         List<Disk> disks = List.of(new Disk("srv.mount", "/dev/sdb", false));
-        machine.units.chains.put("db", new UnitChain(parts, Map.of(), needsStopCommands, List.of(), List.of(), disks));
+        machine.units.chains.put(
+                "db", new UnitChain(parts, Map.of(), needsStopCommands, List.of(), disks, Map.of(), Map.of()));
     }
 
     private void useReservation() {
@@ -430,10 +431,10 @@ class OwnerFaultsRulesTest implements HostWatchdog {
     void ownerThatGivesWayHasTheShortTimeAndKeepsItsReason() {
         own();
         machine.exitsOnWarning = false;
-        db().giveWay("has no address");
+        db().giveWay("has no address", false);
         machine.loop.advanceMillis(Application.STOP_TIMEOUT_MILLIS - 1);
         assertTrue(db().isStopping());
-        machine.units.kills.put("db", new UnitKill("db.service", false));
+        machine.units.kills.put("db", new UnitKill("db.service", UnitKill.Killer.NODE));
         machine.loop.advanceMillis(1);
         assertTrue(db().isStandby());
         assertEquals(
@@ -651,6 +652,44 @@ class OwnerFaultsRulesTest implements HostWatchdog {
         isAddressBlocked = false;
         advance(2000);
         assertEquals(Fitness.FIT, addresses.fitness("db"));
+    }
+
+    @Test
+    void ownerThatLosesItsAddressHasThePlannedTime() {
+        own();
+        machine.exitsOnWarning = false;
+        isAddressBlocked = true;
+        advance(AddressFitness.BLOCKED_MILLIS + 60_000);
+        assertTrue(db().isStopping());
+        assertFalse(isResetPending());
+        machine.exitLastInstance(0);
+        advance(1000);
+        assertTrue(db().isStandby());
+    }
+
+    @Test
+    void dangerStopsOnlyANewInstance() {
+        HazardWatch hazards = new HazardWatch(machine.loop, machine.units, supervisor);
+        own();
+        hazards.check();
+        advance(20_000);
+        machine.units.danger = Optional.of("its container runs outside its unit");
+        hazards.check();
+        advance(20_000);
+        assertTrue(db().isServing());
+        new HazardWatch(machine.loop, machine.units, supervisor).check();
+        advance(2000);
+        assertFalse(db().isServing());
+    }
+
+    @Test
+    void proofSurvivesARestartButNotAChangedSectionOrAFailure() {
+        new SingletonRecords(directory).setProven(DB);
+        SingletonRecords records = new SingletonRecords(directory);
+        assertTrue(records.isProven(DB));
+        assertFalse(records.isProven(DB.withDiskReservation()));
+        records.gaveUp("db", "exited with status 1");
+        assertFalse(new SingletonRecords(directory).isProven(DB));
     }
 
     private void loseProgram() {

@@ -43,6 +43,7 @@ class PlannedStopTest {
                 CompletableFuture::new,
                 () -> null,
                 () -> {},
+                () -> {},
                 () -> {});
         Singletons singletons =
                 new Singletons(machine.loop, supervisor, services, new TokenFile(directory), machine.units, machine);

@@ -12,6 +12,7 @@ import carousel.api.sam.Recovery;
 import carousel.sam.protocol.Frame;
 import carousel.sam.protocol.Frame.Kind;
 import carousel.service.sam.internal.io.ChildListener;
+import carousel.service.sam.internal.stop.StopTimeouts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -179,7 +180,7 @@ class PublishedKeysTest {
             default -> supervisor.stopAll(5000);
         };
         assertEquals("stopped", shownState());
-        machine.loop.advanceMillis(5000);
+        machine.loop.advanceMillis(StopTimeouts.COMMAND_MILLIS);
         assertEquals(Map.of(), machine.map.keys);
         assertFalse(events.contains("state=failed"), events::toString);
     }

@@ -269,7 +269,7 @@ class RealProcessesTest {
         List<ProcessHandle> children =
                 ProcessHandle.of(running.processId()).orElseThrow().children().toList();
         assertEquals(2, children.size());
-        onLoop(() -> fixture.supervisor.stop("app"));
+        onLoop(() -> fixture.supervisor.find("app").stopWithin(1000));
         for (ProcessHandle child : children) {
             child.onExit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }

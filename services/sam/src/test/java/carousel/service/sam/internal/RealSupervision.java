@@ -70,10 +70,11 @@ final class RealSupervision {
                 () -> CompletableFuture.completedFuture(balancer),
                 () -> null,
                 () -> {},
+                () -> {},
                 () -> {});
         Supervision opened = new Supervision(directory.resolve("sam"), directory.resolve("run"), on, services);
         on.execute(() -> {
-            opened.supervisor().resume(handovers);
+            opened.resume(handovers);
             opened.singletons().configure(new PlacementSettings(1, Set.of(1)), false);
         });
         return opened;

@@ -9,6 +9,7 @@ import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.ApplicationStatus.State;
 import carousel.service.sam.internal.config.SamConfiguration;
+import carousel.service.sam.internal.stop.StopTimeouts;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -42,7 +43,7 @@ class ReloadTest {
     }
 
     private void assertRuns(Application application, int instance) {
-        machine.loop.advanceMillis(5000);
+        machine.loop.advanceMillis(StopTimeouts.COMMAND_MILLIS);
         assertEquals(State.RUNNING, status().state());
         assertEquals(instance, status().instance());
         assertEquals(application.command(), machine.lastCommand);
@@ -79,7 +80,7 @@ class ReloadTest {
         assertRuns(FIRST, 2);
         configure(SECOND);
         configure();
-        machine.loop.advanceMillis(5000);
+        machine.loop.advanceMillis(StopTimeouts.COMMAND_MILLIS);
         assertEquals(List.of(), supervisor.status());
     }
 
@@ -107,7 +108,7 @@ class ReloadTest {
         assertThrows(CorosyncException.class, () -> supervisor.remove("app"), "it is in the file");
         var removed = supervisor.remove("own");
         assertEquals(2, supervisor.status().size());
-        machine.loop.advanceMillis(5000);
+        machine.loop.advanceMillis(StopTimeouts.COMMAND_MILLIS);
         assertTrue(removed.isDone());
         assertEquals(Map.of("app", State.RUNNING, "own", State.FAILED), states());
         configure(FIRST);

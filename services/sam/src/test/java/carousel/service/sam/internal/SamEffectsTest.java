@@ -84,7 +84,7 @@ class SamEffectsTest {
     void anotherSpellingOfTheSameSettingsRestartsNothing() {
         assertEquals(
                 List.of(),
-                SamEffects.of(file("command=a folder=/srv"), file("command=a working_dir=/srv stop_timeout=5000")));
+                SamEffects.of(file("command=a folder=/srv"), file("command=a working_dir=/srv singleton=no")));
     }
 
     @Test

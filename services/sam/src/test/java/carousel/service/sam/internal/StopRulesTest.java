@@ -7,20 +7,26 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.diagnosis.Problem;
 import carousel.api.sam.Application;
+import carousel.api.sam.ApplicationStatus;
 import carousel.common.log.Futures;
 import carousel.service.sam.internal.application.ApplicationSnapshot;
 import carousel.service.sam.internal.config.ApplicationKeys;
 import carousel.service.sam.internal.config.SamConfiguration;
 import carousel.service.sam.internal.stop.KillFile;
 import carousel.service.sam.internal.stop.KillLog;
+import carousel.service.sam.internal.stop.RunningMarks;
 import carousel.service.sam.internal.stop.StopTimeouts;
 import carousel.service.sam.internal.stop.UnitKill;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,6 +80,7 @@ class StopRulesTest {
         assertEquals(
                 List.of(expected),
                 supervisor.problems().stream()
+                        .filter(problem -> !problem.kind().equals("health_unknown"))
                         .map(problem -> problem.severity() + " " + problem.kind())
                         .toList());
     }
@@ -85,7 +92,7 @@ class StopRulesTest {
     private void killCommand() {
         configure(db(COMMAND));
         stop();
-        assertKilledAfter(Application.STOP_TIMEOUT_MILLIS);
+        assertKilledAfter(StopTimeouts.COMMAND_MILLIS);
     }
 
     @ParameterizedTest
@@ -94,9 +101,10 @@ class StopRulesTest {
         "unit=srv.mount_db.service, 1200000",
         "unit=db.service stop_timeout=5000, 5000",
         "unit=db.service stop_timeout=7200000, 7200000",
-        "command=db, 5000"
+        "command=db, 90000",
+        "command=db stop_timeout=5000, 5000"
     })
-    void onlyUnitsWithoutAStopTimeoutAreLeftToSystemd(String settings, long expectedMillis) {
+    void plannedStopHasSystemdsTimeUnlessTheKeySetsOne(String settings, long expectedMillis) {
         configure(db(settings));
         assertEquals(expectedMillis, supervisor.stopTimeoutMillis("db"));
         stop();
@@ -136,6 +144,7 @@ class StopRulesTest {
         assertEquals(
                 explicit,
                 ApplicationKeys.parse(HandoverFormat.decode("db", entries).settings(), JAVA));
+        entries.remove("omitsDefaults");
         entries.remove("hasExplicitStopTimeout");
         assertEquals(
                 db(UNIT),
@@ -182,7 +191,7 @@ class StopRulesTest {
     void killInAPlannedStopIsAWarningAndTheLastFailure() {
         killCommand();
         assertProblems(WARNING);
-        assertEquals("was killed, because it did not stop within 5 s", lastFailure());
+        assertEquals("was killed, because it did not stop within 90 s", lastFailure());
     }
 
     @Test
@@ -195,7 +204,7 @@ class StopRulesTest {
         assertEquals(
                 "was stopped because quorum was lost, and was killed, because it did not stop within 5 s",
                 lastFailure());
-        assertEquals(List.of(), machine.storedKills);
+        assertEquals(supervisor.kills().problems(), machine.storedKills);
     }
 
     @Test
@@ -205,7 +214,7 @@ class StopRulesTest {
         machine.loop.advanceMillis(90_000);
         assertProblems("NOTE application_stopping");
         machine.units.stuck = "srv.mount";
-        machine.units.kills.put("db", new UnitKill("db.service", true));
+        machine.units.kills.put("db", new UnitKill("db.service", UnitKill.Killer.SYSTEMD));
         machine.exitLastInstance(0);
         machine.loop.advanceMillis(10_000);
         assertProblems(WARNING, "CRITICAL mount_not_released");
@@ -233,7 +242,7 @@ class StopRulesTest {
 
     @Test
     void killByTheGuardOfADeadNodeIsReportedAtTheNextStart() {
-        machine.units.kills.put("db", new UnitKill("db.service", false));
+        machine.units.kills.put("db", new UnitKill("db.service", UnitKill.Killer.NODE));
         configure(db(UNIT));
         assertProblems("NOTE application_killed");
         assertEquals("was killed before db.service had stopped", lastFailure());
@@ -269,5 +278,66 @@ class StopRulesTest {
         assertEquals(supervisor.problems(), restored);
         machine.loop.advanceMillis(KillLog.SHOWN_MILLIS);
         assertTrue(file.read().isEmpty());
+    }
+
+    @Test
+    void instanceWithoutAHealthCheckIsNotCalledHealthy() {
+        configure(db(COMMAND));
+        assertEquals(
+                List.of("health_unknown"),
+                supervisor.problems().stream().map(Problem::kind).toList());
+        assertEquals(Problem.Severity.NOTE, supervisor.problems().getFirst().severity());
+    }
+
+    @Test
+    void commandWithoutASubreaperHasItsTimeUntilItsLastProcessHasExited() {
+        machine.exitsOnWarning = true;
+        machine.hasDescendants = true;
+        configure(db(COMMAND));
+        CompletableFuture<Void> stopped = supervisor.stop("db");
+        machine.loop.advanceMillis(StopTimeouts.COMMAND_MILLIS - 1000);
+        assertFalse(stopped.isDone());
+        machine.hasDescendants = false;
+        machine.loop.advanceMillis(200);
+        assertTrue(stopped.isDone());
+        assertProblems();
+
+        machine.hasDescendants = true;
+        supervisor.start("db");
+        stop();
+        machine.loop.advanceMillis(StopTimeouts.COMMAND_MILLIS + 200);
+        assertProblems(WARNING);
+    }
+
+    @Test
+    void applicationThatNeedsQuorumHasItsPlannedTimeBeforeAShutdownEndsIt() {
+        configure(db(COMMAND + " quorum=yes"));
+        supervisor.setQuorumEnding(true);
+        assertKilledAfter(StopTimeouts.COMMAND_MILLIS);
+        assertEquals(
+                ApplicationStatus.State.WAITING_FOR_QUORUM,
+                supervisor.status().getFirst().state());
+        supervisor.setQuorumEnding(false);
+        assertEquals(
+                ApplicationStatus.State.RUNNING, supervisor.status().getFirst().state());
+    }
+
+    @Test
+    void killsWithoutASupervisorAppearAfterTheNextStartAndAReboot(@TempDir Path directory) {
+        new RunningMarks(directory).set(Set.of("db"));
+        new RunningMarks(directory).set(Set.of()).forEach(supervisor.kills()::addInterrupted);
+        assertProblems("NOTE application_killed");
+        assertEquals(Set.of(), new RunningMarks(directory).set(Set.of()));
+        new KillFile(directory).write(supervisor.kills().problems());
+        assertEquals(supervisor.kills().problems(), new KillFile(directory).read());
+    }
+
+    @Test
+    void readsTheKillsOfRelease080(@TempDir Path directory) throws IOException {
+        Files.writeString(directory.resolve(".kills"), "db\tIt was killed.\tCheck it.\n");
+        assertEquals(
+                List.of(new Problem(
+                        Problem.Severity.WARNING, "application_killed", "db", "It was killed.", "Check it.")),
+                new KillFile(directory).read());
     }
 }

@@ -17,6 +17,7 @@ import carousel.sam.protocol.Frame;
 import carousel.sam.protocol.Frame.Kind;
 import carousel.service.sam.internal.FakeMachine.FakeChild;
 import carousel.service.sam.internal.io.ChildListener;
+import carousel.service.sam.internal.stop.StopTimeouts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -253,7 +254,7 @@ class SupervisorTest {
         var stopped = supervisor.stop("app");
         advance(3000);
         var stoppedAgain = supervisor.stop("app");
-        advance(1999);
+        advance(86_999);
         assertEquals(State.STOPPING, state());
         assertFalse(stopped.isDone());
         advance(1);
@@ -273,13 +274,13 @@ class SupervisorTest {
         stop();
         supervisor.start("app");
         assertEquals(State.STOPPING, state());
-        advance(5000);
+        advance(StopTimeouts.COMMAND_MILLIS);
         assertEquals(State.RUNNING, state());
         assertEquals(2, status().instance());
         stop();
         supervisor.start("app");
         stop();
-        advance(5000);
+        advance(StopTimeouts.COMMAND_MILLIS);
         assertEquals(State.STOPPED, state());
     }
 
@@ -358,7 +359,7 @@ class SupervisorTest {
         var handover = supervisor.handOver();
         supervisor = supervisor();
         supervisor.resume(handover);
-        advance(5000);
+        advance(StopTimeouts.COMMAND_MILLIS);
         assertEquals(
                 List.of(State.STOPPED, State.RUNNING),
                 supervisor.status().stream().map(ApplicationStatus::state).toList());

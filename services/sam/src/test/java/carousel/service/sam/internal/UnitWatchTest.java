@@ -57,7 +57,7 @@ class UnitWatchTest {
     @Test
     void reportsTheKillOfACopyThatRanWithoutTheNode() {
         units.uncontrolled.add("db");
-        units.kills.put("db", new UnitKill("db.service", true));
+        units.kills.put("db", new UnitKill("db.service", UnitKill.Killer.SYSTEMD));
         configure(CHAIN);
         assertState(Availability.READY);
         assertEquals(
@@ -130,16 +130,23 @@ class UnitWatchTest {
     }
 
     @Test
-    void impliedMountWithoutAWatchdogIsOnlyAWarning() {
+    void impliedMountNeedsTheWatchdog() {
         resetMillis = 0;
         units.chains.put(
                 "db",
-                new UnitChain(List.of("+srv.mount", "db.service"), Map.of(), true, List.of(), List.of(), List.of()));
+                new UnitChain(
+                        List.of("+srv.mount", "db.service"),
+                        Map.of("srv.mount", "db.service"),
+                        true,
+                        List.of(),
+                        List.of(),
+                        Map.of(),
+                        Map.of()));
         isArming = true;
         configure(WEB);
         assertState(Availability.UNAVAILABLE);
         isArming = false;
-        assertState(Availability.READY, "watchdog_missing");
+        assertState(Availability.UNAVAILABLE, "watchdog_missing");
         resetMillis = 6000;
         assertState(Availability.READY);
     }

@@ -20,6 +20,7 @@ final class ExitReason {
 
     private static final int NOT_RESERVED_STATUS = 63;
     private static final int NOT_RELOADED_STATUS = 62;
+    private static final int NOT_RECORDED_STATUS = 61;
 
     private ExitReason() {}
 
@@ -33,6 +34,9 @@ final class ExitReason {
         }
         if (!units.isEmpty() && status == NOT_RELOADED_STATUS) {
             return "exited, because \"lvchange --refresh\" has failed for a logical volume that was already active";
+        }
+        if (!units.isEmpty() && status == NOT_RECORDED_STATUS) {
+            return "could not start, because the node cannot write to /run, which may be full";
         }
         int index = status - FIRST_UNIT_FAILED_STATUS;
         if (index >= 0 && index < units.size()) {

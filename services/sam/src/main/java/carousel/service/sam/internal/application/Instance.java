@@ -34,6 +34,8 @@ public final class Instance {
     /** A singleton that exits successfully within this time has probably only started a daemon. */
     private static final long QUICK_EXIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    private static final long DESCENDANT_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private static final String NO_QUORUM = "was stopped because quorum was lost";
 
     /** The application that this instance belongs to. */
@@ -74,6 +76,7 @@ public final class Instance {
     private final Owner owner;
     private final InstanceSession session;
     private final LoopTimer deadline;
+    private final LoopTimer descendantPoll;
     private final RunningTime time;
     private final long startedNanos;
     private final ExitWatch exit;
@@ -84,6 +87,7 @@ public final class Instance {
     private boolean wasReady;
     private boolean isStopping;
     private boolean hasExitedUnrequested;
+    private boolean hasUnitStopped;
     private long killNanos;
 
     private boolean failsWhileFrozen;
@@ -111,12 +115,13 @@ public final class Instance {
         this.owner = owner;
         this.session = new InstanceSession(settings, context, this, owner);
         this.deadline = loop.newTimer(this::deadlineExpired);
+        this.descendantPoll = loop.newTimer(this::processExited);
         this.time = new RunningTime(loop);
         this.startedNanos = loop.nanoTime();
         this.checks = new HealthChecks(settings, context, guard.pid(), this::checked);
         this.stopRecord = context.newStopRecord(settings.name(), owner::killed);
         guard.guard(process);
-        this.exit = new ExitWatch(process, context, this::mainExited);
+        this.exit = new ExitWatch(process, context, this::processExited);
     }
 
     /** Notices an exit that the JDK has not reported. */
@@ -139,6 +144,19 @@ public final class Instance {
         }
     }
 
+    /** Lets the other processes of a stopping command finish. A subreaper and the script of units do that themselves. */
+    private void processExited() {
+        if (isStopping
+                && killNanos - loop.nanoTime() > 0
+                && settings.unit().isEmpty()
+                && !(process instanceof ReapedProcess)
+                && context.host().hasLeftovers(settings.name(), owner.spareId())) {
+            descendantPoll.start(DESCENDANT_POLL_NANOS);
+        } else {
+            mainExited();
+        }
+    }
+
     private void mainExited() {
         if (cleanup != null) {
             return;
@@ -146,13 +164,16 @@ public final class Instance {
         observe();
         boolean isUnrequested = !isStopping;
         hasExitedUnrequested = isUnrequested;
+        hasUnitStopped = isUnrequested && !settings.unit().isEmpty() && !process.isAlive() && process.exitValue() == 0;
         // When one unit of a chain fails, the others still stop cleanly, unless no guard is left to enforce the lease.
-        long leftMillis = isUnrequested
-                ? StopTimeouts.afterFaultMillis(settings)
-                : Math.max(0, TimeUnit.NANOSECONDS.toMillis(killNanos - loop.nanoTime()));
+        long leftMillis = Math.max(0, TimeUnit.NANOSECONDS.toMillis(killNanos - loop.nanoTime()));
+        if (isUnrequested) {
+            leftMillis =
+                    hasUnitStopped ? StopTimeouts.plannedMillis(settings) : StopTimeouts.afterFaultMillis(settings);
+        }
         long graceMillis = guard.process().isAlive() && !settings.unit().isEmpty() ? leftMillis : 0;
         if (isUnrequested) {
-            stopRecord.allow(graceMillis, false);
+            stopRecord.allow(graceMillis, hasUnitStopped);
         }
         beginStop();
         killNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(graceMillis);
@@ -295,6 +316,7 @@ public final class Instance {
         if (cleanup != null) {
             cleanup.cancel();
         }
+        descendantPoll.cancel();
         deadline.cancel();
         checks.stop();
     }
@@ -329,9 +351,17 @@ public final class Instance {
         return failsWhileFrozen;
     }
 
-    /** Returns whether the instance ends because of a fault, and not on request. */
+    /**
+     * Returns whether the instance ends because of a fault, and not on request. A unit that has stopped cleanly, as
+     * after {@code systemctl stop}, is no fault unless a part then cannot be released.
+     */
     boolean hasFailed() {
-        return hasExitedUnrequested || !fault.isEmpty();
+        return (hasExitedUnrequested && (!hasUnitStopped || isStuck())) || !fault.isEmpty();
+    }
+
+    /** Returns whether the instance has survived SIGKILL or an unmount. */
+    boolean isStuck() {
+        return cleanup != null && !cleanup.problems().isEmpty();
     }
 
     boolean isStopping() {
@@ -449,6 +479,11 @@ public final class Instance {
         }
     }
 
+    /** Returns whether a loss of quorum stops the instance. One that has yet to send heartbeats only waits. */
+    boolean dependsOnQuorum() {
+        return settings.needsQuorum() && (isMonitored || !(settings.health() instanceof Health.Heartbeat));
+    }
+
     /** Applies the quorum. It is also called for each renewal of the lease. */
     void quorumChanged(boolean isQuorate) {
         session.sendQuorum(isQuorate);
@@ -460,8 +495,7 @@ public final class Instance {
             return;
         }
         session.quorumChanged(isQuorate);
-        boolean isAffected = isMonitored || !(settings.health() instanceof Health.Heartbeat);
-        if (!isQuorate && settings.needsQuorum() && isAffected) {
+        if (!isQuorate && dependsOnQuorum()) {
             if (isProbed()) {
                 owner.statusPublisher().unmonitored(); // Health probes stop, so the watchdog must expect no updates.
             }
@@ -539,10 +573,15 @@ public final class Instance {
         beginStop();
         checks.stop();
         killNanos = loop.nanoTime();
-        if (cleanup == null) {
-            guard.signal("KILL", process);
-        } else {
+        if (cleanup != null) {
             cleanup.endGrace();
+            return;
+        }
+        guard.signal("KILL", process);
+        if (process instanceof ReapedProcess reaped) {
+            reaped.stopWaiting();
+        } else if (descendantPoll.isRunning()) {
+            stopRecord.descendantsKilled();
         }
     }
 }

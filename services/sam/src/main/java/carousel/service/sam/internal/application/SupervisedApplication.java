@@ -63,6 +63,12 @@ public final class SupervisedApplication implements Instance.Owner {
     /** Whether the current instance was stopped for a fault of its node, or marked as failed. */
     private boolean isForcedToStop;
 
+    /** Whether the current instance is stopping, with its planned time, because this node cannot serve it. */
+    private boolean isGivingWay;
+
+    /** Whether another node's shutdown is about to end the quorum. */
+    private boolean isQuorumEnding;
+
     /** Whether an administrator has requested one instance of a frozen singleton. */
     private boolean isFrozenStartRequested;
 
@@ -118,7 +124,7 @@ public final class SupervisedApplication implements Instance.Owner {
         return lastNumber % Integer.MAX_VALUE + 1;
     }
 
-    boolean hasInstance() {
+    public boolean hasInstance() {
         return instance != null;
     }
 
@@ -141,12 +147,12 @@ public final class SupervisedApplication implements Instance.Owner {
 
     @Override
     public boolean hasFailed() {
-        return instance != null && (isForcedToStop || instance.hasFailed());
+        return instance != null && (isForcedToStop || instance.hasFailed() || (isGivingWay && instance.isStuck()));
     }
 
     /** Returns whether the stopping instance has survived SIGKILL or an unmount. */
-    boolean isStuck() {
-        return isStopping() && !problems().isEmpty();
+    public boolean isStuck() {
+        return instance != null && instance.isStuck();
     }
 
     /** Returns a note while a planned stop may still end with a kill. */
@@ -239,6 +245,26 @@ public final class SupervisedApplication implements Instance.Owner {
         if (instance != null) {
             instance.quorumChanged(isQuorate);
         } else if (isQuorate && statusPublisher.state() == State.WAITING_FOR_QUORUM) {
+            launch();
+        }
+    }
+
+    /** Returns whether a loss of quorum would stop a running instance. Singletons have their own rules. */
+    public boolean dependsOnQuorum() {
+        return instance != null && instance.dependsOnQuorum();
+    }
+
+    /** Stops an application that needs quorum while it still has the time of a planned stop, or lets it start again. */
+    public void setQuorumEnding(boolean isEnding) {
+        if (isEnding == isQuorumEnding) {
+            return;
+        }
+        isQuorumEnding = isEnding;
+        if (isEnding && dependsOnQuorum() && !isStopping()) {
+            LOG.info("Stopping application {}, because the shutdown of another node ends the quorum.", settings.name());
+            Futures.logFailureAtDebug(
+                    settings.recovery() == Recovery.QUIT ? stop() : restart(), LOG, "Stopping " + settings.name());
+        } else if (!isEnding && instance == null && statusPublisher.state() == State.WAITING_FOR_QUORUM) {
             launch();
         }
     }
@@ -387,11 +413,24 @@ public final class SupervisedApplication implements Instance.Owner {
         return UnitProblems.moveFailure(Optional.ofNullable(instance).flatMap(Instance::blockedUnmount));
     }
 
-    /** Stops a singleton so that another node can serve it. {@code reason} is a predicate about this node. */
-    public void giveWay(String reason) {
+    /**
+     * Stops a singleton so that another node can serve it.
+     *
+     * @param reason a predicate about this node
+     * @param canSave whether the instance can still save its data, and so gets the time of a planned stop
+     */
+    public void giveWay(String reason, boolean canSave) {
         failures.setLast("gave way, because its node " + reason);
-        isForcedToStop = true;
-        stopSingleton(null, StopTimeouts.afterFaultMillis(settings));
+        isGivingWay = true;
+        isForcedToStop = !canSave;
+        stopSingleton(null, canSave ? Long.MAX_VALUE : StopTimeouts.afterFaultMillis(settings));
+    }
+
+    /** Stops the application cleanly and without a restart, because its instance has shown a dangerous set-up. */
+    public void reject(String reason) {
+        LOG.error("Stopping application {}, because {}.", settings.name(), reason);
+        failures.setLast("was stopped, because " + reason);
+        Futures.logFailureAtDebug(terminate(State.FAILED, Long.MAX_VALUE), LOG, "Stopping " + settings.name());
     }
 
     /** Kills a stopping instance that still has the time of a planned stop. */
@@ -506,10 +545,7 @@ public final class SupervisedApplication implements Instance.Owner {
         try {
             Guard guard = permit == null ? guards.getOrStart() : guards.getOrStart(permit, settings.warningSignal());
             statusPublisher.registered(guard.pid());
-            if (settings.needsQuorum()
-                    && permit == null
-                    && !(settings.health() instanceof Health.Heartbeat)
-                    && !context.mayStart().getAsBoolean()) {
+            if (settings.needsQuorum() && permit == null && mustWaitForQuorum()) {
                 statusPublisher.setState(State.WAITING_FOR_QUORUM);
                 return;
             }
@@ -530,11 +566,19 @@ public final class SupervisedApplication implements Instance.Owner {
         }
     }
 
+    /** An application that sends heartbeats waits for quorum itself, but cannot know that quorum is about to end. */
+    private boolean mustWaitForQuorum() {
+        return isQuorumEnding
+                || (!(settings.health() instanceof Health.Heartbeat)
+                        && !context.mayStart().getAsBoolean());
+    }
+
     private void supervise(Process process, Guard guard) {
         if (permit != null) {
             permit.onExpiry(() -> guard.killAll(process));
         }
         isForcedToStop = false;
+        isGivingWay = false;
         failures.instanceStarted();
         lastNumber = nextNumber();
         statusPublisher.setState(State.STARTING);
@@ -649,7 +693,7 @@ public final class SupervisedApplication implements Instance.Owner {
 
     @Override
     public void killed(String predicate) {
-        if (stateAfter != State.FAILED) { // "was marked as failed" already means a kill
+        if (stateAfter != State.FAILED || !isForcedToStop) { // "was marked as failed" already means a kill
             failures.killed(predicate);
         }
     }

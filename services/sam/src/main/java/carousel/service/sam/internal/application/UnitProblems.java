@@ -75,28 +75,16 @@ public final class UnitProblems {
                 STARTS_BY_ITSELF,
                 name,
                 "systemd can start application " + name + " on a node that must not run it: " + reason + ".",
-                "Correct this. Until then, disable its units, and start nothing that needs them.");
+                "Correct this. Until then, this node does not start it. Disable its units, and start nothing that needs them.");
     }
 
-    static Problem mountNotMoved(String name, String mount) {
-        return new Problem(
-                Severity.WARNING,
-                "mount_not_moved",
-                name,
-                "Singleton " + name + " needs " + mount
-                        + ", which does not move with it, because it was mounted before.",
-                "If it is a shared disk, list it first in the key unit, or a move will corrupt it. Otherwise have it"
-                        + " mounted at boot.");
-    }
-
-    static Problem watchdogMissing(String name, List<String> mounts, boolean isRequired) {
-        String mounted =
-                "Singleton " + name + " mounts " + String.join(", ", mounts) + ", but no watchdog is armed, so ";
+    static Problem watchdogMissing(String name, List<String> mounts) {
         return new Problem(
                 Severity.WARNING,
                 "watchdog_missing",
                 name,
-                mounted + (isRequired ? "it cannot run on this node." : "a failed unmount can corrupt a shared disk."),
+                "Singleton " + name + " mounts " + String.join(", ", mounts)
+                        + ", but no watchdog is armed, so it cannot run on this node.",
                 "Set resources.watchdog_device, check that the device exists and that systemd does not hold it for"
                         + " RuntimeWatchdogSec, and restart the node. If the disk is not shared, you can set"
                         + " mount_without_watchdog: yes instead.");

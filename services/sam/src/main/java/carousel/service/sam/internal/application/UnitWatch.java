@@ -5,6 +5,7 @@ import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.sam.Application;
 import carousel.api.sam.DiskStatus;
+import carousel.api.sam.Risk;
 import carousel.common.log.Futures;
 import carousel.service.sam.internal.config.SamConfiguration;
 import carousel.service.sam.internal.host.UnitChain;
@@ -228,16 +229,11 @@ public final class UnitWatch {
     private void restrict(List<Application> wanted, Set<String> running, Set<String> rejected) {
         Set<String> kept = new HashSet<>(rejected);
         kept.addAll(entries.keySet());
-        List<String> unmoved = entries.values().stream()
-                .flatMap(entry -> entry.chain().stream())
-                .flatMap(chain -> chain.unmovedMounts().stream())
-                .toList();
         // A start can change the chain, so the running applications are part of the basis.
         // While a mount is active, systemd shows the actual device instead of the configured one.
         List<List<String>> mounted =
                 entries.values().stream().map(entry -> entry.mounted).toList();
-        List<Object> basis =
-                List.of(wanted, Set.copyOf(running), kept, units.fingerprint(), units.mounted(unmoved), mounted);
+        List<Object> basis = List.of(wanted, Set.copyOf(running), kept, units.fingerprint(), mounted);
         if (isRestricting || basis.equals(restrictedFor)) {
             return;
         }
@@ -350,7 +346,9 @@ public final class UnitWatch {
     }
 
     private boolean lacksRequiredWatchdog(Entry entry) {
-        return entry.settings != null && UnitChain.requiresWatchdog(entry.settings) && resetMillis(entry) == 0;
+        return entry.settings != null
+                && entry.chain().orElseThrow().requiresWatchdog(entry.settings)
+                && resetMillis(entry) == 0;
     }
 
     private long resetMillis(Entry entry) {
@@ -408,6 +406,18 @@ public final class UnitWatch {
         return problems;
     }
 
+    /** Returns why this node would reject a start, if it cannot keep systemd from starting the application's units. */
+    public Optional<Problem> restrictionProblem(String name) {
+        Entry entry = entries.get(name);
+        if (entry == null || entry.settings == null || entry.restriction == null || entry.isShared) {
+            return Optional.empty();
+        }
+        String failure = entry.restriction.failure();
+        return failure.isEmpty() || entry.settings.acceptedRisks().contains(Risk.UNIT_STARTS_BY_ITSELF)
+                ? Optional.empty()
+                : Optional.of(UnitProblems.notRestricted(name, failure));
+    }
+
     private List<Problem> hostProblems() {
         List<Problem> problems = new ArrayList<>();
         entries.forEach((name, entry) -> {
@@ -427,17 +437,10 @@ public final class UnitWatch {
             if (settings == null || restriction == null) {
                 return;
             }
-            UnitChain chain = restriction.chain();
-            if (!restriction.failure().isEmpty() && !entry.isShared) {
-                problems.add(UnitProblems.notRestricted(name, restriction.failure()));
-            }
-            chain.unmovedMounts().forEach(mount -> problems.add(UnitProblems.mountNotMoved(name, mount)));
-            if (settings.isSingleton()
-                    && !settings.allowsMountWithoutWatchdog()
-                    && !chain.mounts().isEmpty()
-                    && !awaitsWatchdog(entry)
-                    && resetMillis(entry) == 0) {
-                problems.add(UnitProblems.watchdogMissing(name, chain.mounts(), lacksRequiredWatchdog(entry)));
+            restrictionProblem(name).ifPresent(problems::add);
+            if (lacksRequiredWatchdog(entry) && !awaitsWatchdog(entry)) {
+                problems.add(
+                        UnitProblems.watchdogMissing(name, restriction.chain().exclusiveMounts()));
             }
         });
         return problems;

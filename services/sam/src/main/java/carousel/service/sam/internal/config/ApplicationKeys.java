@@ -4,6 +4,7 @@ import carousel.api.sam.Application;
 import carousel.api.sam.Health;
 import carousel.api.sam.Recovery;
 import carousel.api.sam.RestartRules;
+import carousel.api.sam.Risk;
 import carousel.common.process.CommandArguments;
 import carousel.text.value.Key;
 import carousel.text.value.ValueReader;
@@ -11,6 +12,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -135,7 +137,7 @@ public final class ApplicationKeys {
         keys.put("quorum", application.needsQuorum() ? "yes" : "no");
         keys.put("cmap", application.publishesKeys() ? "yes" : "no");
         keys.put("warn_signal", application.warningSignal());
-        if (application.unit().isEmpty() || application.stopTimeoutMillis() != Application.STOP_TIMEOUT_OF_UNITS) {
+        if (application.stopTimeoutMillis() != Application.STOP_TIMEOUT_OF_UNITS) {
             keys.put("stop_timeout", Long.toString(application.stopTimeoutMillis()));
         }
         RestartRules restarts = application.restarts();
@@ -153,7 +155,16 @@ public final class ApplicationKeys {
         if (!application.group().isEmpty()) {
             keys.put("group", application.group());
         }
-        keys.put("singleton", application.isSingleton() ? "yes" : "no");
+        if (application.isSingleton() || application.acceptedRisks().contains(Risk.MOUNT_ON_EVERY_NODE)) {
+            keys.put("singleton", application.isSingleton() ? "yes" : "no");
+        }
+        List<String> risks = listedRisks()
+                .filter(application.acceptedRisks()::contains)
+                .map(Risk::label)
+                .toList();
+        if (!risks.isEmpty()) {
+            keys.put(SamKeys.ACCEPT_RISKS.name(), String.join(" ", risks));
+        }
         return keys;
     }
 
@@ -206,7 +217,8 @@ public final class ApplicationKeys {
                 values.flag(SamKeys.MOUNT_WITHOUT_WATCHDOG),
                 fall(health),
                 values.longNumber(SamKeys.DISK_TIMEOUT),
-                values.flag(SamKeys.DISK_RESERVATION));
+                values.flag(SamKeys.DISK_RESERVATION),
+                acceptedRisks());
         if (application.reservesDisks() && !(application.isSingleton() && keys.containsKey("unit"))) {
             throw new IllegalArgumentException("the key disk_reservation requires the key unit and \"singleton: yes\"");
         }
@@ -216,14 +228,37 @@ public final class ApplicationKeys {
             throw new IllegalArgumentException("the key mount_without_watchdog requires the key unit");
         } else if (keys.containsKey(SamKeys.DISK_TIMEOUT.name())) {
             throw new IllegalArgumentException("the key disk_timeout requires the key unit");
+        } else if (keys.containsKey(SamKeys.ACCEPT_RISKS.name())) {
+            throw new IllegalArgumentException("the key accept_risks requires the key unit");
         }
         return application;
     }
 
     private long stopTimeoutMillis() {
-        return keys.containsKey(SamKeys.UNIT.name()) && !keys.containsKey(SamKeys.STOP_TIMEOUT.name())
-                ? Application.STOP_TIMEOUT_OF_UNITS
-                : values.longNumber(SamKeys.STOP_TIMEOUT);
+        return values.has(SamKeys.STOP_TIMEOUT)
+                ? values.longNumber(SamKeys.STOP_TIMEOUT)
+                : Application.STOP_TIMEOUT_OF_UNITS;
+    }
+
+    /** Returns the values of {@code accept_risks}. The other risk has the key {@code singleton}. */
+    private static Stream<Risk> listedRisks() {
+        return Stream.of(Risk.values()).filter(risk -> risk != Risk.MOUNT_ON_EVERY_NODE);
+    }
+
+    private Set<Risk> acceptedRisks() {
+        Set<Risk> risks = EnumSet.noneOf(Risk.class);
+        for (String label : values.list(SamKeys.ACCEPT_RISKS)) {
+            risks.add(listedRisks()
+                    .filter(risk -> risk.label().equalsIgnoreCase(label))
+                    .findAny()
+                    .orElseThrow(() -> new IllegalArgumentException("its accept_risks has \"" + label
+                            + "\", expected any of "
+                            + listedRisks().map(Risk::label).collect(Collectors.joining(", ")))));
+        }
+        if (values.has(SamKeys.UNIT) && values.has(SamKeys.SINGLETON) && !isSingleton()) {
+            risks.add(Risk.MOUNT_ON_EVERY_NODE);
+        }
+        return Set.copyOf(risks);
     }
 
     private String account(String key) {

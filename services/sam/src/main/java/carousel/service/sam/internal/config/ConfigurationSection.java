@@ -54,8 +54,7 @@ public final class ConfigurationSection {
                 if (!application.units().stream().allMatch(units::add)) {
                     throw new IllegalArgumentException("another application has the same unit");
                 }
-                if (UnitChain.requiresWatchdog(application)
-                        && all.getOrDefault(WATCHDOG_DEVICE, "").matches("|off")) {
+                if (UnitChain.listed(application).requiresWatchdog(application) && !hasWatchdog(all)) {
                     throw new IllegalArgumentException("it lists a mount, which needs a watchdog that resets a node"
                             + " that cannot unmount; set " + WATCHDOG_DEVICE
                             + ", or accept the risk with mount_without_watchdog: yes");
@@ -93,15 +92,9 @@ public final class ConfigurationSection {
         return errors;
     }
 
-    /** Returns the names of the applications that have neither {@code singleton: yes} nor {@code singleton: no}. */
-    public static Set<String> withoutSingletonKey(ClusterConfiguration configuration) {
-        Set<String> names = new HashSet<>();
-        sections(configuration.keys()).forEach((number, keys) -> {
-            if (!keys.containsKey(SamKeys.SINGLETON.name())) {
-                names.add(name(number, keys));
-            }
-        });
-        return names;
+    /** Returns whether the keys of corosync.conf name a watchdog device. */
+    public static boolean hasWatchdog(Map<String, String> all) {
+        return !all.getOrDefault(WATCHDOG_DEVICE, "").matches("|off");
     }
 
     /** Returns whether any application is meant to be a singleton, even if its settings are rejected. */

@@ -44,6 +44,12 @@ final class SamKeys {
      */
     static final Key MOUNT_WITHOUT_WATCHDOG = TABLE.add(Key.flag("mount_without_watchdog", false));
 
+    /**
+     * The dangerous set-ups with which a {@code unit} still starts: {@code container_outside_unit},
+     * {@code singleton_on_drbd}, {@code storage_unsupported}, {@code mount_not_moved} or {@code unit_starts_by_itself}.
+     */
+    static final Key ACCEPT_RISKS = TABLE.add(Key.list("accept_risks"));
+
     /** How long the disk of a singleton may be unreadable before its owner gives way. Let it outlast a path switch. */
     static final Key DISK_TIMEOUT =
             TABLE.add(Key.number("disk_timeout", Application.DEFAULT_DISK_TIMEOUT_MILLIS, 10_000, MAX_MILLIS));
@@ -57,7 +63,10 @@ final class SamKeys {
     /** The name or id of the primary group. It requires {@code user}. */
     static final Key GROUP = TABLE.add(Key.text("group").defaultIs("the user's group"));
 
-    /** With {@code yes}, the application runs on one quorate node at a time. */
+    /**
+     * With {@code yes}, the application runs on one quorate node at a time. A {@code unit} that mounts a block device
+     * needs this key, with {@code no} if each node has its own disk.
+     */
     static final Key SINGLETON = TABLE.add(Key.flag("singleton", false));
 
     /** The working directory, as an absolute path. */
@@ -95,11 +104,11 @@ final class SamKeys {
     static final Key WARN_SIGNAL = TABLE.add(Key.text("warn_signal", "TERM"));
 
     /**
-     * The time from {@code warn_signal} to SIGKILL in a stop. It also applies when the node stops cleanly. Without this
-     * key, a planned stop gives each {@code unit} its own {@code TimeoutStopSec}, and all together at most 20 minutes.
+     * The time from {@code warn_signal} to SIGKILL in every stop. Without this key, a planned stop gives a command 90 s,
+     * and each {@code unit} its own {@code TimeoutStopSec}, but all units together at most 20 minutes.
      */
     static final Key STOP_TIMEOUT = TABLE.add(Key.number("stop_timeout", Application.STOP_TIMEOUT_MILLIS, 1, MAX_MILLIS)
-            .defaultIs("5000, except in a planned stop of a `unit`"));
+            .defaultIs("5000 after a fault"));
 
     /** The delay before the second restart. It then doubles. The first restart is immediate. */
     static final Key RESTART_DELAY =

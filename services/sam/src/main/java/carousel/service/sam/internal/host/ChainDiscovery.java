@@ -5,6 +5,7 @@ import carousel.service.sam.internal.disk.Disk;
 import carousel.service.sam.internal.disk.MountPoints;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,8 +20,8 @@ import java.util.stream.Stream;
 /** Finds the mounts that the start of a singleton's units would activate. Use an object once. */
 final class ChainDiscovery {
     static final String PROPERTIES =
-            "LoadState,ActiveState,Type,What,FragmentPath,Requires,Wants,BindsTo,Upholds,RequiredBy,WantedBy,After,"
-                    + "ExecStart,ExecStop,ExecStopPost";
+            "ActiveState,Type,What,FragmentPath,Requires,Wants,BindsTo,Upholds,RequiredBy,WantedBy,After,"
+                    + "ExecStart,ExecStop,ExecStopPost,MainPID,ControlGroup";
 
     /** These services write to a mount's device, and systemd starts them even if it then skips the mount. */
     private static final Pattern DEVICE_WRITER = Pattern.compile("systemd-(fsck|makefs)@.*\\.service");
@@ -31,7 +32,7 @@ final class ChainDiscovery {
     private static final Pattern NETWORK_SOURCE = Pattern.compile("//.*|[^/]*:/.*");
     private static final Set<String> CLUSTER_FILE_SYSTEMS = Set.of("ceph", "gfs2", "glusterfs", "ocfs2");
 
-    /** Returns the {@link #PROPERTIES} of units, in the same order. */
+    /** Returns the {@link #PROPERTIES}, {@code Id} and {@code LoadState} of units, in the same order. */
     @FunctionalInterface
     interface Query {
         List<Map<String, String>> show(List<String> units) throws IOException;
@@ -40,24 +41,29 @@ final class ChainDiscovery {
     private final Application application;
     private final Query query;
     private final Function<String, Optional<String>> restrictedBy;
-    private final Predicate<String> wasUsedByEarlierRelease;
+    private final Predicate<String> wasStartedUnrecorded;
 
     private final Set<String> seen = new HashSet<>();
     private final List<String> parts = new ArrayList<>();
     private final Map<String, String> restricted = new LinkedHashMap<>();
     private final List<Disk> disks = new ArrayList<>();
-    private final List<String> unmoved = new ArrayList<>();
+    private final UnitHazards hazards = new UnitHazards();
 
     /** The listed units that have been started without a record of the mounts that this activated. */
     private final Set<String> startedUnrecorded = new HashSet<>();
 
-    /** {@code restrictedBy} returns the application for which a unit has a drop-in. */
+    /**
+     * Prepares a discovery.
+     *
+     * @param restrictedBy returns the application for which a unit has a drop-in
+     * @param wasStartedUnrecorded whether the node may have started a unit without recording the mounts that it needs
+     */
     ChainDiscovery(
             Application application,
             Query query,
             Function<String, Optional<String>> restrictedBy,
-            Predicate<String> wasUsedByEarlierRelease) {
-        this.wasUsedByEarlierRelease = wasUsedByEarlierRelease;
+            Predicate<String> wasStartedUnrecorded) {
+        this.wasStartedUnrecorded = wasStartedUnrecorded;
         this.application = application;
         this.query = query;
         this.restrictedBy = restrictedBy;
@@ -65,16 +71,28 @@ final class ChainDiscovery {
 
     /** Returns the chain. Fails if systemd does not respond, or if a mount belongs to another application. */
     UnitChain discover() throws IOException {
-        List<String> listed = application.units();
-        seen.addAll(listed);
-        List<Map<String, String>> all = query.show(listed);
+        List<Map<String, String>> all = query.show(application.units());
+        List<String> listed = new ArrayList<>();
+        Map<String, String> aliases = new HashMap<>();
+        for (String name : application.units()) {
+            String unit = all.get(listed.size()).getOrDefault("Id", name);
+            if (!seen.add(unit)) {
+                throw new IOException("it lists " + unit + " twice, once by an alias");
+            }
+            listed.add(unit);
+            if (!unit.equals(name)) {
+                aliases.put(unit, name);
+            }
+        }
         List<String> stoppedBeforeNode = new ArrayList<>();
         boolean needsStopCommands = false;
         for (int i = 0; i < listed.size(); i++) {
             String unit = listed.get(i);
             Map<String, String> properties = all.get(i);
             requireUnclaimed(unit);
-            if (!Systemd.isInactive(properties) || wasUsedByEarlierRelease.test(unit)) {
+            boolean runsUncontrolled =
+                    !Systemd.isInactive(properties) && restrictedBy.apply(unit).isEmpty();
+            if (runsUncontrolled || wasStartedUnrecorded.test(unit)) {
                 startedUnrecorded.add(unit);
             }
             if (application.isSingleton()) {
@@ -84,12 +102,20 @@ final class ChainDiscovery {
                     ServiceUnits.startsOutsideContainer(properties) && !"oneshot".equals(properties.get("Type"));
             parts.add(isContainer ? UnitChain.CONTAINER + unit : unit);
             restrict(unit, properties, unit);
+            hazards.examineListed(unit, properties);
             needsStopCommands |= ServiceUnits.needsStopCommands(properties);
             if (names(properties, "After").anyMatch(Set.of(Systemd.NODE_UNIT, "multi-user.target")::contains)) {
                 stoppedBeforeNode.add(unit);
             }
         }
-        return new UnitChain(parts, restricted, needsStopCommands, unmoved, stoppedBeforeNode, disks);
+        return new UnitChain(
+                parts,
+                restricted,
+                needsStopCommands,
+                stoppedBeforeNode,
+                disks,
+                aliases,
+                application.isSingleton() ? hazards.found() : Map.of());
     }
 
     /** Adds the mounts that a unit needs directly or indirectly, each after those that it needs itself. */
@@ -132,7 +158,7 @@ final class ChainDiscovery {
                 restrict(unit, properties, listedUnit);
             }
         } else if (isOnDemand) {
-            unmoved.add(unit);
+            hazards.addUnmovedMount(unit);
         }
     }
 
@@ -150,8 +176,11 @@ final class ChainDiscovery {
         boolean isActivated = Stream.concat(parts.stream(), names(properties, "Requires", "Wants", "BindsTo"))
                 .anyMatch(name -> name.endsWith(".service")
                         && !DEVICE_WRITER.matcher(name).matches());
-        if (!CLUSTER_FILE_SYSTEMS.contains(properties.getOrDefault("Type", ""))) {
-            Disk.of(unit, properties.getOrDefault("What", ""), isActivated).ifPresent(disks::add);
+        String type = properties.getOrDefault("Type", "");
+        if (!CLUSTER_FILE_SYSTEMS.contains(type)) {
+            Optional<Disk> disk = Disk.of(unit, properties.getOrDefault("What", ""), isActivated);
+            disk.ifPresent(disks::add);
+            hazards.examineMount(unit, type, disk);
         }
     }
 

@@ -31,7 +31,10 @@ public record Guard(Process process) {
 
     /** Passes the guard a newly started application process, which the guard must terminate if the node dies. */
     public void guard(Process instance) {
-        write("group " + instance.pid());
+        write("group " + instance.pid()
+                + (instance instanceof ReapedProcess reaped
+                        ? " " + reaped.reaper().pid()
+                        : ""));
     }
 
     /** Kills the processes that remain in the process group of an application process that has exited. */

@@ -5,7 +5,6 @@ import static carousel.service.sam.internal.requirement.ProgramFiles.PROCESS_ENC
 import carousel.api.sam.Application;
 import carousel.api.sam.Health;
 import carousel.service.sam.internal.requirement.ProgramFiles;
-import carousel.service.sam.internal.requirement.UnitRequirements;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -25,7 +24,7 @@ public final class HostRequirements {
 
     /** Runs all checks without a supervisor. Skips relative paths in the default working directory, which it owns. */
     public static @Nullable String problem(Application application) {
-        String unitProblem = unitProblem(application, null);
+        String unitProblem = unitProblem(application, false);
         if (unitProblem != null) {
             return unitProblem;
         }
@@ -43,9 +42,9 @@ public final class HostRequirements {
         return commandProblem(application, application.command(), given == null ? Path.of("/") : given);
     }
 
-    /** @param requirements also checks what the units need to start, unless it is null */
-    static @Nullable String unitProblem(Application application, @Nullable UnitRequirements requirements) {
-        String problem = application.unit().isEmpty() ? null : Systemd.problem(application.units(), requirements);
+    /** @param isSpare whether to look also for the faults that only a start would show otherwise */
+    static @Nullable String unitProblem(Application application, boolean isSpare) {
+        String problem = application.unit().isEmpty() ? null : Systemd.problem(application.units(), isSpare);
         return problem == null && application.reservesDisks() ? ReservationScript.problem(application) : problem;
     }
 

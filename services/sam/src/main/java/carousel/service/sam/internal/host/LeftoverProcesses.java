@@ -32,6 +32,19 @@ final class LeftoverProcesses {
      * @return the number of processes that were signalled
      */
     static int kill(long sparedId, Predicate<String> matches) {
+        return count(sparedId, matches, ProcessHandle::destroy, ProcessHandle::destroyForcibly);
+    }
+
+    /** Returns whether {@link #kill} would find a process. */
+    static boolean exist(long sparedId, Predicate<String> matches) {
+        return count(sparedId, matches, ProcessHandle::isAlive, ProcessHandle::isAlive) > 0;
+    }
+
+    private static int count(
+            long sparedId,
+            Predicate<String> matches,
+            Predicate<ProcessHandle> ofReaper,
+            Predicate<ProcessHandle> ofOther) {
         long sparedParent = sparedId == 0
                 ? 0
                 : ProcessHandle.of(sparedId)
@@ -48,10 +61,11 @@ final class LeftoverProcesses {
                 List<String> environment = environment(process);
                 boolean isReaper = has(environment, REAPER_VARIABLE, matches);
                 if (isReaper || has(environment, GUARD_VARIABLE, matches)) {
-                    boolean isSignalled = ProcessHandle.of(pid)
-                            .filter(handle -> isReaper ? handle.destroy() : handle.destroyForcibly())
-                            .isPresent();
-                    count += isSignalled ? 1 : 0;
+                    count += ProcessHandle.of(pid)
+                                    .filter(isReaper ? ofReaper : ofOther)
+                                    .isPresent()
+                            ? 1
+                            : 0;
                 }
             }
         } catch (IOException | DirectoryIteratorException e) {

@@ -6,7 +6,6 @@ import carousel.api.sam.Application;
 import carousel.common.bundle.BundleFiles;
 import carousel.service.sam.internal.output.OutputFile;
 import carousel.service.sam.internal.output.OutputTrimmer;
-import carousel.service.sam.internal.requirement.UnitRequirements;
 import carousel.service.sam.internal.singleton.Permit;
 import java.io.File;
 import java.io.IOException;
@@ -94,7 +93,12 @@ public final class LocalHost implements ProcessHost {
         unpack("/scsi.sh", ".scsi.sh");
         unpack("/reservation.sh", ReservationScript.FILE);
         units = new SystemdUnits(
-                this.directory, new UnitScript(unpack("/unit.sh", ".unit.sh"), runtimeDirectory.resolve("units")));
+                this.directory, new UnitScript(unpack("/unit.sh", ".unit.sh"), unitRecords(runtimeDirectory)));
+    }
+
+    /** Returns the directory of the files that the scripts keep for units. */
+    static Path unitRecords(Path runtimeDirectory) {
+        return runtimeDirectory.resolve("units");
     }
 
     private Path unpack(String resource, String name) throws IOException {
@@ -149,16 +153,13 @@ public final class LocalHost implements ProcessHost {
 
     @Override
     public @Nullable String problem(Application application) {
-        return problem(application, null);
+        return problem(application, false);
     }
 
     /** Works like {@link #problem}, but also looks for the faults that only a start would show otherwise. Thread-safe. */
     @Nullable
     String takeoverProblem(Application application) throws IOException {
-        String problem = problem(application, new UnitRequirements(units.mounts(application), (user, group) -> {
-            Account account = Account.find(user, group);
-            return new UnitRequirements.User(account.userId(), account.home());
-        }));
+        String problem = problem(application, true);
         return problem != null
                 ? problem
                 : HostRequirements.executionProblem(
@@ -166,17 +167,21 @@ public final class LocalHost implements ProcessHost {
                         switchesUser(application) ? account(application).userId() : 0);
     }
 
-    private @Nullable String problem(Application application, @Nullable UnitRequirements requirements) {
-        String unitProblem = HostRequirements.unitProblem(application, requirements);
+    private @Nullable String problem(Application application, boolean isSpare) {
+        String unitProblem = HostRequirements.unitProblem(application, isSpare);
         if (unitProblem != null) {
             return unitProblem;
         }
-        if (!application.user().isEmpty()) {
-            try {
-                lookUpAccount(application);
-            } catch (IOException e) {
-                return String.valueOf(e.getMessage());
+        try {
+            Optional<String> danger = UnitSafety.problem(application);
+            if (danger.isPresent()) {
+                return danger.get();
             }
+            if (!application.user().isEmpty()) {
+                lookUpAccount(application);
+            }
+        } catch (IOException e) {
+            return String.valueOf(e.getMessage());
         }
         return HostRequirements.commandProblem(application, arguments(application), workingDirectory(application));
     }
@@ -266,10 +271,7 @@ public final class LocalHost implements ProcessHost {
     /** Returns the units of an instance that starts now. A singleton's release is left to the watchdog too. */
     private UnitChain prepareUnits(Application application, @Nullable Permit permit) throws IOException {
         UnitChain chain = units.prepareStart(application);
-        if (permit != null
-                && chain.needsRelease()
-                && !permit.holdWatchdog()
-                && UnitChain.requiresWatchdog(application)) {
+        if (permit != null && chain.needsRelease() && !permit.holdWatchdog() && chain.requiresWatchdog(application)) {
             throw new IOException("its mount needs an armed watchdog, which this node does not have");
         }
         return chain;
@@ -409,6 +411,11 @@ public final class LocalHost implements ProcessHost {
     @Override
     public ExitReport inspect(String name, long guardId, int instance, Process process) {
         return confinement.inspect(name, guardId, instance, process);
+    }
+
+    @Override
+    public boolean hasLeftovers(String name, long spareId) {
+        return LeftoverProcesses.exist(spareId, value -> value.startsWith(mark(name)));
     }
 
     @Override

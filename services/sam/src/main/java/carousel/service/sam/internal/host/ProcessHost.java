@@ -38,6 +38,9 @@ public interface ProcessHost {
     /** Examines an instance whose main process has exited. Call it once, before {@link #killLeftovers}. */
     ExitReport inspect(String name, long guardId, int instance, Process process);
 
+    /** Returns whether {@link #killLeftovers} would find a process that has kept the application's environment. */
+    boolean hasLeftovers(String name, long spareId);
+
     /**
      * Sends SIGKILL to the remaining processes of an application, without waiting for their exit.
      *

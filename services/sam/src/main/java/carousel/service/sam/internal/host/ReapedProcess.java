@@ -70,6 +70,11 @@ public final class ReapedProcess extends Process {
         }
     }
 
+    /** Makes the subreaper kill all processes, including those for which it waits during a stop. */
+    public void stopWaiting() {
+        reaper.toHandle().destroy(); // unlike the method of the process, this leaves its pipes open
+    }
+
     /** Kills the main process and its descendants, for the case that the subreaper itself was killed. */
     void killWithoutReaper() {
         main.filter(ProcessHandle::isAlive).ifPresent(process -> {
@@ -112,6 +117,7 @@ public final class ReapedProcess extends Process {
     @Override
     public Process destroyForcibly() {
         main.ifPresent(ProcessHandle::destroyForcibly);
+        stopWaiting();
         return this;
     }
 

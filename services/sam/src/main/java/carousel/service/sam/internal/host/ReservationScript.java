@@ -37,7 +37,7 @@ record ReservationScript(UnitScript units, Executor threads) implements Reservat
     /** Returns why this host cannot reserve the disks, or null. An absent disk is no reason, because it may appear. */
     static @Nullable String problem(Application application) {
         try {
-            List<Disk> disks = UnitHazards.disks(application);
+            List<Disk> disks = UnitSafety.disks(application);
             requireDisk(disks);
             List<String> programs = new ArrayList<>(List.of("sg_persist", "sg_raw", "blockdev", "perl"));
             for (Disk disk : disks) {

@@ -10,11 +10,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,9 @@ final class Systemd {
 
     /** systemd recreates this socket at each {@code daemon-reexec}, which interrupts all requests. */
     private static final File SOCKET = new File("/run/systemd/private");
+
+    private static final Pattern COMMAND_BEGIN = Pattern.compile("Exec\\w+=\\{ path=");
+    private static final Pattern COMMAND_END = Pattern.compile(" ; code=\\S+ ; status=\\S+ }$");
 
     /** Prepares a process. Each call of {@link #inOwnScope} returns a new name. */
     @FunctionalInterface
@@ -113,7 +118,7 @@ final class Systemd {
      */
     static boolean isStoppingOnRequest(List<String> units, long limitMillis) {
         try {
-            return properties(units, "ActiveState,Job,ActiveExitTimestampMonotonic").stream()
+            return UnitNames.properties(units, "ActiveState,Job,ActiveExitTimestampMonotonic").stream()
                     .anyMatch(unit -> isStoppingOnRequest(unit, System.nanoTime(), limitMillis));
         } catch (IOException e) {
             return false;
@@ -154,18 +159,31 @@ final class Systemd {
         return all;
     }
 
-    /** Parses {@code systemctl show}, in which an empty line separates the units. Each command has a line. */
+    /**
+     * Parses {@code systemctl show}, in which an empty line separates the units. The line breaks in a command's
+     * arguments, which it prints unchanged, become spaces, so that each command has one line in the result.
+     */
     static List<Map<String, String>> parse(String output) {
         List<Map<String, String>> all = new ArrayList<>();
-        for (String block : output.strip().split("\n\n", -1)) {
-            Map<String, String> properties = new HashMap<>();
-            block.lines()
-                    .map(line -> line.split("=", 2))
-                    .filter(pair -> pair.length == 2)
-                    .forEach(pair -> properties.merge(
-                            pair[0], pair[1], (earlier, next) -> hasManyLines(pair[0]) ? earlier + "\n" + next : next));
-            all.add(properties);
+        Map<String, String> properties = new HashMap<>();
+        for (Iterator<String> lines = output.strip().lines().iterator(); lines.hasNext(); ) {
+            String last = lines.next();
+            StringBuilder line = new StringBuilder(last);
+            boolean isCommand = COMMAND_BEGIN.matcher(last).lookingAt();
+            while (isCommand && !COMMAND_END.matcher(last).find() && lines.hasNext()) {
+                last = lines.next();
+                line.append(' ').append(last);
+            }
+            String[] pair = line.toString().split("=", 2);
+            if (line.isEmpty()) {
+                all.add(properties);
+                properties = new HashMap<>();
+            } else if (pair.length == 2) {
+                properties.merge(
+                        pair[0], pair[1], (earlier, next) -> hasManyLines(pair[0]) ? earlier + "\n" + next : next);
+            }
         }
+        all.add(properties);
         return all;
     }
 
@@ -183,6 +201,14 @@ final class Systemd {
 
     static boolean isInactive(Map<String, String> properties) {
         return Set.of("inactive", "failed").contains(properties.getOrDefault("ActiveState", ""));
+    }
+
+    private static boolean areActive(List<String> properties) throws IOException {
+        List<String> units = properties.stream()
+                .flatMap(property -> unitNames(property).stream())
+                .filter(unit -> !unit.endsWith(".slice"))
+                .toList();
+        return properties(units, "ActiveState").stream().allMatch(unit -> "active".equals(unit.get("ActiveState")));
     }
 
     /** Returns whether a unit is active. With KillMode=process, an inactive unit can still have processes. */
@@ -208,8 +234,8 @@ final class Systemd {
                 "--property=DefaultDependencies=no");
     }
 
-    /** Returns why the node cannot run a chain of units, or null. {@code requirements} adds its checks. */
-    static @Nullable String problem(List<String> units, @Nullable UnitRequirements requirements) {
+    /** Returns why the node cannot run a chain of units, or null. {@code isSpare} adds the checks that a start makes. */
+    static @Nullable String problem(List<String> units, boolean isSpare) {
         try {
             if (!isRunning()) {
                 return "its unit " + units.get(0) + " requires systemd, which does not run on this host";
@@ -217,16 +243,18 @@ final class Systemd {
             if (!Account.isNodeRoot()) {
                 return "its unit " + units.get(0) + " requires a node that runs as root";
             }
-            List<Map<String, String>> all = properties(
-                    units,
-                    "LoadState,Type,CanStart,CanStop,MainPID,ExecStop,ConsistsOf," + UnitRequirements.PROPERTIES);
+            List<Map<String, String>> all = UnitNames.properties(
+                    units, "Type,CanStart,CanStop,MainPID,ExecStop,ConsistsOf," + UnitRequirements.PROPERTIES);
             for (int i = 0; i < units.size(); i++) {
                 String problem = problem(units.get(i), all.get(i), units.size() == 1);
                 if (problem != null) {
                     return problem;
                 }
             }
-            return requirements == null ? null : requirements.problem(all).orElse(null);
+            return isSpare
+                    ? UnitRequirements.problem(all.get(0), Systemd::areActive, Account::find)
+                            .orElse(null)
+                    : null;
         } catch (IOException e) {
             return String.valueOf(e.getMessage());
         }

@@ -1,9 +1,7 @@
 package carousel.service.sam.internal.host;
 
-import carousel.api.diagnosis.Problem;
 import carousel.api.process.ThreadPools;
 import carousel.api.sam.Application;
-import carousel.service.sam.internal.disk.DeviceStack;
 import carousel.service.sam.internal.disk.Disk;
 import carousel.service.sam.internal.disk.DiskProbe;
 import carousel.service.sam.internal.disk.MountPoints;
@@ -58,24 +56,24 @@ final class SystemdUnits implements Units {
         return script;
     }
 
-    /** Returns the mounts that a start of a singleton activates. */
-    List<String> mounts(Application singleton) throws IOException {
-        if (singleton.unit().isEmpty() || !isUsable) {
-            return List.of();
-        }
-        UnitChain known = chains.get(singleton.name());
-        return (known != null ? known : discover(singleton, dropIns.applications())).mounts();
-    }
-
-    /** Returns the chain of an instance that starts now, and restricts the units that are new in it. */
+    /**
+     * Returns the chain of an instance that starts now, and restricts the units that are new in it.
+     *
+     * @throws IOException also if the start would be dangerous
+     */
     synchronized UnitChain prepareStart(Application application) throws IOException {
         UnitChain chain = discover(application, dropIns.applications());
-        if (UnitChain.isRestricted(application)) {
+        Optional<String> danger =
+                application.isSingleton() ? UnitSafety.problem(application, chain) : UnitSafety.problem(application);
+        if (danger.isEmpty() && UnitChain.isRestricted(application)) {
             try {
                 install(application.name(), chain);
             } catch (IOException e) {
-                LOG.debug("The next check of the units reports this failure", e);
+                danger = UnitSafety.withoutDropIn(application, String.valueOf(e.getMessage()));
             }
+        }
+        if (danger.isPresent()) {
+            throw new IOException(danger.get());
         }
         return chain;
     }
@@ -83,7 +81,7 @@ final class SystemdUnits implements Units {
     private UnitChain discover(Application application, Map<String, String> owners) throws IOException {
         return new ChainDiscovery(
                         application,
-                        units -> Systemd.properties(units, ChainDiscovery.PROPERTIES),
+                        units -> UnitNames.properties(units, ChainDiscovery.PROPERTIES),
                         unit -> Optional.ofNullable(owners.get(unit)),
                         script::wasUsedByEarlierRelease)
                 .discover();
@@ -157,7 +155,8 @@ final class SystemdUnits implements Units {
         Files.createDirectories(stateDirectory.resolve(name));
         boolean isChanged = false;
         for (Map.Entry<String, String> unit : chain.restricted().entrySet()) {
-            isChanged |= dropIns.write(name, unit.getKey(), unit.getValue());
+            isChanged |= dropIns.write(
+                    name, unit.getKey(), unit.getValue(), chain.aliases().get(unit.getKey()));
         }
         for (Map.Entry<String, String> dropIn : dropIns.applications().entrySet()) {
             if (dropIn.getValue().equals(name) && !chain.restricted().containsKey(dropIn.getKey())) {
@@ -208,7 +207,8 @@ final class SystemdUnits implements Units {
 
     @Override
     public CompletableFuture<String> release(String name, List<String> parts, long graceMillis) {
-        return call(() -> script.release(name, parts, graceMillis));
+        return call(
+                () -> script.release(name, script.hasRecord(name) ? List.of() : UnitNames.resolve(parts), graceMillis));
     }
 
     @Override
@@ -258,14 +258,6 @@ final class SystemdUnits implements Units {
     }
 
     @Override
-    public List<String> unsupportedLayers() {
-        return chains.values().stream()
-                .flatMap(chain -> chain.disks().stream())
-                .flatMap(disk -> DeviceStack.of(disk.device()).unsupportedLayers().stream())
-                .toList();
-    }
-
-    @Override
     public DiskProbe probe(String name, Disk disk) {
         return new DiskScript(name, disk, script, threads);
     }
@@ -276,8 +268,8 @@ final class SystemdUnits implements Units {
     }
 
     @Override
-    public CompletableFuture<List<Problem>> hazards(List<Application> applications, Set<String> undecided) {
-        return call(() -> UnitHazards.of(applications, undecided));
+    public CompletableFuture<Optional<String>> danger(Application application) {
+        return call(() -> UnitSafety.problem(application));
     }
 
     private <T> CompletableFuture<T> call(Task<T> task) {

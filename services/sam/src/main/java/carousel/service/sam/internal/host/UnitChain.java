@@ -1,6 +1,7 @@
 package carousel.service.sam.internal.host;
 
 import carousel.api.sam.Application;
+import carousel.api.sam.Risk;
 import carousel.service.sam.internal.disk.Disk;
 import carousel.service.sam.internal.disk.MountPoints;
 import java.util.LinkedHashMap;
@@ -8,23 +9,25 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The systemd units that an instance of an application occupies on this host.
+ * The systemd units that an instance of an application occupies on this host, by their real names.
  *
  * @param parts the arguments of {@code unit.sh}, in the order of their start: the listed units, and {@link #IMPLIED}
  *     followed by each mount that systemd starts for the next listed unit
  * @param restricted the units that only an instance may start, each with the listed unit whose start allows that
  * @param needsStopCommands whether a service holds something that killing its processes does not free
- * @param unmovedMounts required mounts that stay because they were active before, although the boot does not mount them
  * @param stoppedBeforeNode the listed units that systemd stops before the node at a shutdown
  * @param disks the block devices of the restricted mounts
+ * @param aliases the name in the settings, for each unit that they list by an alias
+ * @param hazards a description of each dangerous set-up that was found, without a final period
  */
 public record UnitChain(
         List<String> parts,
         Map<String, String> restricted,
         boolean needsStopCommands,
-        List<String> unmovedMounts,
         List<String> stoppedBeforeNode,
-        List<Disk> disks) {
+        List<Disk> disks,
+        Map<String, String> aliases,
+        Map<Risk, String> hazards) {
     static final String IMPLIED = "+";
 
     /** Precedes a listed service whose container runs outside its cgroup. */
@@ -34,7 +37,7 @@ public record UnitChain(
     public static UnitChain listed(Application application) {
         Map<String, String> restricted = new LinkedHashMap<>();
         application.units().forEach(unit -> restricted.put(unit, unit));
-        return new UnitChain(application.units(), restricted, false, List.of(), List.of(), List.of());
+        return new UnitChain(application.units(), restricted, false, List.of(), List.of(), Map.of(), Map.of());
     }
 
     /** Returns whether an application's units may run only while the node runs an instance. */
@@ -43,12 +46,8 @@ public record UnitChain(
     }
 
     /** Returns whether an instance must not start unless the watchdog is armed. */
-    public static boolean requiresWatchdog(Application application) {
-        return application.isSingleton() && hasListedMount(application) && !application.allowsMountWithoutWatchdog();
-    }
-
-    private static boolean hasListedMount(Application application) {
-        return application.units().stream().anyMatch(MountPoints::isMount);
+    public boolean requiresWatchdog(Application application) {
+        return application.isSingleton() && !exclusiveMounts().isEmpty() && !application.allowsMountWithoutWatchdog();
     }
 
     /** Returns whether killing the processes does not free everything. */

@@ -10,7 +10,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the drop-ins with which systemd skips every start of a unit that no instance has allowed. They are in /etc, so
@@ -23,10 +25,11 @@ import java.util.TreeMap;
 record UnitDropIns(Path stateDirectory, UnitScript script) {
     private static final Path UNITS = Path.of("/etc/systemd/system");
 
-    /** The name sorts last, because a later drop-in could reset the conditions. The packages' scripts delete it. */
+    /** The name sorts last, because a later drop-in could reset the conditions. */
     static final String NAME = "zz-carousel.conf";
 
     private static final String APPLICATION = "# Application: ";
+    private static final String ALIAS = "# Listed as: ";
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     static Path file(String unit) {
@@ -43,26 +46,46 @@ record UnitDropIns(Path stateDirectory, UnitScript script) {
     /** Returns the application of each unit that has a drop-in of this node. */
     Map<String, String> applications() throws IOException {
         Map<String, String> applications = new TreeMap<>();
+        contents().forEach((unit, content) -> {
+            if (content.startsWith(header())) {
+                applications.put(unit, content.substring(header().length()).split("\n", 2)[0]);
+            }
+        });
+        return applications;
+    }
+
+    /** Returns the unit that had this alias when its drop-in was written. */
+    static Optional<String> unitWithAlias(String alias) throws IOException {
+        return contents().entrySet().stream()
+                .filter(dropIn -> dropIn.getValue().contains("\n" + ALIAS + alias + "\n"))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    private static Map<String, String> contents() throws IOException {
+        Map<String, String> contents = new TreeMap<>();
         try (DirectoryStream<Path> directories = Files.newDirectoryStream(UNITS, "*.{service,mount}.d")) {
             for (Path directory : directories) {
                 String unit = String.valueOf(directory.getFileName()).replaceFirst("\\.d$", "");
-                String content = read(unit);
-                if (content.startsWith(header())) {
-                    applications.put(unit, content.substring(header().length()).split("\n", 2)[0]);
-                }
+                contents.put(unit, read(unit));
             }
         }
-        return applications;
+        return contents;
     }
 
     private static String read(String unit) throws IOException {
         return Files.exists(file(unit)) ? new String(Files.readAllBytes(file(unit)), StandardCharsets.UTF_8) : "";
     }
 
-    /** Lets a unit start only while {@code listedUnit} may. Returns whether that has changed the file. */
-    boolean write(String application, String unit, String listedUnit) throws IOException {
+    /**
+     * Lets a unit start only while {@code listedUnit} may. Returns whether that has changed the file.
+     *
+     * @param alias the name by which the application lists the unit, or null if that is its real name
+     */
+    boolean write(String application, String unit, String listedUnit, @Nullable String alias) throws IOException {
         Path permit = script.directory().resolve(listedUnit);
         String content = header() + application + "\n"
+                + (alias == null ? "" : ALIAS + alias + "\n")
                 + "# On a machine that has left the cluster, disable the unit, delete this file, and reload systemd.\n"
                 + "[Unit]\n"
                 + "CollectMode=inactive\n" // systemd must remember a failed stop

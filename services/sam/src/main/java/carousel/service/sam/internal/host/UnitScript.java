@@ -21,6 +21,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Calls {@code unit.sh}. Its process stands for an application's systemd units, so that the supervisor and the guard
@@ -30,6 +32,7 @@ import java.util.stream.Stream;
  * @param directory holds the files that {@code parts.sh} describes; only root may open the locks in it
  */
 record UnitScript(Path script, Path directory) {
+    private static final Logger LOG = LoggerFactory.getLogger("SAM");
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(60);
     private static final String PARTS = ".parts";
     private static final String KILLS = ".kills";
@@ -66,8 +69,7 @@ record UnitScript(Path script, Path directory) {
         }
     }
 
-    private List<String> command(String action, String name) throws IOException {
-        createDirectory();
+    private List<String> command(String action, String name) {
         return new ArrayList<>(List.of("sh", script.toString(), action, record(name)));
     }
 
@@ -79,6 +81,7 @@ record UnitScript(Path script, Path directory) {
 
     /** Returns the command of an instance. */
     List<String> instanceCommand(Application application, UnitChain chain, KernelNames names) throws IOException {
+        createDirectory();
         List<String> command = new ArrayList<>(Systemd.inOwnScope("instance", application.name()));
         // At a shutdown, systemd stops the node, then this scope, and only then the parts. The node thus stops them in
         // their order. Ordering the units themselves would also apply at the boot, and to "systemctl stop corosync".
@@ -126,19 +129,32 @@ record UnitScript(Path script, Path directory) {
     Optional<UnitKill> takeKill(String name) throws IOException {
         Path file = Path.of(record(name) + KILLS);
         if (file.toFile().length() == 0) {
-            return Optional.empty(); // a script may just have created the file
+            // A script may just have created the file. After the release, it is empty only because /run is full.
+            return !hasRecord(name) && file.toFile().delete()
+                    ? Optional.of(new UnitKill("one of its units", UnitKill.Killer.NODE))
+                    : Optional.empty();
         }
         String[] fields = Files.readAllLines(file).get(0).split(" ", 2);
         Files.delete(file);
-        return Optional.of(new UnitKill(fields[fields.length - 1], fields[0].equals("systemd")));
+        UnitKill.Killer killer = Stream.of(UnitKill.Killer.values())
+                .filter(each -> each.name().equalsIgnoreCase(fields[0]))
+                .findAny()
+                .orElse(UnitKill.Killer.NODE);
+        return Optional.of(new UnitKill(fields[fields.length - 1], killer));
+    }
+
+    /** Returns whether an application has started parts and not released them. */
+    boolean hasRecord(String name) {
+        return Files.exists(Path.of(record(name) + PARTS));
     }
 
     /** Returns whether all units have become active since the current instance started them. */
     boolean isReady(Application application, long guardId) throws IOException {
-        List<String> units = application.units();
         try {
-            return Files.readString(directory.resolve(units.get(units.size() - 1) + ".ready"))
-                    .equals(guardId + "\n");
+            // The record has the real names, and begins with the last unit.
+            String parts = Files.readString(Path.of(record(application.name()) + PARTS));
+            String last = parts.lines().findFirst().orElse("").replaceFirst("^\\S+ ", "");
+            return Files.readString(directory.resolve(last + ".ready")).equals(guardId + "\n");
         } catch (NoSuchFileException e) {
             return false;
         }
@@ -163,6 +179,11 @@ record UnitScript(Path script, Path directory) {
 
     /** Implements {@link Units#release}. */
     String release(String name, List<String> parts, long graceMillis) throws IOException {
+        try {
+            createDirectory();
+        } catch (IOException e) {
+            LOG.debug("The release works without its directory", e);
+        }
         List<String> command = command("release", name);
         command.add(Long.toString(graceMillis / MILLIS_PER_TICK));
         command.addAll(parts);

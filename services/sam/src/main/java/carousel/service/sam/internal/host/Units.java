@@ -1,6 +1,5 @@
 package carousel.service.sam.internal.host;
 
-import carousel.api.diagnosis.Problem;
 import carousel.api.sam.Application;
 import carousel.service.sam.internal.disk.Disk;
 import carousel.service.sam.internal.disk.DiskProbe;
@@ -60,14 +59,11 @@ public interface Units {
     /** Returns a value that changes when systemd reloads its units or a restriction is deleted. It starts no process. */
     String fingerprint();
 
-    /** Returns the unsupported layers below the singletons' disks, which can change while they are mounted. */
-    List<String> unsupportedLayers();
-
     /** Returns a new probe of an application's disk. */
     DiskProbe probe(String name, Disk disk);
 
     Reservations reservations();
 
-    /** Returns the warnings of {@link UnitHazards}. {@code undecided} names the applications without the key singleton. */
-    CompletableFuture<List<Problem>> hazards(List<Application> applications, Set<String> undecided);
+    /** Returns why {@link UnitSafety} rejects an application in the host's present state. */
+    CompletableFuture<Optional<String>> danger(Application application);
 }

@@ -10,6 +10,7 @@ import carousel.api.sam.SingletonStatus.Phase;
 import carousel.service.sam.internal.singleton.Candidacy;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -18,11 +19,13 @@ import java.util.function.Function;
  *
  * @param hostProblems a sentence for each singleton whose host has not passed a recent check
  * @param earlierFailures returns the failure of this node that only a new instance can show to be over
+ * @param proven the singletons that have run on this node with their present settings
  */
 public record SingletonOffers(
         Map<String, Candidacy> candidacies,
         Map<String, String> hostProblems,
-        Function<String, Optional<Problem>> earlierFailures) {
+        Function<String, Optional<Problem>> earlierFailures,
+        Set<String> proven) {
     private static final Candidacy UNKNOWN =
             new Candidacy(Candidacy.State.UNAVAILABLE, "Its supervisor has not confirmed that it can.");
 
@@ -38,7 +41,8 @@ public record SingletonOffers(
         Optional<String> obstacle =
                 modes.frozen().contains(name) ? Optional.of("The singleton is frozen.") : obstacle(name);
         return Optional.of(obstacle.map(reason -> ServiceOffer.unusable(id, ownerId, true, reason))
-                .orElse(ServiceOffer.usable(id, ownerId, true)));
+                .orElse(ServiceOffer.usable(id, ownerId, true))
+                .with(proven.contains(name) ? ServiceOffer.Caveat.NONE : ServiceOffer.Caveat.UNPROVEN));
     }
 
     /** Returns a warning if this node should be able to start a singleton that is running, but is not. */

@@ -80,17 +80,33 @@ public final class SupervisorReport {
             String name = application.name();
             SingletonStatus singleton = application.singleton();
             if (singleton != null) {
-                singletons.offer(name, singleton, maintenance).ifPresent(offers::add);
+                singletons.offer(name, singleton, maintenance).ifPresent(offer -> add(offer, application));
                 singletons.problem(application, singleton, maintenance).ifPresent(this::addUnexplained);
                 continue;
             }
             ServiceId id = new ServiceId(ServiceId.Kind.APPLICATION, name);
-            offers.add(
+            add(
                     application.state() == State.RUNNING
                             ? ServiceOffer.usable(id, 0, needsQuorum.test(name))
                             : ServiceOffer.unusable(
-                                    id, 0, needsQuorum.test(name), "The application does not run there."));
+                                    id, 0, needsQuorum.test(name), "The application does not run there."),
+                    application);
         }
+    }
+
+    private void add(ServiceOffer offer, ApplicationStatus application) {
+        offers.add(application.state() == State.STOPPING ? offer.with(ServiceOffer.Caveat.STOPPING) : offer);
+    }
+
+    /** Returns the note that these applications run, but that nothing shows whether they work. */
+    public static Problem withoutHealthCheck(List<String> applications) {
+        String list = String.join(", ", applications);
+        return new Problem(
+                NOTE,
+                "health_unknown",
+                list,
+                "The health of " + list + " is unknown, because only the existence of the processes is checked.",
+                "Set the key health, so that the node notices a hang.");
     }
 
     private void addMaintenance() {

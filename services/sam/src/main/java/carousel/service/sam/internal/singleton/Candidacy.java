@@ -74,7 +74,7 @@ public record Candidacy(State state, String reason) {
         return switch (state) {
             case USABLE, BUSY -> false;
             case DOUBTFUL -> isFailover(name, slot, view) && hasBetterPeer(name, view);
-            case UNFIT -> hasBetterPeer(name, view);
+            case UNFIT -> !(view.isMoveForced(name) && isDestination(name, slot, view)) && hasBetterPeer(name, view);
             case UNAVAILABLE, OUT_OF_SERVICE, EXCLUDED -> true;
         };
     }
@@ -85,8 +85,15 @@ public record Candidacy(State state, String reason) {
 
     /** A node has brief doubts after each start and stop. They must not redirect a first start, a restart or a move. */
     private static boolean isFailover(String name, Slot slot, PlacementView view) {
+        return slot.newestToken != 0
+                && !slot.isIncumbent
+                && !isDestination(name, slot, view)
+                && !view.runsElsewhere(name);
+    }
+
+    /** Returns whether a move to this node has yet to start an instance. */
+    private static boolean isDestination(String name, Slot slot, PlacementView view) {
         Setting move = view.move(name);
-        boolean isDestination = move.value() == view.settings().nodeId() && slot.newestToken < move.revision();
-        return slot.newestToken != 0 && !slot.isIncumbent && !isDestination && !view.runsElsewhere(name);
+        return move.value() == view.settings().nodeId() && slot.newestToken < move.revision();
     }
 }

@@ -3,12 +3,17 @@ package carousel.service.sam.internal.singleton;
 import carousel.api.totem.FailoverTimes;
 import carousel.api.totem.Lease;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The lease of one instance of a singleton. It follows the node's {@link Lease} until it ends once, and passes each
  * change to the instance's guard. Thread-safe. No method blocks, because the node's event loop calls {@link #update}.
+ *
+ * <p>In a ring without a lease, each update sets a deadline that is the ring's eviction time and a margin away. The
+ * other nodes wait for the overlap, which is at least the eviction time, and their {@link TakeoverDelay} allows for
+ * the margin. The guard of a frozen node has therefore killed the instance before any takeover.
  */
 public final class InstanceLease {
     /**
@@ -17,13 +22,19 @@ public final class InstanceLease {
      */
     public static final long STOP_MILLIS = 2000;
 
+    /** How often the deadline is renewed in a ring without a lease. */
+    static final long RENEWAL_MILLIS = 500;
+
+    /** Exceeds the time between two renewals, so that a pause which the ring survives stops no instance. */
+    private static final long MARGIN_MILLIS = 700;
+
     /** Stops the instance when its lease ends, even if the JVM is frozen. */
     @FunctionalInterface
     public interface Holder {
         /**
          * Sets the end of the lease, without blocking. Returns false if that is impossible.
          *
-         * @param endNanos the end on the clock of the node's event loop; empty while the ring uses no leases
+         * @param endNanos the end on the clock of the node's event loop; empty while the ring's times are unknown
          */
         boolean setEnd(OptionalLong endNanos);
     }
@@ -39,7 +50,17 @@ public final class InstanceLease {
         this.clockNanos = clockNanos;
         this.suspendedNanos = suspendedNanos;
         lease = initial;
-        endNanos = initial.isRequired() ? OptionalLong.of(initial.endNanos()) : OptionalLong.empty();
+        endNanos = endUnder(initial, clockNanos.getAsLong());
+    }
+
+    private static OptionalLong endUnder(Lease lease, long nowNanos) {
+        if (lease.isRequired()) {
+            return OptionalLong.of(lease.endNanos());
+        }
+        long evictionMillis = lease.times().overlapMillis() - lease.times().deviceWaitMillis();
+        return evictionMillis <= 0
+                ? OptionalLong.empty()
+                : OptionalLong.of(nowNanos + TimeUnit.MILLISECONDS.toNanos(evictionMillis + MARGIN_MILLIS));
     }
 
     /** Returns whether other nodes may have been quorate without this node between two of its leases. */
@@ -78,8 +99,8 @@ public final class InstanceLease {
     }
 
     /**
-     * Returns whether the other nodes may have begun their takeover delay. Without a lease, the node knows that only
-     * from the loss of quorum, which ends the renewals.
+     * Returns whether the other nodes may have begun their takeover delay. Without a lease, a node that runs knows that
+     * only from the loss of quorum, which ends the renewals.
      */
     synchronized boolean isOverdue() {
         return hasEnded() || !isRenewable;
@@ -104,7 +125,7 @@ public final class InstanceLease {
         if (next.hasEnded(nowNanos) || hasGap(lease, next)) {
             wanted = OptionalLong.of(nowNanos); // the other nodes learn of this later, so the stop time starts now
         } else {
-            wanted = next.isRequired() ? OptionalLong.of(next.endNanos()) : OptionalLong.empty();
+            wanted = endUnder(next, nowNanos);
         }
         lease = next;
         if (isRenewable ? !wanted.equals(endNanos) : isShorter(wanted)) {

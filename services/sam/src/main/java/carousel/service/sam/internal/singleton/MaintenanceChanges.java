@@ -79,7 +79,9 @@ final class MaintenanceChanges {
     }
 
     private final class Change {
-        private final MaintenanceRequest request;
+        /** After a failed move, this is the move that returns the singleton. */
+        private MaintenanceRequest request;
+
         private final Mode mode;
         private final CompletableFuture<SortedMap<String, SingletonStatus>> result = new CompletableFuture<>();
         private final LoopTimer timeout = loop.newTimer(() -> advance(true));
@@ -87,6 +89,12 @@ final class MaintenanceChanges {
 
         /** The change that was made; null while the request waits for the supervisors. */
         private @Nullable Setting setting;
+
+        /** The owner before a move, or 0. */
+        private int originId;
+
+        /** Why the requested move has failed; empty until the singleton is being returned. */
+        private String moveFailure = "";
 
         private long madeNanos;
         private long allowedMillis;
@@ -142,6 +150,16 @@ final class MaintenanceChanges {
             }
             MaintenanceRules.check(request, view);
             affected.addAll(MaintenanceRules.affectedSingletons(request, view));
+            if (request.action() == MaintenanceRequest.Action.MOVE && request.nodeId() != 0) {
+                originId = placement.status().reported(request.singleton()).ownerNodeId();
+                placement.setMoveForced(request.singleton(), request.isForced());
+            }
+            make(view);
+        }
+
+        private void make(PlacementView view) {
+            stage = null;
+            isInLongStop = false;
             madeNanos = loop.nanoTime();
             usualRestartMillis = longestRestartMillis(view, progress -> true);
             allowedMillis = EFFECT_TIMEOUT_MILLIS + usualRestartMillis;
@@ -189,22 +207,40 @@ final class MaintenanceChanges {
                     .orElse(ChangeOutcome.DONE);
             long waitedMillis = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - madeNanos);
             boolean hasNewLimit = followLongStop(waitedMillis);
-            if (slowest.stage() == Stage.DONE) {
+            if (slowest.stage() == Stage.DONE && !moveFailure.isEmpty()) {
+                throw incomplete("The singleton runs on " + placement.view().describe(request.nodeId())
+                        + " instead, which is now its preferred node.");
+            } else if (slowest.stage() == Stage.DONE) {
                 SortedMap<String, SingletonStatus> statuses = new TreeMap<>();
                 affected.forEach(name -> statuses.put(name, placement.status().reported(name)));
                 end();
                 result.complete(statuses);
             } else if (slowest.stage() == Stage.FAILED) {
-                throw incomplete(slowest.explanation() + " The change stays in effect.");
+                returnOrFail(slowest.explanation(), " The change stays in effect.");
             } else if (isOverdue && !hasNewLimit) {
-                throw incomplete(slowest.explanation() + " The command has waited " + waitedMillis / 1000
-                        + " s, and the change stays in effect. Watch it with \"carousel cluster status\".");
+                returnOrFail(
+                        slowest.explanation(),
+                        " The command has waited " + waitedMillis / 1000
+                                + " s, and the change stays in effect. Watch it with \"carousel cluster status\".");
             } else if (slowest.stage() != stage || hasNewLimit) {
                 stage = slowest.stage();
                 long leftMillis = Math.max(0, allowedMillis - waitedMillis);
                 timeout.start(TimeUnit.MILLISECONDS.toNanos(
                         stage == Stage.INCOMPLETE ? Math.min(leftMillis, COMPLETION_TIMEOUT_MILLIS) : leftMillis));
             }
+        }
+
+        /** Moves the singleton back after a failed move, unless it has gone on to a third node. Otherwise fails. */
+        private void returnOrFail(String explanation, String consequence) {
+            PlacementView view = placement.view();
+            if (originId == 0 || originId == request.nodeId() || !moveFailure.isEmpty()) {
+                throw incomplete(explanation + consequence);
+            }
+            int ownerId = placement.status().reported(request.singleton()).ownerNodeId();
+            int nodeId = ownerId == 0 || ownerId == request.nodeId() ? originId : ownerId;
+            moveFailure = "The move has failed. " + explanation + " ";
+            request = new MaintenanceRequest(request.action(), request.singleton(), nodeId, request.isForced());
+            make(view);
         }
 
         /**
@@ -246,12 +282,16 @@ final class MaintenanceChanges {
 
         void fail(CorosyncException failure) {
             end();
-            result.completeExceptionally(failure);
+            result.completeExceptionally(
+                    moveFailure.isEmpty() ? failure : incomplete(moveFailure + failure.getMessage()));
         }
 
         private void end() {
             timeout.cancel();
             pending.remove(this);
+            if (request.action() == MaintenanceRequest.Action.MOVE && request.isForced()) {
+                placement.setMoveForced(request.singleton(), false);
+            }
         }
     }
 

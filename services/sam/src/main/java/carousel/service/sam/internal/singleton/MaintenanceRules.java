@@ -100,7 +100,7 @@ final class MaintenanceRules {
         } else if (request.action() == Action.DISABLE) {
             checkNotFrozen(request.singleton(), view);
         } else if (request.action() == Action.MOVE && request.nodeId() != 0) {
-            checkMove(request.singleton(), request.nodeId(), view);
+            checkMove(request.singleton(), request.nodeId(), request.isForced(), view);
         }
         if (!view.modes().hasCapacityFor(mode)) {
             throw conflict(
@@ -151,7 +151,7 @@ final class MaintenanceRules {
         }
     }
 
-    private static void checkMove(String name, int nodeId, PlacementView view) {
+    private static void checkMove(String name, int nodeId, boolean isForced, PlacementView view) {
         checkNode(nodeId, view);
         checkNotFrozen(name, view);
         if (view.modes().isOn(Kind.DISABLED, name)) {
@@ -172,9 +172,12 @@ final class MaintenanceRules {
             return;
         }
         Progress progress = view.progress(name, nodeId);
+        if (isForced && !progress.lacksNothing()) {
+            return; // the node offers itself when it sees the move, unless it cannot start an instance at all
+        }
         if (!progress.lacksNothing()) {
             throw conflict(refusal + "it could not provide its service there. " + progress.pending()
-                    + view.lastFailures(name, Set.of(nodeId)));
+                    + view.lastFailures(name, Set.of(nodeId)) + " Use --force to try it anyway.");
         } else if (entry == null || entry.availability() != Availability.READY) {
             throw conflict(refusal + "it is missing, stopped or failing there. See \"carousel sam\" on that node."
                     + view.lastFailures(name, Set.of(nodeId)));

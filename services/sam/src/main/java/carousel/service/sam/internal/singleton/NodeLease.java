@@ -1,5 +1,6 @@
 package carousel.service.sam.internal.singleton;
 
+import carousel.api.loop.EventLoop;
 import carousel.api.os.HostWatchdog;
 import carousel.api.totem.Lease;
 import java.util.HashMap;
@@ -21,6 +22,9 @@ public final class NodeLease {
     /** Enforces the end of a lease for instances that hold more than processes. */
     private volatile @Nullable HostWatchdog watchdog;
 
+    /** The node's event loop; null while the node has none, so that no deadline is renewed. */
+    private volatile @Nullable EventLoop nodeLoop;
+
     /** Creates a holder for a host that is never suspended. */
     public NodeLease(LongSupplier clockNanos) {
         this(clockNanos, () -> 0);
@@ -39,6 +43,26 @@ public final class NodeLease {
     /** Sets the watchdog for the instances that start from now on. */
     public void useWatchdog(@Nullable HostWatchdog next) {
         watchdog = next;
+    }
+
+    public void useLoop(@Nullable EventLoop next) {
+        nodeLoop = next;
+    }
+
+    public boolean usesLoop(EventLoop other) {
+        return other.equals(nodeLoop);
+    }
+
+    /** Renews the deadlines in a ring without a lease. The node's event loop does it, because only it serves the ring. */
+    void requestRenewal() {
+        EventLoop loop = nodeLoop;
+        if (loop != null && !current.isRequired()) {
+            loop.tryExecute(this::renew);
+        }
+    }
+
+    private synchronized void renew() {
+        instances.values().forEach(instance -> instance.update(current));
     }
 
     public boolean usesWatchdog(HostWatchdog other) {

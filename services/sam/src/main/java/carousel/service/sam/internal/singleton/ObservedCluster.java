@@ -22,6 +22,7 @@ final class ObservedCluster {
     private final FencingTokens tokens;
     private final MaintenanceReplica maintenance;
     private final TakeoverDelay takeoverDelay;
+    private final Departures departures;
     private final Runnable onViewChange;
     private final Map<Integer, PlacementReport> reports = new TreeMap<>();
     private final ReportedResources reportedResources = new ReportedResources();
@@ -52,6 +53,7 @@ final class ObservedCluster {
         this.maintenance = maintenance;
         this.onViewChange = onViewChange;
         takeoverDelay = new TakeoverDelay(loop, onDelayEnd);
+        departures = new Departures(loop, onDelayEnd);
     }
 
     // ---- events
@@ -108,6 +110,7 @@ final class ObservedCluster {
 
     private void viewChanged() {
         takeoverDelay.update(settings.nodeIds(), quorum, lease, members);
+        departures.viewChanged(quorum.members(), members);
         onViewChange.run();
     }
 
@@ -117,6 +120,7 @@ final class ObservedCluster {
             return false;
         }
         reports.put(nodeId, report);
+        departures.reported(nodeId, report.shutdown().stage());
         reportedResources.delivered(nodeId, report);
         takeoverDelay.reported(nodeId, report.hostId());
         takeoverDelay.setResetTimes(reportedResources.resetTimesMillis());
@@ -156,6 +160,10 @@ final class ObservedCluster {
     /** Returns the members' latest reports by node id, for reading. */
     Map<Integer, PlacementReport> reports() {
         return reports;
+    }
+
+    Departures departures() {
+        return departures;
     }
 
     PlacementView view() {

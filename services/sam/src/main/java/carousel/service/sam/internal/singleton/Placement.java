@@ -22,6 +22,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -96,15 +97,16 @@ final class Placement {
     private final FencingTokens tokens;
     private final MaintenanceReplica maintenance;
     private final ObservedCluster cluster;
+    private final OwnDeparture departure;
     private final LoopTimer diskRecheck;
     private final SortedMap<String, Slot> slots = new TreeMap<>();
 
+    private final Set<String> forcedMoves = new HashSet<>();
     private Map<String, Resources> resources = Map.of();
+    private LocalFacts facts = LocalFacts.NONE;
     private @Nullable PlacementReport sent;
     private long hostId;
     private boolean isLeaving;
-    private boolean isNodeStopping;
-    private boolean isNeededForQuorum;
     private boolean isStoring;
 
     /** Why this placement has stopped permanently, or an empty string. */
@@ -126,6 +128,7 @@ final class Placement {
         diskRecheck = loop.newTimer(this::update);
         cluster = new ObservedCluster(
                 settings, loop, currentQuorum, currentLease, tokens, maintenance, this::viewChanged, this::update);
+        departure = new OwnDeparture(cluster);
     }
 
     // ---- events
@@ -217,6 +220,11 @@ final class Placement {
         resources = next;
     }
 
+    /** Sets further facts about this node's applications. They take effect with the next {@link #localChanged}. */
+    void setFacts(LocalFacts next) {
+        facts = next;
+    }
+
     /** Applies the state of this node's applications, and the tokens whose instances have exited or never started. */
     void localChanged(Map<String, LocalState> states, Set<Long> returnedTokens) {
         states.keySet().forEach(name -> slots.putIfAbsent(name, new Slot()));
@@ -239,22 +247,24 @@ final class Placement {
     /** Stops all instances permanently, so that other nodes can take over before this one leaves the group. */
     void leave(boolean withNode) {
         isLeaving = true;
-        isNodeStopping = withNode;
-        isNeededForQuorum = withNode; // until the votes are known
+        if (withNode) {
+            departure.begin();
+        }
         String reason = withNode ? "this node is stopping" : "its supervisor is stopping";
         slots.forEach((name, slot) -> stop(name, slot, PLANNED_STOP_MILLIS, reason));
         update();
     }
 
-    /**
-     * Sets whether the others lose quorum when this stopping node leaves. It then acknowledges no claim, because the
-     * successor would be killed in the middle of its start.
-     */
-    void setNeededForQuorum(boolean isNeeded) {
-        if (isNeeded != isNeededForQuorum) {
-            isNeededForQuorum = isNeeded;
-            update();
-        }
+    /** Sets which ring members would be quorate without the others. A stopping node waits for this call. */
+    void setVotes(Predicate<Set<Integer>> isQuorate) {
+        departure.setVotes(isQuorate);
+        update();
+    }
+
+    /** Begins or ends the stage {@link Shutdown.Stage#STOPS_CLUSTER}. */
+    void setStopsCluster(boolean isStopping) {
+        departure.setStopsCluster(isStopping);
+        update();
     }
 
     /** Accepts the operator's confirmation that the other node is down. Returns false if none is needed. */
@@ -284,6 +294,13 @@ final class Placement {
         maintenance.override(name);
     }
 
+    /** Sets whether the destination of a singleton's move is to try although it seems to lack something. */
+    void setMoveForced(String name, boolean isForced) {
+        if (isForced ? forcedMoves.add(name) : forcedMoves.remove(name)) {
+            update();
+        }
+    }
+
     // ---- decisions
 
     private void update() {
@@ -309,7 +326,10 @@ final class Placement {
                 maintenance.report(cluster.quorum().ring(), cluster.awaitsAnyNode()),
                 progress,
                 resources,
-                hostId);
+                hostId,
+                new Shutdown(departure.stage(), stopMillis()),
+                facts.proven(),
+                Set.copyOf(forcedMoves));
         if (!cluster.members().isEmpty() && !report.equals(sent)) {
             sent = report;
             actions.send(report);
@@ -317,11 +337,20 @@ final class Placement {
         actions.updated();
     }
 
+    /** Returns {@link Shutdown#stopMillis}. A pending claim counts, and an instance that cannot be released does not. */
+    private long stopMillis() {
+        boolean hasSingleton = slots.values().stream()
+                .anyMatch(slot ->
+                        slot.claimToken != 0 && slot.local.progress().blocker().isEmpty());
+        return hasSingleton || facts.needsOtherNodes() ? Math.max(1, facts.stopMillis()) : 0;
+    }
+
     /** Keeps a singleton here if no other node can get its disk. This node has held its claim throughout. */
     private void cancelBlockedMove(String name, Slot slot) {
         if (slot.local.cannotUnmount()
                 && slot.stopTimeoutMillis == PLANNED_STOP_MILLIS
                 && !isLeaving
+                && reasonForEndOfQuorum().isEmpty()
                 && !tokens.isExhausted()
                 && !maintenance.modes().forbidsStart(name)
                 && !maintenance.modes().isStandby(nodeId())) {
@@ -371,6 +400,8 @@ final class Placement {
                     .anyMatch(other -> other.isStarted() && other.claimToken() == slot.claimToken)) {
                 // Both sides of a two_node partition can issue one token. No resource can tell such instances apart.
                 stop(name, slot, 0, "another node runs an instance with the same fencing token");
+            } else if (!reasonForEndOfQuorum().isEmpty()) {
+                stop(name, slot, PLANNED_STOP_MILLIS, reasonForEndOfQuorum());
             } else if (view().isReadyForMoves() || maintenance.modes().isOn(Kind.DISABLED, name)) {
                 String reason = view().reasonToStop(name, nodeId(), slot.claimToken);
                 if (!reason.isEmpty()) {
@@ -406,6 +437,14 @@ final class Placement {
         slots.forEach((other, each) -> stop(other, each, InstanceLease.STOP_MILLIS, reasonForDisconnection()));
     }
 
+    /** Returns a clause about the shutdown that is about to end the quorum, or an empty string. */
+    String reasonForEndOfQuorum() {
+        return cluster.departures()
+                .nodeIn(Shutdown.Stage.TAKES_QUORUM)
+                .map(nodeId -> view().describe(nodeId) + " is shutting down, and the others then lack quorum")
+                .orElse("");
+    }
+
     private String reasonForDisconnection() {
         if (!violation.isEmpty()) {
             return "this node cannot issue valid fencing tokens";
@@ -437,6 +476,9 @@ final class Placement {
         }
         if (maintenance.modes().forbidsStart(name) && !ignoresFreeze) {
             return view().reasonNotToStart(name);
+        }
+        if (!reasonForEndOfQuorum().isEmpty()) {
+            return reasonForEndOfQuorum() + ".";
         }
         if (needsConfirmation(slot)) {
             return "With two_node, the unreachable node may still run it. If that node is down, run \"carousel sam takeover "
@@ -509,6 +551,7 @@ final class Placement {
 
     private Set<Claim> acknowledgements() {
         Set<Claim> claims = new HashSet<>();
+        boolean mayTakeQuorum = departure.mayTakeQuorum(); // a successor would be killed in the middle of its start
         // The missing acknowledgement also stops a node that has not received the newest modes yet.
         cluster.reports()
                 .forEach((nodeId, report) -> report.entries().forEach((name, entry) -> {
@@ -516,7 +559,7 @@ final class Placement {
                             && !entry.isStarted()
                             && view().allowsClaim(name, nodeId)
                             && cluster.awaitedNode(name, nodeId).isEmpty()
-                            && !isNeededForQuorum
+                            && !mayTakeQuorum
                             && isDiskFree(name)) {
                         claims.add(new Claim(nodeId, entry.claimToken()));
                     }
@@ -579,15 +622,18 @@ final class Placement {
 
     /**
      * Returns whether the instances that {@link #leave} waits for have exited. A stopping node also waits for those of
-     * other leaving nodes, which may need its vote to keep their leases when the whole cluster stops.
+     * other leaving nodes, and for all that need its vote.
      */
     boolean hasStoppedInstances() {
-        boolean isAnotherStopping = isNodeStopping
+        boolean isAnotherStopping = departure.hasBegun()
                 && isConnected()
                 && cluster.reports().values().stream()
                         .filter(PlacementReport::isLeaving)
                         .anyMatch(report -> report.entries().values().stream().anyMatch(Entry::isStarted));
-        return isLeaving && !isAnotherStopping && slots.values().stream().noneMatch(slot -> slot.isStarted);
+        return isLeaving
+                && !isAnotherStopping
+                && !departure.mustStay()
+                && slots.values().stream().noneMatch(slot -> slot.isStarted);
     }
 
     /** Returns whether staying in the group after {@link #leave} would no longer speed up a takeover. */
@@ -595,7 +641,7 @@ final class Placement {
         if (!hasStoppedInstances()) {
             return false;
         }
-        boolean isStartPending = !isNeededForQuorum
+        boolean isStartPending = !departure.mayTakeQuorum()
                 && slots.entrySet().stream()
                         .anyMatch(slot -> obstacle(slot.getKey(), slot.getValue())
                                         .isEmpty()
@@ -612,6 +658,18 @@ final class Placement {
     /** Returns an application's state for reading. It is empty if this node does not have the application. */
     Slot slot(String name) {
         return slots.getOrDefault(name, new Slot());
+    }
+
+    long awaitedStopMillis() {
+        return departure.awaitedMillis();
+    }
+
+    /** Returns whether another node has requested that all nodes shut down. */
+    boolean isShutdownRequested() {
+        return cluster.departures()
+                .nodeIn(Shutdown.Stage.STOPS_CLUSTER)
+                .filter(id -> id != nodeId())
+                .isPresent();
     }
 
     PlacementStatus status() {

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The only message of the placement: the whole state of one node. Each report replaces the sender's previous one.
@@ -22,6 +23,9 @@ import java.util.Set;
  * @param progress the details of the sender's applications, by name
  * @param resources what the sender's singletons occupy, by name
  * @param hostId the sender's {@link TakeoverDelay#reported host id}; 0 if it has none
+ * @param proven the singletons that have run on the sender with their present settings. It is null for a node of
+ *     0.8.0, which also ignores {@code shutdown} and {@code forcedMoves}
+ * @param forcedMoves the singletons for which a {@code move --force} is running on the sender
  */
 record PlacementReport(
         long highestToken,
@@ -31,10 +35,13 @@ record PlacementReport(
         Modes maintenance,
         Map<String, Progress> progress,
         Map<String, Resources> resources,
-        long hostId) {
+        long hostId,
+        Shutdown shutdown,
+        @Nullable Set<String> proven,
+        Set<String> forcedMoves) {
     private static final int VERSION = 1;
 
-    /** Creates a report without a host id. */
+    /** Creates a report without a host id, as a node of 0.8.0 without one sends it. */
     PlacementReport(
             long highestToken,
             boolean isLeaving,
@@ -43,7 +50,18 @@ record PlacementReport(
             Modes maintenance,
             Map<String, Progress> progress,
             Map<String, Resources> resources) {
-        this(highestToken, isLeaving, entries, acknowledged, maintenance, progress, resources, 0);
+        this(
+                highestToken,
+                isLeaving,
+                entries,
+                acknowledged,
+                maintenance,
+                progress,
+                resources,
+                0,
+                Shutdown.NONE,
+                null,
+                Set.of());
     }
 
     /**
@@ -124,8 +142,15 @@ record PlacementReport(
                 .putShort(maintenance.overridden().size());
         maintenance.overridden().forEach(out::putUtf);
         Resources.writeFencing(resources, out);
-        if (hostId != 0) {
+        if (hostId != 0 || proven != null) {
             out.putLong(hostId);
+        }
+        if (proven != null) {
+            shutdown.write(out);
+            out.putShort(proven.size());
+            proven.forEach(out::putUtf);
+            out.putShort(forcedMoves.size());
+            forcedMoves.forEach(out::putUtf);
         }
         return out.toBuffer();
     }
@@ -171,8 +196,19 @@ record PlacementReport(
         Modes maintenance = new Modes(modes, isStored, isCurrent, isDelaying, in.getLong(), readNames(in));
         Resources.readFencing(resources, in);
         long hostId = in.hasRemaining() ? in.getLong() : 0;
+        boolean hasShutdown = in.hasRemaining();
         return new PlacementReport(
-                highestToken, isLeaving, entries, acknowledged, maintenance, progress, resources, hostId);
+                highestToken,
+                isLeaving,
+                entries,
+                acknowledged,
+                maintenance,
+                progress,
+                resources,
+                hostId,
+                hasShutdown ? Shutdown.read(in) : Shutdown.NONE,
+                hasShutdown ? readNames(in) : null,
+                hasShutdown ? readNames(in) : Set.of());
     }
 
     private static Set<String> readNames(Decoder in) {

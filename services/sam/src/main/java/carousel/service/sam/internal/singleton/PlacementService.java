@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +33,11 @@ import org.slf4j.LoggerFactory;
 public final class PlacementService {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
-    /** An owner also polls the quorum, because quorum listeners run on a pool that other code can occupy. */
-    private static final long QUORUM_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    /**
+     * An owner also polls the quorum, because quorum listeners run on a pool that other code can occupy. Without a
+     * lease, each poll renews the guards' deadlines.
+     */
+    private static final long QUORUM_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(InstanceLease.RENEWAL_MILLIS);
 
     private static final long STORE_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -55,6 +59,12 @@ public final class PlacementService {
 
         /** Reports the singletons that another node would serve if this node released them. */
         default void successorsChanged(Set<String> names) {}
+
+        /** Reports whether a shutdown is about to end the quorum. */
+        default void quorumEndingChanged(boolean isEnding) {}
+
+        /** Reports that an administrator stops the whole cluster from another node. */
+        default void shutdownRequested() {}
 
         /** Reports a change for this node's instance with this token. */
         default void earlierOwnersChanged(String name, long token, EarlierOwners state) {}
@@ -87,7 +97,10 @@ public final class PlacementService {
     private Map<String, SingletonStatus> statuses = Map.of();
     private Set<String> successors = Set.of();
     private MaintenanceModes modes = MaintenanceModes.NONE;
+    private boolean isQuorumEnding;
+    private boolean isShutdownRequested;
     private volatile @Nullable MaintenanceModes confirmedModes;
+    private volatile long awaitedStopMillis;
 
     public PlacementService(
             EventLoop loop,
@@ -147,6 +160,7 @@ public final class PlacementService {
             }
         });
         if (!permits.isEmpty()) {
+            lease.requestRenewal();
             quorumPoll.start(QUORUM_POLL_NANOS);
         }
     }
@@ -154,6 +168,11 @@ public final class PlacementService {
     /** Sets what this node's singletons occupy. Call it before {@link #localChanged}. */
     public void setResources(Map<String, Resources> resources) {
         loop.tryExecute(() -> placement.setResources(resources));
+    }
+
+    /** Sets further facts about this node's applications. Call it before {@link #localChanged}. */
+    public void setFacts(LocalFacts facts) {
+        loop.tryExecute(() -> placement.setFacts(facts));
     }
 
     /** Applies the state of this node's applications, and takes back the tokens that have no instance any more. */
@@ -197,15 +216,30 @@ public final class PlacementService {
      * Stops all instances, each with its own stop timeout. The future completes when other nodes have taken over, or
      * cannot do so now.
      *
-     * @param isNodeStopping whether the node leaves the ring next. Call {@link #setNeededForQuorum} after this method
+     * @param isNodeStopping whether the node leaves the ring next. It then waits for {@link #setVotes}
      */
     public CompletableFuture<Void> handOver(boolean isNodeStopping) {
         loop.tryExecute(() -> placement.leave(isNodeStopping));
         return handedOver;
     }
 
-    public void setNeededForQuorum(boolean isNeeded) {
-        loop.tryExecute(() -> placement.setNeededForQuorum(isNeeded));
+    /** Sets which ring members would be quorate without the others. */
+    public void setVotes(Predicate<Set<Integer>> isQuorate) {
+        loop.tryExecute(() -> placement.setVotes(isQuorate));
+    }
+
+    /** Returns how long the applications of other nodes may still need the vote of this stopping node, or 0. */
+    public long awaitedStopMillis() {
+        return awaitedStopMillis;
+    }
+
+    /** Begins or ends the stage {@link Shutdown.Stage#STOPS_CLUSTER}. */
+    public void setStopsCluster(boolean isStopping) {
+        loop.tryExecute(() -> placement.setStopsCluster(isStopping));
+    }
+
+    public CompletableFuture<ShutdownView> shutdowns() {
+        return CompletableFuture.supplyAsync(() -> placement.status().shutdowns(), loop);
     }
 
     /** Kills the remaining instances and leaves the group. */
@@ -294,6 +328,18 @@ public final class PlacementService {
             }
         }
 
+        private void reportShutdowns() {
+            awaitedStopMillis = placement.awaitedStopMillis();
+            if (isQuorumEnding == placement.reasonForEndOfQuorum().isEmpty()) {
+                isQuorumEnding = !isQuorumEnding;
+                listener.quorumEndingChanged(isQuorumEnding);
+            }
+            if (placement.isShutdownRequested() && !isShutdownRequested) {
+                listener.shutdownRequested();
+            }
+            isShutdownRequested = placement.isShutdownRequested();
+        }
+
         @Override
         public void updated() {
             MaintenanceModes nowModes = placement.view().modes();
@@ -304,6 +350,7 @@ public final class PlacementService {
                 listener.maintenanceChanged(nowModes.state());
             }
             changes.placementChanged();
+            reportShutdowns();
             newestPermits.forEach((name, permit) -> reportEarlierOwners(name, permit.token()));
             Set<String> nowSuccessors = placement.names().stream()
                     .filter(placement.view()::hasSuccessor)

@@ -4,6 +4,7 @@ import carousel.api.sam.SingletonStatus;
 import carousel.api.sam.SingletonStatus.Phase;
 import carousel.service.sam.internal.singleton.PlacementReport.Entry;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Describes where the singletons of a {@link Placement} run, and why they wait. It is used on the placement's loop. */
@@ -40,6 +41,18 @@ final class PlacementStatus {
         Slot slot = placement.slot(name);
         String reason = MaintenanceRules.reasonNotToStartFrozen(name, slot, placement.view());
         return reason.isEmpty() && !slot.isStarted ? placement.lastingObstacle(name, slot, true) : reason;
+    }
+
+    ShutdownView shutdowns() {
+        placement.checkQuorum();
+        PlacementView view = placement.view();
+        Map<Integer, Shutdown> reported = new TreeMap<>();
+        view.reports().forEach((nodeId, report) -> {
+            if (report.proven() != null) {
+                reported.put(nodeId, report.shutdown());
+            }
+        });
+        return new ShutdownView(view.settings(), Set.copyOf(view.quorum().members()), reported);
     }
 
     /** Returns for each singleton whether this node would take it over. */

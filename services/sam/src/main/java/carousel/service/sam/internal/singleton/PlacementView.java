@@ -131,12 +131,22 @@ record PlacementView(
                         (Map.Entry<Integer, Entry> node) -> !(isMoving && node.getKey() == move.value()))
                 .thenComparing(node -> !node.getValue().isIncumbent())
                 .thenComparingLong(node -> node.getValue().crashLoopToken())
+                .thenComparing(node -> isKnownUnproven(name, node.getKey()))
                 .thenComparing(node -> node.getKey() != move.value())
                 .thenComparing(Map.Entry::getKey, Integer::compareUnsigned);
         return entries.entrySet().stream()
                 .filter(node -> node.getValue().isCandidate())
                 .min(preference)
                 .map(Map.Entry::getKey);
+    }
+
+    /** All members must rank the candidates alike, so proofs count only while no member runs release 0.8.0. */
+    private boolean isKnownUnproven(String name, int nodeId) {
+        PlacementReport own = reports.get(nodeId);
+        return own != null
+                && own.proven() != null
+                && !own.proven().contains(name)
+                && reports.values().stream().allMatch(report -> report.proven() != null);
     }
 
     /** Returns whether another node has a healthy instance of a singleton, which it is not stopping. */
@@ -175,6 +185,10 @@ record PlacementView(
                 .filter(node -> node.getKey() != settings.nodeId()
                         && progress(name, node.getKey()).lacksNothing())
                 .map(Map.Entry::getValue);
+    }
+
+    boolean isMoveForced(String name) {
+        return reports.values().stream().anyMatch(report -> report.forcedMoves().contains(name));
     }
 
     /** Returns the last move. */

@@ -13,12 +13,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the warnings of the {@link KillLog}. Each line has the application, the message and the advice, separated by
- * tabs. The log has the same facts, so an error of the file is only logged.
+ * Stores the {@link KillLog}. Each line has the application, the message and the advice, separated by tabs. A note has
+ * the further field {@code note}. The log has the same facts, so an error of the file is only logged.
  */
 public final class KillFile {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
     private static final int FIELDS = 3;
+    private static final String NOTE = "note";
 
     private final Path file;
 
@@ -31,9 +32,14 @@ public final class KillFile {
         try {
             return Files.readAllLines(file).stream()
                     .map(line -> line.split("\t", -1))
-                    .filter(fields -> fields.length == FIELDS)
-                    .map(fields ->
-                            new Problem(Problem.Severity.WARNING, KillLog.KILLED, fields[0], fields[1], fields[2]))
+                    .filter(fields ->
+                            fields.length == FIELDS || (fields.length == FIELDS + 1 && fields[FIELDS].equals(NOTE)))
+                    .map(fields -> new Problem(
+                            fields.length == FIELDS ? Problem.Severity.WARNING : Problem.Severity.NOTE,
+                            KillLog.KILLED,
+                            fields[0],
+                            fields[1],
+                            fields[2]))
                     .toList();
         } catch (NoSuchFileException e) {
             return List.of();
@@ -43,9 +49,10 @@ public final class KillFile {
         }
     }
 
-    public void write(List<Problem> warnings) {
-        String content = warnings.stream()
-                .map(warning -> warning.subject() + "\t" + warning.message() + "\t" + warning.advice() + "\n")
+    public void write(List<Problem> kills) {
+        String content = kills.stream()
+                .map(kill -> kill.subject() + "\t" + kill.message() + "\t" + kill.advice()
+                        + (kill.isFault() ? "" : "\t" + NOTE) + "\n")
                 .collect(Collectors.joining());
         try {
             AtomicFiles.writeDurable(file, content.getBytes(StandardCharsets.UTF_8));

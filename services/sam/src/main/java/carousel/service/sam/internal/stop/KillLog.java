@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  * an application's state, because the application may have moved or been removed. Use only on the supervisor's event
  * loop, unless a method states otherwise.
  *
- * <p>A kill in a planned stop is a warning, because nothing else shows that the stop went wrong. Warnings are stored, so
- * that the kill in a shutdown appears after the next start. A kill after a fault is intended, and is only a note.
+ * <p>A kill in a planned stop is a warning, because nothing else shows that the stop went wrong. A kill after a fault
+ * is intended, and is only a note. Both are stored, so that a kill appears after the next start too.
  */
 public final class KillLog {
     /** The kind of the problem of a kill. */
@@ -44,7 +44,7 @@ public final class KillLog {
     /**
      * Creates a log.
      *
-     * @param earlier the warnings that were last passed to {@code store}. Their hour begins again
+     * @param earlier the kills that were last passed to {@code store}. Their hour begins again
      */
     public KillLog(EventLoop loop, InstantSource clock, List<Problem> earlier, Consumer<List<Problem>> store) {
         this.loop = loop;
@@ -55,8 +55,7 @@ public final class KillLog {
     }
 
     /** Records a kill. {@code predicate} is the rest of a sentence that begins with the application's name. */
-    void add(String name, Severity severity, String predicate, String remedy) {
-        String advice = "It may have lost data. " + remedy;
+    void add(String name, Severity severity, String predicate, String advice) {
         LOG.warn("Application {} {}. {}", name, predicate, advice);
         remove(problem -> problem.subject().equals(name) && problem.severity() == severity);
         show(new Problem(
@@ -69,6 +68,15 @@ public final class KillLog {
                         ? advice
                         : advice + " This warning ends after an hour, or with \"carousel sam start " + name
                                 + "\" there."));
+    }
+
+    /** Records that an application was running when the node's previous process ended. */
+    public void addInterrupted(String name) {
+        add(
+                name,
+                Severity.NOTE,
+                "was found to have been killed, because its node or its host had ended without stopping it",
+                StopRecord.MAY_HAVE_LOST_DATA + "The node's log or the host's journal has the cause.");
     }
 
     /** Ends the problems of an application, because an administrator has dealt with them. */
@@ -100,14 +108,13 @@ public final class KillLog {
 
     private void changed() {
         problems = List.copyOf(expiries.keySet());
-        loop.tryExecute(this::storeWarnings);
+        loop.tryExecute(this::storeKills);
     }
 
-    private void storeWarnings() {
-        List<Problem> warnings = problems.stream().filter(Problem::isFault).toList();
-        if (!warnings.equals(stored)) {
-            stored = warnings;
-            store.accept(warnings);
+    private void storeKills() {
+        if (!problems.equals(stored)) {
+            stored = problems;
+            store.accept(stored);
         }
     }
 }

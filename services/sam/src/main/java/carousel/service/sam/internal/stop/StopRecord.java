@@ -15,6 +15,8 @@ import java.util.function.Function;
  * node's own signal, because the guard and systemd kill too. Use only on the supervisor's event loop.
  */
 public final class StopRecord {
+    static final String MAY_HAVE_LOST_DATA = "It may have lost data. ";
+
     /** Java reports a process that SIGKILL has ended with this status. */
     private static final int KILLED_STATUS = 137;
 
@@ -73,13 +75,15 @@ public final class StopRecord {
     /** Returns the note for which commands wait, if this is a planned stop. */
     public List<Problem> notes() {
         return isPlanned
-                ? List.of(new Problem(
-                        Severity.NOTE,
-                        KillLog.STOPPING,
-                        name,
-                        "Application " + name + " is still stopping, and may take up to " + describe(firstTimeoutMillis)
-                                + " in all.",
-                        "\"carousel cluster status\" will show whether it had to be killed."))
+                ? List.of(
+                        new Problem(
+                                Severity.NOTE,
+                                KillLog.STOPPING,
+                                name,
+                                "Application " + name + " is still stopping, and may take up to "
+                                        + describe(firstTimeoutMillis) + " in all.",
+                                "If it has rejected the stop, repair the cause, and repeat the signal with \"systemctl kill"
+                                        + " UNIT\" or \"kill PID\". \"carousel cluster status\" will show whether it had to be killed."))
                 : List.of();
     }
 
@@ -99,14 +103,24 @@ public final class StopRecord {
             return;
         }
         String unit = found.get().unit();
-        if (found.get().isBySystemd()) {
-            report(
-                    Severity.WARNING,
-                    "was killed by systemd, because " + unit + " did not stop within its TimeoutStopSec",
-                    "Raise TimeoutStopSec in that unit.");
-        } else {
-            killedByNode(unit);
+        switch (found.get().killer()) {
+            case NODE -> killedByNode(unit);
+            case SYSTEMD ->
+                report(
+                        Severity.WARNING,
+                        "was killed by systemd, because " + unit + " did not stop within its TimeoutStopSec",
+                        MAY_HAVE_LOST_DATA + "Raise TimeoutStopSec in that unit.");
+            case UNIT ->
+                report(
+                        Severity.NOTE,
+                        "was terminated by systemd, because the optional stop command of " + unit + " timed out",
+                        "The unit intends that. Raise its TimeoutStopSec if its clients need more time.");
         }
+    }
+
+    /** Records that the node has killed processes which had outlived a command's main process. */
+    public void descendantsKilled() {
+        killedByNode("it");
     }
 
     private void killedByNode(String subject) {
@@ -116,7 +130,7 @@ public final class StopRecord {
             report(
                     Severity.WARNING,
                     "was killed before " + subject + " had stopped, because a fault cut the planned stop short",
-                    "Look for a loss of quorum or a failed disk at that time.");
+                    MAY_HAVE_LOST_DATA + "Look for a loss of quorum or a failed disk at that time.");
             return;
         }
         report(
@@ -124,13 +138,16 @@ public final class StopRecord {
                 hasTimedOut
                         ? "was killed, because " + subject + " did not stop within " + describe(timeoutMillis)
                         : "was killed before " + subject + " had stopped",
-                hasTimedOut && hasPlannedTime() ? "Set a longer stop_timeout." : "The node's log has the cause.");
+                MAY_HAVE_LOST_DATA
+                        + (hasTimedOut && hasPlannedTime()
+                                ? "Set a longer stop_timeout."
+                                : "The node's log has the cause."));
     }
 
-    private void report(Severity severity, String predicate, String remedy) {
+    private void report(Severity severity, String predicate, String advice) {
         if (kill.isEmpty()) {
             kill = predicate;
-            log.add(name, severity, predicate, remedy);
+            log.add(name, severity, predicate, advice);
             killed.accept(predicate);
         }
     }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -18,6 +19,7 @@ import java.util.function.LongSupplier;
  */
 public final class StopWatches implements ApplicationStops {
     static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
 
     /** A member that does not respond delays the list of problems by 4 s. */
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
@@ -113,7 +115,32 @@ public final class StopWatches implements ApplicationStops {
                 return List.of();
             }
             // The nodes do not acknowledge that their supervisors have read a reloaded file.
-            return pause() ? cluster.await(timeout) : List.of(UNKNOWN);
+            return pause(POLL_INTERVAL) ? cluster.await(timeout) : List.of(UNKNOWN);
+        };
+    }
+
+    @Override
+    public Progress showProgress(Consumer<String> lines) {
+        ProgressLines progress = new ProgressLines(lines);
+        long beginNanos = nanoTime.getAsLong();
+        // Only a new thread inherits the streams of the command.
+        Thread reporter = new Thread(
+                () -> {
+                    while (pause(PROGRESS_INTERVAL)) {
+                        List<Problem> problems =
+                                await(sources.clusterProblems(), QUERY_TIMEOUT).orElse(List.of());
+                        progress.show(
+                                problems,
+                                Duration.ofNanos(nanoTime.getAsLong() - beginNanos)
+                                        .toSeconds());
+                    }
+                },
+                "carousel-sam-progress");
+        reporter.setDaemon(true);
+        reporter.start();
+        return () -> {
+            progress.close();
+            reporter.interrupt();
         };
     }
 
@@ -126,16 +153,16 @@ public final class StopWatches implements ApplicationStops {
                     .toList();
             boolean isStopping =
                     news.stream().anyMatch(problem -> problem.kind().equals(KillLog.STOPPING));
-            if (!isStopping || nanoTime.getAsLong() - beginNanos >= timeout.toNanos() || !pause()) {
+            if (!isStopping || nanoTime.getAsLong() - beginNanos >= timeout.toNanos() || !pause(POLL_INTERVAL)) {
                 return news;
             }
         }
     }
 
     /** Returns false if the thread is interrupted. */
-    private boolean pause() {
+    private boolean pause(Duration time) {
         try {
-            sleeper.sleep(POLL_INTERVAL.toMillis());
+            sleeper.sleep(time.toMillis());
             return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

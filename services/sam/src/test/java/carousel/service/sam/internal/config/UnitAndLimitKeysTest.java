@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import carousel.api.sam.Application;
 import carousel.api.sam.ResourceLimits;
+import carousel.api.sam.Risk;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,20 @@ class UnitAndLimitKeysTest {
             assertThrows(IllegalArgumentException.class, () -> parse("command: true", "memory_max: " + value), value);
         }
         assertThrows(IllegalArgumentException.class, () -> parse("command: true", "tasks_max: 0"));
+    }
+
+    @Test
+    void acceptsARiskOnlyByItsExplicitKey() {
+        assertEquals(Set.of(), parse("unit: a.service").acceptedRisks());
+        assertEquals(
+                Set.of(Risk.MOUNT_ON_EVERY_NODE),
+                parse("unit: a.mount", "singleton: no").acceptedRisks());
+        assertEquals(
+                Set.of(Risk.CONTAINER_OUTSIDE_UNIT, Risk.SINGLETON_ON_DRBD),
+                parse("unit: a.service", "accept_risks: Container_Outside_Unit, singleton_on_drbd")
+                        .acceptedRisks());
+        assertThrows(IllegalArgumentException.class, () -> parse("unit: a.service", "accept_risks: all"));
+        assertThrows(IllegalArgumentException.class, () -> parse("command: true", "accept_risks: singleton_on_drbd"));
     }
 
     @Test

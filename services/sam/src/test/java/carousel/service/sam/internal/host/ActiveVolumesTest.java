@@ -119,7 +119,7 @@ class ActiveVolumesTest {
         List<Disk> disks = devices.stream()
                 .map(device -> new Disk("srv.mount", device, false))
                 .toList();
-        UnitChain chain = new UnitChain(db.units(), Map.of(), false, List.of(), List.of(), disks);
+        UnitChain chain = new UnitChain(db.units(), Map.of(), false, List.of(), disks, Map.of(), Map.of());
         return new UnitScript(Path.of("unit"), directory).instanceCommand(db, chain, unused -> List.of());
     }
 }

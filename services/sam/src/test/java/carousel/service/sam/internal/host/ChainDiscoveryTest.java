@@ -6,15 +6,19 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.sam.Application;
+import carousel.api.sam.Risk;
 import carousel.service.sam.internal.disk.Disk;
 import carousel.service.sam.internal.disk.MountPoints;
 import java.io.IOException;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ChainDiscoveryTest {
     private final Map<String, Map<String, String>> units = new HashMap<>();
@@ -59,7 +63,7 @@ class ChainDiscoveryTest {
         List.of("var.mount", "tmp.mount", "proc-fs-nfsd.mount", "other.mount").forEach(this::unit);
         UnitChain chain = discover("db.service");
         assertEquals(List.of("db.service"), chain.parts());
-        assertEquals(List.of(), chain.unmovedMounts());
+        assertEquals(Map.of(), chain.hazards());
         assertFalse(chain.needsRelease());
     }
 
@@ -68,7 +72,12 @@ class ChainDiscoveryTest {
         unit("db.service", "Requires=srv.mount");
         unit("srv.mount", "ActiveState=active");
         assertEquals(List.of(), discover("db.service").mounts());
-        assertEquals(List.of("srv.mount"), discover("db.service").unmovedMounts());
+        assertEquals(
+                Set.of(Risk.MOUNT_NOT_MOVED), discover("db.service").hazards().keySet());
+        unit("db.service", "Requires=srv.mount", "ActiveState=active");
+        dropIns.put("db.service", "db");
+        assertEquals(
+                Set.of(Risk.MOUNT_NOT_MOVED), discover("db.service").hazards().keySet(), "also while it runs");
         dropIns.put("srv.mount", "db");
         assertEquals(List.of("srv.mount"), discover("db.service").exclusiveMounts());
     }
@@ -103,6 +112,62 @@ class ChainDiscoveryTest {
         String message =
                 assertThrows(IOException.class, () -> discover("db.service")).toString();
         assertTrue(message.contains("srv.mount, which moves with application web"), message);
+    }
+
+    @Test
+    void knowsAnAliasByItsRealName() throws IOException {
+        unit("redis.service", "Id=redis-server.service");
+        UnitChain chain = discover("redis.service");
+        assertEquals(List.of("redis-server.service"), chain.parts());
+        assertEquals(Set.of("redis-server.service"), chain.restricted().keySet());
+        assertEquals(Map.of("redis-server.service", "redis.service"), chain.aliases());
+        assertThrows(IOException.class, () -> discover("redis.service redis-server.service"));
+        dropIns.put("redis-server.service", "cache");
+        assertThrows(IOException.class, () -> discover("redis.service"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "db.service, ExecStart={ argv[]=/usr/bin/docker run db }, CONTAINER_OUTSIDE_UNIT",
+        "db.service, ExecStart={ argv[]=/sbin/drbdadm primary db }, SINGLETON_ON_DRBD",
+        "db.service, Requires=drbd-promote@db.service, SINGLETON_ON_DRBD",
+        "srv.mount, What=/dev/drbd0, SINGLETON_ON_DRBD",
+        "srv.mount, Type=btrfs, STORAGE_UNSUPPORTED"
+    })
+    void rejectsEachDangerUnlessItsOwnRiskIsAccepted(String unit, String property, Risk risk) throws IOException {
+        unit(unit, "What=/dev/absent", property);
+        UnitChain chain = discover(unit);
+        Application db = Application.ofUnit("db", unit).asSingleton();
+        String reason = UnitSafety.problem(db.withAcceptedRisks(EnumSet.complementOf(EnumSet.of(risk))), chain)
+                .orElseThrow();
+        assertTrue(reason.endsWith("accept_risks: " + risk.label()), reason);
+        assertEquals(Optional.empty(), UnitSafety.problem(db.withAcceptedRisks(Set.of(risk)), chain));
+    }
+
+    @Test
+    void blockMountNeedsTheKeySingletonAndASingletonNeedsAWatchdog() throws IOException {
+        unit("db.service", "Requires=srv.mount");
+        unit("srv.mount", "What=/dev/absent", "Type=ext4");
+        UnitChain chain = discover("db.service");
+        Application db = Application.ofUnit("db", "db.service");
+        assertTrue(UnitSafety.problem(db, chain).orElseThrow().startsWith("it lacks the key singleton"));
+        assertEquals(
+                Optional.empty(), UnitSafety.problem(db.withAcceptedRisks(Set.of(Risk.MOUNT_ON_EVERY_NODE)), chain));
+        assertEquals(Optional.empty(), UnitSafety.problem(db.asSingleton(), chain));
+        assertTrue(chain.requiresWatchdog(db.asSingleton()));
+        assertFalse(chain.requiresWatchdog(db.asSingleton().withMountWithoutWatchdog()));
+    }
+
+    @Test
+    void readsCommandsWithLineBreaks() {
+        String command =
+                "{ path=/bin/sh ; argv[]=sh -c printf [a]\n\nType=oneshot }\n\n ; pid=0 ; code=(null) ; status=0/0 }";
+        List<Map<String, String>> all = Systemd.parse("Type=simple\nExecStartPre=" + command + "\nId=a\n\nId=b\n");
+        assertEquals(
+                List.of(
+                        Map.of("Type", "simple", "ExecStartPre", command.replace('\n', ' '), "Id", "a"),
+                        Map.of("Id", "b")),
+                all);
     }
 
     @Test

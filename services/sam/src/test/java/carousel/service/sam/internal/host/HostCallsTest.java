@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.api.sam.Application;
-import carousel.service.sam.internal.disk.Disk;
 import carousel.service.sam.internal.singleton.FakeWatchdog;
 import carousel.service.sam.internal.singleton.NodeLease;
 import carousel.service.sam.internal.singleton.Permit;
@@ -110,21 +109,15 @@ class HostCallsTest {
 
         private static void programs() throws IOException {
             UnitDropIns dropIns = new UnitDropIns(HERE, new UnitScript(HERE, HERE));
-            dropIns.write("db", UNIT, UNIT);
+            dropIns.write("db", UNIT, UNIT, null);
             Path file = UnitDropIns.file(UNIT);
             assertEquals(file + " " + file.getParent() + " /etc/systemd/system\n", Files.readString(Path.of("synced")));
             fake("sync", "exit 1");
-            assertThrows(IOException.class, () -> dropIns.write("db", UNIT, UNIT));
+            assertThrows(IOException.class, () -> dropIns.write("db", UNIT, UNIT, null));
 
             assertFalse(Systemd.isAnyInUse(List.of(UNIT)));
             fake("systemctl", "echo ActiveState=inactive; exit 1");
             assertThrows(IOException.class, () -> Systemd.isAnyInUse(List.of(UNIT)));
-
-            Disk disk = new Disk(UNIT, "/dev/fake", false);
-            fake("blkid", "exit 2");
-            assertEquals("", UnitHazards.uuid(disk));
-            fake("blkid", "exit 4");
-            assertThrows(IOException.class, () -> UnitHazards.uuid(disk));
         }
 
         private static void watchdog() throws Exception {

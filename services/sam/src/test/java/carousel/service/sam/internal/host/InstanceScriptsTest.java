@@ -65,7 +65,7 @@ class InstanceScriptsTest {
                     host.define("mv() { false; }");
                     assertStartsNothing(host);
                 },
-                new Bug("unit", "|| write_parts \"$@\" || exit 1\n    rm", "|| write_parts \"$@\"; rm"));
+                new Bug("unit", "write_parts || exit $NOT_RECORDED_STATUS", "write_parts"));
     }
 
     @Test
@@ -159,7 +159,7 @@ class InstanceScriptsTest {
                     Files.createDirectory(host.path("part.env"));
                     assertStartsNothing(host);
                 },
-                new Bug("unit", ".env\" || exit 1", ".env\""));
+                new Bug("unit", ".env\" || exit $NOT_RECORDED_STATUS", ".env\""));
     }
 
     @Test

@@ -61,9 +61,9 @@ class ReleaseScriptsTest {
                 new Bug("evidence", "is_inactive && ", ""),
                 new Bug("parts", "then\n            return 1", "then return 0"),
                 new Bug("parts", "return $NOT_RELEASED_STATUS", "return 0"),
-                new Bug("unit", "\"$grace_ticks\"", "\"$grace_ticks\" || true"),
+                new Bug("unit", "\"$grace_ticks\" \"$lines\"", "\"$grace_ticks\" \"$lines\" || true"),
                 new Bug("parts", "read -r ticks _ < /proc/uptime", "ticks=1.00"),
-                new Bug("parts", "$1))\n    forbid_starts", "$1))"),
+                new Bug("parts", "forbid_starts << END", ": << END"),
                 new Bug("parts", "rm -f \"${record%/*}/$unit.env\"", ""));
     }
 
@@ -76,7 +76,7 @@ class ReleaseScriptsTest {
                     assertHeld(host);
                     assertEquals("node part\n", host.read("db.kills"));
                     UnitScript script = new UnitScript(host.path(".unit.sh"), host.path(""));
-                    assertEquals(Optional.of(new UnitKill("part", false)), script.takeKill("db"));
+                    assertEquals(Optional.of(new UnitKill("part", UnitKill.Killer.NODE)), script.takeKill("db"));
                     assertEquals(Optional.empty(), script.takeKill("db"));
                 },
                 new Bug("parts", " | stop-sigterm)", ")"),
@@ -137,7 +137,81 @@ class ReleaseScriptsTest {
                 },
                 new Bug("evidence", "\"$unit\") || return", "\"$unit\")"),
                 new Bug("evidence", "read_state || return", "read_state || return 0"),
-                new Bug("unit", "0 ] || write_parts \"$@\" || exit 1", "0 ] || write_parts \"$@\""));
+                new Bug("unit", "|| exit 1\n        write_parts 2>", "\n        write_parts 2>"));
+    }
+
+    @Test
+    void releasesWithoutWritingIfRunIsFull() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    host.define("mv() { false; }");
+                    host.write("systemd/part", "ActiveState=active\n");
+                    assertEquals(3, host.run("unit release ./db 0 part"));
+                    host.write("systemd/part", INACTIVE);
+                    assertEquals(0, host.run("unit release ./db 0 part"));
+                },
+                new Bug("unit", "write_parts 2> /dev/null", "write_parts || exit 1"),
+                new Bug("parts", "parts=${2:-}", "parts="));
+    }
+
+    @Test
+    void unknownUnitIsHeldWhileItsCgroupHasProcesses() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    started(host, "service", INACTIVE + "LoadState=not-found\n");
+                    host.write("sys/fs/cgroup/system.slice/part/cgroup.procs", "77\n");
+                    assertHeld(host);
+                    host.write("sys/fs/cgroup/system.slice/part/cgroup.procs", "");
+                    assertReleased(host);
+                },
+                new Bug("evidence", " || find_cgroup", ""));
+    }
+
+    @Test
+    void processesOfAnInactiveUnitGetItsTimeToStopAndTheirKillIsRecorded() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    started(host, "service", INACTIVE + "SubState=dead\nControlGroup=/part\nTimeoutStopUSec=8s\n");
+                    host.write("sys/fs/cgroup/part/cgroup.procs", "77\n");
+                    host.define("kill() { echo \"kill $* at $(cat proc/uptime)\" >> calls; }");
+                    assertEquals(3, host.run("unit release ./db 100000"));
+                    assertTrue(host.hasCalled("kill -s TERM 77 at 10.08 0.00"));
+                    assertEquals("22.08 0.00\n", host.read("proc/uptime"));
+                    assertEquals("node part\n", host.read("db.kills"));
+                },
+                new Bug("parts", "        stop_remaining_processes\n", "        kill_unit\n"),
+                new Bug("parts", "has_no_processes || note_kill node", ":"));
+    }
+
+    @Test
+    void lineBreaksInAStopCommandAreNoProperties() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    started(
+                            host,
+                            "service",
+                            INACTIVE
+                                    + "ExecStop={ path=/bin/sh ; argv[]=sh\n\nActiveState=active\n ; pid=7 ; code=exited ; status=0 }\n");
+                    assertReleased(host);
+                },
+                new Bug("evidence", "while read_property", "while IFS= read -r property"));
+    }
+
+    @Test
+    void timeoutOfAnOptionalStopCommandIsNoKill() throws Exception {
+        ScriptHost host = new ScriptHost(directory, null);
+        started(
+                host,
+                "service",
+                "ActiveState=failed\nType=forking\nResult=timeout\nExecMainCode=1\n"
+                        + "ExecStop={ path=/sbin/stop ; ignore_errors=yes ; pid=7 ; code=killed ; status=15/TERM }\n");
+        host.write("part.active", "");
+        assertReleased(host);
+        assertEquals("unit part\n", host.read("db.kills"));
     }
 
     @Test
@@ -327,7 +401,7 @@ class ReleaseScriptsTest {
                     Files.createDirectory(host.path("db.parts"));
                     assertHeld(host);
                 },
-                new Bug("parts", "{ [ ! -e \"$record.parts\" ]; return; }", "return 0"));
+                new Bug("parts", "{ [ ! -e \"$record.parts\" ] && parts=${2:-}; } || return", "return 0"));
     }
 
     @Test

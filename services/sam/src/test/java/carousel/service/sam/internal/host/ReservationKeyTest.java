@@ -37,8 +37,9 @@ class ReservationKeyTest {
                 Map.of(),
                 false,
                 List.of(),
-                List.of(),
-                List.of(new Disk("srv.mount", "/dev/absent", false)));
+                List.of(new Disk("srv.mount", "/dev/absent", false)),
+                Map.of(),
+                Map.of());
         ScriptHost host = new ScriptHost(directory, null);
         List<String> command =
                 new UnitScript(Path.of("unit"), host.path(".")).instanceCommand(db, chain, disks -> List.of("sda"));

@@ -20,7 +20,8 @@ class UnitChainRulesTest {
     /** Returns a chain in which only {@code srv.mount} has a disk. */
     private static UnitChain chain(String parts, boolean needsStopCommands) {
         List<Disk> disks = parts.contains("srv.mount") ? List.of(new Disk("srv.mount", "/dev/sdb", false)) : List.of();
-        return new UnitChain(List.of(parts.split(" ", -1)), Map.of(), needsStopCommands, List.of(), List.of(), disks);
+        return new UnitChain(
+                List.of(parts.split(" ", -1)), Map.of(), needsStopCommands, List.of(), disks, Map.of(), Map.of());
     }
 
     private static Application withQuorum(Application application, boolean needsQuorum) {
@@ -37,10 +38,10 @@ class UnitChainRulesTest {
 
     @Test
     void singletonWithAListedMountRequiresTheWatchdogUnlessItOptsOut() {
-        assertTrue(UnitChain.requiresWatchdog(MOUNTING.asSingleton()));
-        assertFalse(UnitChain.requiresWatchdog(MOUNTING.asSingleton().withMountWithoutWatchdog()));
-        assertFalse(UnitChain.requiresWatchdog(MOUNTING));
-        assertFalse(UnitChain.requiresWatchdog(SERVICE.asSingleton()));
+        assertTrue(requiresWatchdog(MOUNTING.asSingleton()));
+        assertFalse(requiresWatchdog(MOUNTING.asSingleton().withMountWithoutWatchdog()));
+        assertFalse(requiresWatchdog(MOUNTING));
+        assertFalse(requiresWatchdog(SERVICE.asSingleton()));
     }
 
     @ParameterizedTest
@@ -90,8 +91,13 @@ class UnitChainRulesTest {
                 false,
                 List.of(),
                 List.of(),
-                List.of());
+                Map.of(),
+                Map.of());
 
         assertEquals(List.of("srv.mount"), chain.exclusiveMounts());
+    }
+
+    private static boolean requiresWatchdog(Application application) {
+        return UnitChain.listed(application).requiresWatchdog(application);
     }
 }

@@ -124,7 +124,11 @@ class SupervisorReportTest {
     private ServiceReport offer(Candidacy.State state, ApplicationStatus application) {
         SupervisorReport report = report(List.of(), application);
         report.addOffers(
-                new SingletonOffers(Map.of("web", new Candidacy(state, "No.")), hostProblems, name -> earlierFailure),
+                new SingletonOffers(
+                        Map.of("web", new Candidacy(state, "No.")),
+                        hostProblems,
+                        name -> earlierFailure,
+                        Set.of("web")),
                 name -> true);
         return report.build();
     }
@@ -151,7 +155,7 @@ class SupervisorReportTest {
         Problem kill = new Problem(Problem.Severity.WARNING, "application_killed", "web", "", "");
         SupervisorReport report = report(List.of(kill), singleton(State.STANDBY, 2));
         Map<String, Candidacy> unfit = Map.of("web", new Candidacy(Candidacy.State.UNFIT, "No."));
-        report.addOffers(new SingletonOffers(unfit, hostProblems, name -> earlierFailure), name -> true);
+        report.addOffers(new SingletonOffers(unfit, hostProblems, name -> earlierFailure, Set.of("web")), name -> true);
         assertEquals(
                 List.of("WARNING application_killed web", "WARNING singleton_cannot_start web"),
                 summary(report.build().own()));
@@ -242,5 +246,18 @@ class SupervisorReportTest {
                         "WARNING application_killed web",
                         "CRITICAL mount_without_singleton web"),
                 summary(report.build().own()));
+    }
+
+    @Test
+    void unprovenSpareIsUsableAndNoProblem() {
+        SingletonOffers offers = new SingletonOffers(
+                Map.of("web", new Candidacy(Candidacy.State.USABLE, "")), Map.of(), name -> Optional.empty(), Set.of());
+        SingletonStatus status = new SingletonStatus(2, 7, "");
+        ServiceOffer offer = offers.offer("web", status, MaintenanceState.NONE).orElseThrow();
+        assertTrue(offer.isUsable());
+        assertEquals(ServiceOffer.Caveat.UNPROVEN, offer.caveat());
+        ApplicationStatus spare =
+                new ApplicationStatus("web", ApplicationStatus.State.STANDBY, 0, 0, 0, 0, "", "", status);
+        assertEquals(Optional.empty(), offers.problem(spare, status, MaintenanceState.NONE));
     }
 }

@@ -51,7 +51,7 @@ class InstanceLeaseTest {
         nowNanos = 300;
         assertTrue(node.update(until(400)));
         node.update(UNLEASED);
-        assertEquals(List.of(100L, 200L, NO_END, 300L), ends);
+        assertEquals(List.of(100L, 200L, 4_700_000_010L, 300L), ends);
         assertTrue(permit.isExpired());
     }
 
@@ -153,5 +153,21 @@ class InstanceLeaseTest {
     void endsIfTheGuardCannotTakeIt() {
         permit.lease().passTo(endNanos -> false);
         assertTrue(permit.isExpired());
+    }
+
+    @Test
+    void deadlineWithoutALeaseOutlastsATolerablePauseAndEndsBeforeATakeover() {
+        for (long evictionMillis : new long[] {200, 6600, 50_000}) {
+            for (long deviceMillis : new long[] {0, 30_000}) {
+                FailoverTimes times = new FailoverTimes(
+                        Guarantee.TIMEOUTS, 100, 0, evictionMillis, deviceMillis, evictionMillis + deviceMillis);
+                nowNanos = 0;
+                InstanceLease lease = new InstanceLease(new Lease(times, 0, 0), () -> nowNanos, () -> 0);
+                nowNanos = (evictionMillis + InstanceLease.RENEWAL_MILLIS) * 1_000_000;
+                assertFalse(lease.hasEnded());
+                nowNanos = (TakeoverDelay.millisAfter(times.overlapMillis()) - InstanceLease.STOP_MILLIS) * 1_000_000;
+                assertTrue(lease.hasEnded());
+            }
+        }
     }
 }

@@ -266,14 +266,27 @@ class MaintenanceTest {
         exit(1, READY);
         cluster.advance(55_000);
         assertFalse(result.isDone());
-        cluster.advance(10_000);
+        cluster.advance(15_000);
         assertTrue(result.isCompletedExceptionally());
+    }
+
+    @Test
+    void forcedMoveTriesANodeThatSeemsToLackSomething() {
+        exit(2, new LocalState(Availability.READY, false, progress(Phase.DOWN, 0, "", "It has no program."), 0, true));
+        assertFails("It has no program. Use --force", begin(3, Action.MOVE, 2));
+        assertOwners(1);
+        cluster.node(2).started = progress(Phase.RUNNING, 0, "", "");
+        await(cluster.node(3).request(new MaintenanceRequest(Action.MOVE, "web", 2, true)));
+        assertOwners(2);
     }
 
     @Test
     void requestsFailIfTheStartHangsOrTheAddressStaysAway() {
         cluster.node(2).started = progress(Phase.STARTING, 20_000, "", "");
-        assertFails("web is starting on n2 (id 2). The command has waited 60 s", begin(3, Action.MOVE, 2));
+        assertFails("web is starting on n2 (id 2). The singleton runs on n1 (id 1) instead", begin(3, Action.MOVE, 2));
+        assertOwners(1);
+        cluster.node(1).exit("web", LocalState.ABSENT);
+        cluster.advance(1000);
         for (Action action : List.of(Action.ENABLE, Action.UNFREEZE, Action.STANDBY)) {
             assertFails("web is starting on n2 (id 2). The command has waited 80 s", begin(1, action, 3));
         }

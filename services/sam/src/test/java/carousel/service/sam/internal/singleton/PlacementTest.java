@@ -341,8 +341,8 @@ class PlacementTest {
         int[] sides = IntStream.generate(() -> 1).limit(size).toArray();
         cluster.partition(sides);
         cluster.advance(SimulatedCluster.SKEW_MILLIS);
-        if (size == 2 || cluster.guarantee != Guarantee.LEASE) {
-            return; // only a watchdog helps
+        if (size == 2) {
+            return; // an administrator decides
         }
         for (int owner : cluster.owners(name)) {
             cluster.node(owner).setJoined(random.nextBoolean());
@@ -510,9 +510,24 @@ class PlacementTest {
         cluster.node(1).exit("db", READY);
         exit(1, READY);
         assertOwners();
-        assertTrue(leaving.isHandedOver());
-        leaving.setNeededForQuorum(false);
+        assertFalse(leaving.isHandedOver(), "the votes are unknown");
+        leaving.setVotes(members -> false);
         cluster.advance(500);
+        assertOwners();
+        assertTrue(leaving.isHandedOver());
+        leaving.setVotes(members -> true);
+        cluster.advance(500);
+        assertOwners(2);
+    }
+
+    @Test
+    void failoverPrefersAProvenSpareButStillTriesAnother() {
+        start(3);
+        cluster.node(3).placement().setFacts(new LocalFacts(Set.of("web"), false, 0));
+        exit(3, READY);
+        exit(1, LocalState.ABSENT);
+        assertOwners(3);
+        exit(3, LocalState.ABSENT);
         assertOwners(2);
     }
 
@@ -521,6 +536,7 @@ class PlacementTest {
         start(3);
         cluster.node(1).placement().leave(true);
         cluster.node(2).placement().leave(true);
+        cluster.node(2).placement().setVotes(members -> false);
         cluster.advance(200);
         assertOwners(1);
         assertFalse(cluster.node(2).placement().isHandedOver());

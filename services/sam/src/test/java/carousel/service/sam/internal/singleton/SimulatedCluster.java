@@ -23,6 +23,7 @@ import carousel.itest.doubles.SimulatedGroup;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +69,9 @@ final class SimulatedCluster {
     private final SimulatedGroup group;
     final MaintenanceOracle oracle = new MaintenanceOracle();
     private int pendingRings;
+
+    /** The stops that did not have their planned time. */
+    final List<String> hurriedStops = new ArrayList<>();
 
     /** Runs the group's steps. They take no time, except just before a partition, when they wait in this queue. */
     private final Queue<Runnable> groupSteps = new ArrayDeque<>();
@@ -287,6 +291,7 @@ final class SimulatedCluster {
 
         Node(int id) {
             this.id = id;
+            lease.useLoop(loop);
             NAMES.forEach(name -> states.put(name, new LocalState(Availability.READY, false)));
         }
 
@@ -329,6 +334,9 @@ final class SimulatedCluster {
             }
             if (side != 0) {
                 placement().checkQuorum();
+            }
+            if (!isFrozen) {
+                lease.requestRenewal();
             }
         }
 
@@ -494,6 +502,12 @@ final class SimulatedCluster {
             setJoined(false);
         }
 
+        /** Begins the node's shutdown, in which every node has one vote. */
+        void beginShutdown() {
+            placement().leave(true);
+            within(300, () -> placement().setVotes(members -> 2 * members.size() > nodes.size()));
+        }
+
         void updateBundle() {
             handOver();
             replaceSupervisor();
@@ -642,9 +656,12 @@ final class SimulatedCluster {
                 return;
             }
             if (timeoutMillis <= InstanceLease.STOP_MILLIS) {
+                hurriedStops.add(name + " on node " + node.id + ", because " + reason);
                 Objects.requireNonNull(permits.get(name)).lease().stopRenewing();
             }
-            if (timeoutMillis == Placement.PLANNED_STOP_MILLIS && !reason.endsWith(" is stopping")) {
+            if (timeoutMillis == Placement.PLANNED_STOP_MILLIS
+                    && !reason.endsWith(" is stopping")
+                    && !reason.endsWith(" lack quorum")) {
                 oracle.stopping(name);
                 if (!node.stops) {
                     return;
