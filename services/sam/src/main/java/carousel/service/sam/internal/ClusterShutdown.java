@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,13 +28,13 @@ import org.jspecify.annotations.Nullable;
  * keeps the nodes in the ring until it has collected their kills. If it fails meanwhile, they still finish.
  *
  * @param placement starts the placement, if necessary
- * @param drain stops this node's applications, and returns the milliseconds that this may still take
+ * @param drain stops this node's applications
  */
 record ClusterShutdown(
         Supplier<CompletableFuture<PlacementService>> placement,
         Supplier<@Nullable Cpg> cpg,
         Supplier<@Nullable Cfg> cfg,
-        LongSupplier drain,
+        Runnable drain,
         ApplicationStops stops)
         implements ClusterStop {
     /** The time for a node to join the supervisors' group, to begin its shutdown, or to respond. */
@@ -104,7 +103,7 @@ record ClusterShutdown(
     }
 
     private void awaitApplications(PlacementService service) throws InterruptedException {
-        drain.getAsLong();
+        drain.run();
         ShutdownView begun = poll(
                 service,
                 RESPONSE_TIMEOUT,
@@ -114,7 +113,7 @@ record ClusterShutdown(
                 .max()
                 .orElse(0);
         poll(service, RESPONSE_TIMEOUT.plusMillis(longestMillis), view -> {
-            drain.getAsLong(); // keeps the votes and the deadline up to date, as the launcher does in a shutdown
+            drain.run(); // keeps the votes and the deadline up to date, as the launcher does in a shutdown
             return view.reported().values().stream().allMatch(node -> node.stopMillis() == 0);
         });
     }

@@ -5,7 +5,7 @@ import carousel.api.cpg.Cpg;
 import carousel.api.maglev.BalancerStatus;
 import carousel.api.quorum.QuorumState;
 import carousel.api.quorum.Votequorum;
-import carousel.service.sam.internal.singleton.NodeLease;
+import carousel.service.sam.internal.lease.NodeLease;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;

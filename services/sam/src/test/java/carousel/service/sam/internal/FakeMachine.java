@@ -13,7 +13,7 @@ import carousel.service.sam.internal.host.ProcessHost;
 import carousel.service.sam.internal.host.Units;
 import carousel.service.sam.internal.io.Child;
 import carousel.service.sam.internal.io.ChildEndpoints;
-import carousel.service.sam.internal.singleton.Permit;
+import carousel.service.sam.internal.lease.Permit;
 import carousel.service.sam.internal.stop.KillLog;
 import java.io.IOException;
 import java.time.Instant;

@@ -20,7 +20,7 @@ import carousel.service.sam.internal.config.ApplicationKeys;
 import carousel.service.sam.internal.config.SamConfiguration;
 import carousel.service.sam.internal.host.LocalHost;
 import carousel.service.sam.internal.io.SupervisorLoop;
-import carousel.service.sam.internal.singleton.NodeLease;
+import carousel.service.sam.internal.lease.NodeLease;
 import carousel.service.sam.internal.singleton.PlacementSettings;
 import java.io.IOException;
 import java.nio.file.Files;

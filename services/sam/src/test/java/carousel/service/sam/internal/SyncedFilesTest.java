@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.service.sam.internal.singleton.MaintenanceFile;
 import carousel.service.sam.internal.singleton.MaintenanceModes;
-import carousel.service.sam.internal.singleton.TokenFile;
+import carousel.service.sam.internal.storage.TokenFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package carousel.service.sam.internal.application;
 
 import carousel.api.sam.Application;
 import carousel.service.sam.internal.host.Guard;
-import carousel.service.sam.internal.host.GuardLease;
-import carousel.service.sam.internal.singleton.Permit;
+import carousel.service.sam.internal.lease.GuardLease;
+import carousel.service.sam.internal.lease.Permit;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

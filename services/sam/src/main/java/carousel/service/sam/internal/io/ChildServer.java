@@ -1,6 +1,6 @@
 package carousel.service.sam.internal.io;
 
-import carousel.service.sam.internal.host.StateFiles;
+import carousel.service.sam.internal.storage.StateFiles;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;

@@ -4,6 +4,7 @@ import carousel.api.process.ThreadPools;
 import carousel.common.file.AtomicFiles;
 import carousel.common.wire.Decoder;
 import carousel.common.wire.Encoder;
+import carousel.service.sam.internal.storage.FencingTokens;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

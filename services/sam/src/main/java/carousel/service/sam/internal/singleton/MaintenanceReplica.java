@@ -7,6 +7,7 @@ import carousel.service.sam.internal.singleton.MaintenanceModes.Kind;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Mode;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Setting;
 import carousel.service.sam.internal.singleton.PlacementReport.Modes;
+import carousel.service.sam.internal.storage.FencingTokens;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;

@@ -2,7 +2,9 @@ package carousel.service.sam.internal.singleton;
 
 import carousel.common.wire.Decoder;
 import carousel.common.wire.Encoder;
+import carousel.service.sam.internal.lease.TakeoverDelay;
 import carousel.service.sam.internal.singleton.Resources.Fencing;
+import carousel.service.sam.internal.storage.FencingTokens;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

@@ -4,6 +4,8 @@ import carousel.service.sam.internal.config.ApplicationKeys;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Kind;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Mode;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Setting;
+import carousel.service.sam.internal.storage.FencingTokens;
+import carousel.service.sam.internal.storage.TokenFile;
 import carousel.text.value.ValueReader;
 import java.io.IOException;
 import java.util.ArrayList;

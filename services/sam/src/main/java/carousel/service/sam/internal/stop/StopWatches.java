@@ -2,6 +2,7 @@ package carousel.service.sam.internal.stop;
 
 import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ApplicationStops;
+import carousel.api.process.DaemonThreads;
 import carousel.common.log.Futures;
 import java.time.Duration;
 import java.util.List;
@@ -124,20 +125,15 @@ public final class StopWatches implements ApplicationStops {
         ProgressLines progress = new ProgressLines(lines);
         long beginNanos = nanoTime.getAsLong();
         // Only a new thread inherits the streams of the command.
-        Thread reporter = new Thread(
-                () -> {
-                    while (pause(PROGRESS_INTERVAL)) {
-                        List<Problem> problems =
-                                await(sources.clusterProblems(), QUERY_TIMEOUT).orElse(List.of());
-                        progress.show(
-                                problems,
-                                Duration.ofNanos(nanoTime.getAsLong() - beginNanos)
-                                        .toSeconds());
-                    }
-                },
-                "carousel-sam-progress");
-        reporter.setDaemon(true);
-        reporter.start();
+        Thread reporter = DaemonThreads.startWhenPossible(DaemonThreads.create("carousel-sam-progress", () -> {
+            while (pause(PROGRESS_INTERVAL)) {
+                List<Problem> problems =
+                        await(sources.clusterProblems(), QUERY_TIMEOUT).orElse(List.of());
+                progress.show(
+                        problems,
+                        Duration.ofNanos(nanoTime.getAsLong() - beginNanos).toSeconds());
+            }
+        }));
         return () -> {
             progress.close();
             reporter.interrupt();

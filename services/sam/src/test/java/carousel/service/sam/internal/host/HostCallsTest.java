@@ -7,9 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.api.sam.Application;
+import carousel.service.sam.internal.lease.GuardLease;
+import carousel.service.sam.internal.lease.NodeLease;
+import carousel.service.sam.internal.lease.Permit;
 import carousel.service.sam.internal.singleton.FakeWatchdog;
-import carousel.service.sam.internal.singleton.NodeLease;
-import carousel.service.sam.internal.singleton.Permit;
 import carousel.service.sam.internal.singleton.TestPermits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

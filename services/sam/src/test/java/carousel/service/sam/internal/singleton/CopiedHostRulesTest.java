@@ -9,6 +9,7 @@ import carousel.api.totem.Lease;
 import carousel.api.totem.RingId;
 import carousel.itest.doubles.ManualLoop;
 import carousel.service.sam.internal.FakeKernel;
+import carousel.service.sam.internal.lease.TakeoverDelay;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -13,6 +13,7 @@ import carousel.service.sam.internal.singleton.MaintenanceModes.Kind;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Mode;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Setting;
 import carousel.service.sam.internal.singleton.PlacementReport.Modes;
+import carousel.service.sam.internal.storage.FencingTokens;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

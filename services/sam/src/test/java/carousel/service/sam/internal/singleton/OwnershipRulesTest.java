@@ -17,6 +17,7 @@ import carousel.service.sam.internal.singleton.MaintenanceModes.Setting;
 import carousel.service.sam.internal.singleton.PlacementReport.Claim;
 import carousel.service.sam.internal.singleton.PlacementReport.Entry;
 import carousel.service.sam.internal.singleton.PlacementReport.Modes;
+import carousel.service.sam.internal.storage.FencingTokens;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

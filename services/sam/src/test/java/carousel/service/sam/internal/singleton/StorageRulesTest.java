@@ -9,6 +9,8 @@ import carousel.api.totem.RingId;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Kind;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Mode;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Setting;
+import carousel.service.sam.internal.storage.FencingTokens;
+import carousel.service.sam.internal.storage.TokenFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,6 +8,7 @@ import carousel.api.totem.FailoverTimes.Guarantee;
 import carousel.api.totem.Lease;
 import carousel.api.totem.RingId;
 import carousel.itest.doubles.ManualLoop;
+import carousel.service.sam.internal.lease.TakeoverDelay;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,6 +1,8 @@
 package carousel.service.sam.internal.singleton;
 
 import carousel.api.totem.Lease;
+import carousel.service.sam.internal.lease.NodeLease;
+import carousel.service.sam.internal.lease.Permit;
 
 /** Grants permits without a placement. */
 public final class TestPermits {

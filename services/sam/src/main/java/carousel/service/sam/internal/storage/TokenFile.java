@@ -1,4 +1,4 @@
-package carousel.service.sam.internal.singleton;
+package carousel.service.sam.internal.storage;
 
 import carousel.api.process.ThreadPools;
 import carousel.common.file.AtomicFiles;
@@ -60,7 +60,7 @@ public final class TokenFile implements TokenStore {
     }
 
     /** Writes the token, and blocks until it would survive a power loss. */
-    void writeNow(long token) throws IOException {
+    public void writeNow(long token) throws IOException {
         AtomicFiles.writeDurable(file, (token + "\n").getBytes(StandardCharsets.UTF_8));
     }
 }

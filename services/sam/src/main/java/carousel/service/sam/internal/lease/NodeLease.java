@@ -1,4 +1,4 @@
-package carousel.service.sam.internal.singleton;
+package carousel.service.sam.internal.lease;
 
 import carousel.api.loop.EventLoop;
 import carousel.api.os.HostWatchdog;
@@ -54,7 +54,7 @@ public final class NodeLease {
     }
 
     /** Renews the deadlines in a ring without a lease. The node's event loop does it, because only it serves the ring. */
-    void requestRenewal() {
+    public void requestRenewal() {
         EventLoop loop = nodeLoop;
         if (loop != null && !current.isRequired()) {
             loop.tryExecute(this::renew);
@@ -106,7 +106,7 @@ public final class NodeLease {
     }
 
     /** Creates the permit for an instance whose start was decided under this lease. */
-    synchronized Permit grant(long token, Lease decided) {
+    public synchronized Permit grant(long token, Lease decided) {
         InstanceLease instance = new InstanceLease(decided, clockNanos, suspendedNanos);
         instance.update(current);
         instances.put(token, instance);
@@ -114,7 +114,7 @@ public final class NodeLease {
     }
 
     /** Forgets the lease of an instance that has exited or never started. */
-    synchronized void release(long token) {
+    public synchronized void release(long token) {
         instances.remove(token);
     }
 }

@@ -1,4 +1,4 @@
-package carousel.service.sam.internal.singleton;
+package carousel.service.sam.internal.lease;
 
 import carousel.api.totem.FailoverTimes;
 import carousel.api.totem.Lease;
@@ -23,7 +23,7 @@ public final class InstanceLease {
     public static final long STOP_MILLIS = 2000;
 
     /** How often the deadline is renewed in a ring without a lease. */
-    static final long RENEWAL_MILLIS = 500;
+    public static final long RENEWAL_MILLIS = 500;
 
     /** Exceeds the time between two renewals, so that a pause which the ring survives stops no instance. */
     private static final long MARGIN_MILLIS = 700;
@@ -64,7 +64,7 @@ public final class InstanceLease {
     }
 
     /** Returns whether other nodes may have been quorate without this node between two of its leases. */
-    static boolean hasGap(Lease earlier, Lease later) {
+    public static boolean hasGap(Lease earlier, Lease later) {
         return earlier.isRequired()
                 && (later.isRequired()
                         ? later.firstRingSequence() != earlier.firstRingSequence()
@@ -102,12 +102,12 @@ public final class InstanceLease {
      * Returns whether the other nodes may have begun their takeover delay. Without a lease, a node that runs knows that
      * only from the loss of quorum, which ends the renewals.
      */
-    synchronized boolean isOverdue() {
+    public synchronized boolean isOverdue() {
         return hasEnded() || !isRenewable;
     }
 
     /** Lets later changes only shorten the lease. */
-    synchronized void stopRenewing() {
+    public synchronized void stopRenewing() {
         isRenewable = false;
     }
 

@@ -1,7 +1,6 @@
-package carousel.service.sam.internal.host;
+package carousel.service.sam.internal.lease;
 
 import carousel.api.os.SuspendClock;
-import carousel.service.sam.internal.singleton.InstanceLease;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;

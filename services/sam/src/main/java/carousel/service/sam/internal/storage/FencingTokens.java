@@ -1,4 +1,4 @@
-package carousel.service.sam.internal.singleton;
+package carousel.service.sam.internal.storage;
 
 import carousel.api.totem.RingId;
 import java.util.concurrent.atomic.AtomicLong;
@@ -22,10 +22,10 @@ import java.util.function.LongSupplier;
  * others, so there each token uses up to 256 seconds of the first floor, or 512 milliseconds of the second.
  */
 public final class FencingTokens {
-    /** The highest token that all releases accept in a {@link PlacementReport}. */
-    static final long MAX_TOKEN = 1L << 62;
+    /** The highest token that all releases accept in a {@code PlacementReport}. */
+    public static final long MAX_TOKEN = 1L << 62;
 
-    static final String EXHAUSTED = "The fencing tokens have reached their limit of " + MAX_TOKEN
+    public static final String EXHAUSTED = "The fencing tokens have reached their limit of " + MAX_TOKEN
             + ". Stop all nodes, delete sam/.fencing-token and sam/.maintenance in their state directories, and reset the highest token of each shared resource.";
 
     private static final long FIRST_LARGE_TOKEN = 1L << 61;
@@ -59,35 +59,35 @@ public final class FencingTokens {
     }
 
     /** Returns a token that exceeds those that any ring has issued before this time. */
-    static long afterRestoreAt(long epochMillis) {
+    public static long afterRestoreAt(long epochMillis) {
         return START_OF_LAST_RANGE + limited(epochMillis);
     }
 
-    long highest() {
+    public long highest() {
         return highest.get();
     }
 
-    void observe(long token) {
+    public void observe(long token) {
         highest.accumulateAndGet(token, Math::max);
     }
 
-    void observeRing(RingId ring) {
+    public void observeRing(RingId ring) {
         sequence = Long.compareUnsigned(ring.sequence(), MAX_COUNTED_SEQUENCE) < 0
                 ? ring.sequence()
                 : MAX_COUNTED_SEQUENCE;
         observe(sequence < FIRST_LARGE_SEQUENCE ? sequence << RING_SHIFT : largeFloor());
     }
 
-    boolean isOfNewestRing(long token) {
+    public boolean isOfNewestRing(long token) {
         return token >= startOfRing();
     }
 
-    boolean isExhausted() {
+    public boolean isExhausted() {
         return successor(highest()) > MAX_TOKEN;
     }
 
     /** Returns a new token. The tokens must not be {@linkplain #isExhausted exhausted}. */
-    long next() {
+    public long next() {
         observeClock();
         return highest.updateAndGet(FencingTokens::successor);
     }
@@ -96,7 +96,7 @@ public final class FencingTokens {
      * Returns a number that orders a maintenance change among the tokens. It skips no integer, because no resource sees
      * it, and the clocks may have to order the changes of two partitions. The tokens must not be exhausted.
      */
-    long nextRevision() {
+    public long nextRevision() {
         observeClock();
         return highest.incrementAndGet();
     }
@@ -111,11 +111,11 @@ public final class FencingTokens {
     }
 
     /** Returns whether this node would issue only higher tokens after a restart. */
-    boolean isDurable(long token) {
+    public boolean isDurable(long token) {
         return token < FIRST_LARGE_TOKEN || token <= storedToken;
     }
 
-    void stored(long token) {
+    public void stored(long token) {
         storedToken = Math.max(storedToken, token);
     }
 

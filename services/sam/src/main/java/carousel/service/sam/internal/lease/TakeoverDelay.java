@@ -1,4 +1,4 @@
-package carousel.service.sam.internal.singleton;
+package carousel.service.sam.internal.lease;
 
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
@@ -6,6 +6,7 @@ import carousel.api.quorum.QuorumState;
 import carousel.api.totem.FailoverTimes;
 import carousel.api.totem.FailoverTimes.Guarantee;
 import carousel.api.totem.Lease;
+import carousel.service.sam.internal.singleton.Resources;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +33,7 @@ import java.util.stream.Stream;
  * stop time. Without a lease, it counts twice, because a node that resumes from a pause just before the reset sends
  * another keepalive before it notices that it has lost quorum.
  */
-final class TakeoverDelay {
+public final class TakeoverDelay {
     /** Allows for scheduling delays, and for the kernel to terminate the processes. */
     private static final long KILL_MARGIN_MILLIS = 250;
 
@@ -78,7 +79,7 @@ final class TakeoverDelay {
     private boolean hadRingWithoutLease;
 
     /** Creates a delay that runs {@code changed} whenever {@link #awaitedNode} changes through the passing of time. */
-    TakeoverDelay(EventLoop loop, Runnable changed) {
+    public TakeoverDelay(EventLoop loop, Runnable changed) {
         this.loop = loop;
         overlapEndNanos = loop.nanoTime();
         timer = loop.newTimer(() -> {
@@ -88,12 +89,12 @@ final class TakeoverDelay {
     }
 
     /** Returns the delay for a node that can act as an owner for this much longer. */
-    static long millisAfter(long ownerMillis) {
+    public static long millisAfter(long ownerMillis) {
         return (ownerMillis + InstanceLease.STOP_MILLIS) * (100 + DRIFT_PERCENT) / 100 + KILL_MARGIN_MILLIS;
     }
 
     /** Sets the values with which {@link #awaitedNode(long)} is going to be called. */
-    void setResetTimes(Set<Long> millis) {
+    public void setResetTimes(Set<Long> millis) {
         if (!millis.equals(resetTimesMillis)) {
             resetTimesMillis = millis;
             startTimer();
@@ -101,14 +102,14 @@ final class TakeoverDelay {
     }
 
     /** Records that a member has confirmed that it runs no instance and starts none. Call it as the member leaves. */
-    void leftCleanly(int nodeId) {
+    public void leftCleanly(int nodeId) {
         group = new TreeSet<>(group);
         group.remove(nodeId);
         hostIds.remove(nodeId);
     }
 
     /** Records the nodes that have joined the group. Call it before {@link #update}. */
-    void joined(Set<Integer> nodeIds) {
+    public void joined(Set<Integer> nodeIds) {
         joined = nodeIds;
     }
 
@@ -116,7 +117,7 @@ final class TakeoverDelay {
      * Records a member's host id, which names a state directory during one boot. A supervisor kills or reports all that
      * an earlier one with the same id has left, but knows nothing about another host.
      */
-    void reported(int nodeId, long hostId) {
+    public void reported(int nodeId, long hostId) {
         Long earlier = hostIds.put(nodeId, hostId);
         Long nanos = beforeReturnNanos.remove(nodeId);
         if (earlier != null && earlier != hostId && nanos != null) {
@@ -130,7 +131,7 @@ final class TakeoverDelay {
     }
 
     /** Applies the current view. {@code nextGroup} is empty while this node is not a member. */
-    void update(Set<Integer> configured, QuorumState nextQuorum, Lease nextLease, Set<Integer> nextGroup) {
+    public void update(Set<Integer> configured, QuorumState nextQuorum, Lease nextLease, Set<Integer> nextGroup) {
         if (isConnected(quorum, group) && awaitedNode().isEmpty()) {
             possibleOwners.clear();
         }
@@ -201,12 +202,12 @@ final class TakeoverDelay {
     }
 
     /** Returns an absent node that may still run an instance of any singleton, or empty if all delays are over. */
-    Optional<Integer> awaitedNode() {
+    public Optional<Integer> awaitedNode() {
         return awaitedNode(resetTimesMillis.stream().max(Long::compare).orElse(0L));
     }
 
     /** Returns an absent node that may still run an instance of a singleton with this {@link Resources#resetMillis}. */
-    Optional<Integer> awaitedNode(long resetMillis) {
+    public Optional<Integer> awaitedNode(long resetMillis) {
         return possibleOwners.stream()
                 .filter(nodeId -> remainingNanos(nodeId, resetMillis) > 0)
                 .findFirst();

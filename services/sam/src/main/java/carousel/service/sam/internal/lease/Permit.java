@@ -1,4 +1,4 @@
-package carousel.service.sam.internal.singleton;
+package carousel.service.sam.internal.lease;
 
 import carousel.api.os.HostWatchdog;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +37,7 @@ public final class Permit {
         return isFrozen;
     }
 
-    void setFrozen(boolean next) {
+    public void setFrozen(boolean next) {
         isFrozen = next;
     }
 
@@ -59,7 +59,7 @@ public final class Permit {
     }
 
     /** Returns whether the watchdog gets no more keepalives, and will reset the host unless the instance stops. */
-    boolean isResetPending() {
+    public boolean isResetPending() {
         HostWatchdog.Hold present = hold;
         return present != null && present.isResetPending();
     }

@@ -1,4 +1,4 @@
-package carousel.service.sam.internal.singleton;
+package carousel.service.sam.internal.storage;
 
 import java.util.concurrent.CompletableFuture;
 

@@ -1,11 +1,12 @@
-package carousel.service.sam.internal.host;
+package carousel.service.sam.internal.lease;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.sam.Application;
-import carousel.service.sam.internal.singleton.InstanceLease;
+import carousel.service.sam.internal.host.Guard;
+import carousel.service.sam.internal.host.LocalHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package carousel.service.sam.internal.host;
+package carousel.service.sam.internal.storage;
 
 import carousel.common.file.AtomicFiles;
 import java.io.IOException;
