@@ -20,24 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code carousel check} and a running node report the mistakes in corosync.conf and in the settings files. */
 class MisconfigurationIT {
     private static final String ZLIB = "knet_compression_model: zlib";
-    private static final String CONFIGURATION = """
-            totem {
-                version: 2
-                cluster_name: checked
-                %s
-            }
-            logging {
-                to_stderr: yes
-                to_syslog: no
-            }
-            nodelist {
-                node {
-                    name: here
-                    nodeid: 1
-                    ring0_addr: 127.0.0.1
-                }
-            }
-            """;
 
     /** Each section has one mistake. */
     private static final String SECTIONS = """
@@ -89,7 +71,24 @@ class MisconfigurationIT {
     }
 
     private String write(String totemLine, String sections) throws IOException {
-        return Files.writeString(directory.resolve("corosync.conf"), CONFIGURATION.formatted(totemLine) + sections)
+        return Files.writeString(directory.resolve("corosync.conf"), """
+            totem {
+                version: 2
+                cluster_name: checked
+                %s
+            }
+            logging {
+                to_stderr: yes
+                to_syslog: no
+            }
+            nodelist {
+                node {
+                    name: here
+                    nodeid: 1
+                    ring0_addr: 127.0.0.1
+                }
+            }
+            """.formatted(totemLine) + sections)
                 .toString();
     }
 

@@ -16,7 +16,11 @@ import org.junit.jupiter.api.io.TempDir;
 class XmlConfigurationIT {
     private static final Path CONVERTER = Path.of("/usr/bin/corosync-xmlproc");
 
-    private static final String XML = """
+    @TempDir
+    Path directory;
+
+    private ProgramRun check(String token) throws IOException, InterruptedException {
+        Path xml = Files.writeString(directory.resolve("corosync.xml"), """
             <?xml version="1.0" encoding="UTF-8"?>
             <corosync>
               <totem version="2" cluster_name="xml" token="%s" crypto_cipher="none" crypto_hash="none">
@@ -29,13 +33,7 @@ class XmlConfigurationIT {
                 <node name="there" nodeid="2" ring0_addr="127.0.0.2"/>
               </nodelist>
             </corosync>
-            """;
-
-    @TempDir
-    Path directory;
-
-    private ProgramRun check(String token) throws IOException, InterruptedException {
-        Path xml = Files.writeString(directory.resolve("corosync.xml"), XML.formatted(token));
+            """.formatted(token));
         Path file = directory.resolve("corosync.conf");
         Files.deleteIfExists(file);
         ProgramRun converted = ProgramRun.of(directory, List.of(CONVERTER.toString(), xml.toString(), file.toString()));

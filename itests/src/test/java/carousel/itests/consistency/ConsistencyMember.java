@@ -134,7 +134,7 @@ public final class ConsistencyMember {
 
     /** Releases a lock when it is revoked, so that a clean stop does not wait for the revocation timeout. */
     private static LockHandle closingAtLoss(LockHandle handle) {
-        var unused = handle.lost().thenRun(handle::close);
+        var _ = handle.lost().thenRun(handle::close);
         return handle;
     }
 

@@ -20,25 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 class ReadmeIT {
     private static final int TIMEOUT_SECONDS = 300;
 
-    private static final String PROGRAM = """
-            import carousel.blocks.*;
-            import carousel.embedded.*;
-            import java.nio.file.*;
-
-            public class Readme {
-                static class Archive {
-                    void write(long token, String invoice) {
-                        System.out.println(invoice);
-                    }
-                }
-
-                public static void main(String[] arguments) throws Exception {
-                    Archive archive = new Archive();
-                    %s
-                }
-            }
-            """;
-
     /** Each machine has its own network and /var/lib. Its arguments are the JDK's directory and the library. */
     private static final String MACHINES = """
             "$1/bin/javac" -J-XX:TieredStopAtLevel=1 -proc:none -cp "$2" Readme.java
@@ -84,7 +65,24 @@ class ReadmeIT {
         Matcher example =
                 Pattern.compile("```java\n(.*?)```", Pattern.DOTALL).matcher(Files.readString(Path.of("../README.md")));
         assertTrue(example.find());
-        Files.writeString(directory.resolve("Readme.java"), PROGRAM.formatted(example.group(1)));
+        Files.writeString(directory.resolve("Readme.java"), """
+            import carousel.blocks.*;
+            import carousel.embedded.*;
+            import java.nio.file.*;
+
+            public class Readme {
+                static class Archive {
+                    void write(long token, String invoice) {
+                        System.out.println(invoice);
+                    }
+                }
+
+                public static void main(String[] arguments) throws Exception {
+                    Archive archive = new Archive();
+                    %s
+                }
+            }
+            """.formatted(example.group(1)));
         List<String> command = List.of(
                 "unshare",
                 "--net",

@@ -30,32 +30,6 @@ class HealthyStartIT {
     private static final Pattern DENIED_BY_HOST =
             Pattern.compile("Could not (set SCHED_RR|set priority|lock memory|increase RLIMIT_MEMLOCK)");
 
-    private static final String ENCRYPTED = """
-            totem {
-                version: 2
-                cluster_name: healthy
-                cluster_uuid: 0123456789abcdef0123456789abcdef
-                crypto_cipher: aes256
-                crypto_hash: sha256
-                keyfile: %s
-                knet_compression_model: zstd
-            }
-            quorum {
-                provider: corosync_votequorum
-            }
-            logging {
-                to_stderr: yes
-                to_syslog: no
-            }
-            nodelist {
-                node {
-                    name: node1
-                    nodeid: %d
-                    ring0_addr: %s
-                }
-            }
-            """;
-
     @TempDir
     Path directory;
 
@@ -83,7 +57,31 @@ class HealthyStartIT {
     private String encrypted(int nodeId, String address) throws IOException {
         Path key = Files.writeString(directory.resolve("authkey"), "k".repeat(256));
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
-        return ENCRYPTED.formatted(key, nodeId, address);
+        return """
+            totem {
+                version: 2
+                cluster_name: healthy
+                cluster_uuid: 0123456789abcdef0123456789abcdef
+                crypto_cipher: aes256
+                crypto_hash: sha256
+                keyfile: %s
+                knet_compression_model: zstd
+            }
+            quorum {
+                provider: corosync_votequorum
+            }
+            logging {
+                to_stderr: yes
+                to_syslog: no
+            }
+            nodelist {
+                node {
+                    name: node1
+                    nodeid: %d
+                    ring0_addr: %s
+                }
+            }
+            """.formatted(key, nodeId, address);
     }
 
     private NodeProcess startEncrypted(String distribution, List<String> prefix, int nodeId, String address)

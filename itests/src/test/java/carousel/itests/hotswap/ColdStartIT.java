@@ -105,7 +105,7 @@ class ColdStartIT {
                 directory,
                 0,
                 2,
-                (unused, id) -> Files.writeString(
+                (_, id) -> Files.writeString(
                         Files.createDirectories(directory.resolve("node" + id + "/etc"))
                                 .resolve("carousel.administration.cfg"),
                         "key=" + key + "\ngroups=node" + id + "\n"),

@@ -21,7 +21,7 @@ final class KnetNamespaces {
 
     KnetNamespaces(int links, int mtuBytes) throws IOException, InterruptedException {
         for (int host : new int[] {KnetPair.OURS, KnetPair.LIBKNET}) {
-            int unused = exit("ip netns del " + name(host)); // left by a run that was killed
+            var _ = exit("ip netns del " + name(host)); // left by a run that was killed
             run("ip netns add " + name(host));
         }
         for (int link = 0; link < links; link++) {

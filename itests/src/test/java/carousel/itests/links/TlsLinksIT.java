@@ -82,7 +82,7 @@ class TlsLinksIT {
     @Test
     @Soak.Transports
     void recoversFromAKilledNodeAndACutLinkUnderLoad() throws Exception {
-        start((unused, id) -> {}, "--set", OVER_TLS);
+        start((_, id) -> {}, "--set", OVER_TLS);
         awaitLinks("tls", NODES - 1);
         load.underLoad(1, 1, () -> {});
 
@@ -147,7 +147,7 @@ class TlsLinksIT {
                 "1.knet_ping_timeout=500")) {
             options.addAll(List.of("--set", "interface." + setting));
         }
-        start((unused, id) -> {}, options.toArray(String[]::new));
+        start((_, id) -> {}, options.toArray(String[]::new));
         List<String> transports = List.of("udp", "tls");
         for (int link = 0; link < transports.size(); link++) {
             awaitLinks("udp", NODES - 1);
@@ -171,7 +171,7 @@ class TlsLinksIT {
     @Test
     @Alone
     void aKeyChangeKeepsTheRingAndExcludesNodesWithTheOldKey() throws Exception {
-        start((unused, id) -> {}, "--set", OVER_TLS, "--set", "totem.ip_dscp=46", "--token", "3000");
+        start((_, id) -> {}, "--set", OVER_TLS, "--set", "totem.ip_dscp=46", "--token", "3000");
         String sockets = ring.cluster()
                 .run(
                         "exec",

@@ -45,26 +45,13 @@ class MaglevTunnelsIT {
             ip link set eth0 master lan up
             """;
 
-    private static final String BACKEND = """
-            ip netns add b%1$d
-            ip link add b%1$d up master lan type veth peer name eth0 netns b%1$d
-            nsenter --net=/run/netns/b%1$d sh -e << 'END'
-            ip -batch - << 'IP'
-            link set lo up
-            link set eth0 up
-            address add 10.77.0.%1$d/24 dev eth0
-            address add 2001:db8:77::%1$d/64 dev eth0 nodad
-            route add default via 10.77.0.254
-            route add default via 2001:db8:77::254
-            IP
-            sysctl -q -p - << 'SETTINGS'
-            %2$s
-            SETTINGS
-            %3$s
-            END
-            """;
+    private record Service(int backendNumber, String encapsulation, Route route, int port) {
+        String name() {
+            return encapsulation + "-" + port;
+        }
 
-    private static final String SERVICE = """
+        String configuration() {
+            return """
             vip {
                 %1$s {
                     addr: %2$s
@@ -87,16 +74,7 @@ class MaglevTunnelsIT {
                     rise: 1
                 }
             }
-            """;
-
-    private record Service(int backendNumber, String encapsulation, Route route, int port) {
-        String name() {
-            return encapsulation + "-" + port;
-        }
-
-        String configuration() {
-            return SERVICE.formatted(
-                    name(), route.vip(), port, renumber(route.backend(), backendNumber), encapsulation);
+            """.formatted(name(), route.vip(), port, renumber(route.backend(), backendNumber), encapsulation);
         }
     }
 
@@ -171,10 +149,27 @@ class MaglevTunnelsIT {
         for (int i = 0; i < setups.size(); i++) {
             Setup setup = setups.get(i);
             int number = FIRST_BACKEND + i;
-            start.append(BACKEND.formatted(
-                    number,
-                    String.join("\n", setup.settings()),
-                    renumber(String.join("\n", setup.commands("ExecStart")), number)));
+            start.append("""
+            ip netns add b%1$d
+            ip link add b%1$d up master lan type veth peer name eth0 netns b%1$d
+            nsenter --net=/run/netns/b%1$d sh -e << 'END'
+            ip -batch - << 'IP'
+            link set lo up
+            link set eth0 up
+            address add 10.77.0.%1$d/24 dev eth0
+            address add 2001:db8:77::%1$d/64 dev eth0 nodad
+            route add default via 10.77.0.254
+            route add default via 2001:db8:77::254
+            IP
+            sysctl -q -p - << 'SETTINGS'
+            %2$s
+            SETTINGS
+            %3$s
+            END
+            """.formatted(
+                            number,
+                            String.join("\n", setup.settings()),
+                            renumber(String.join("\n", setup.commands("ExecStart")), number)));
             stop.append("nsenter --net=/run/netns/b%d sh -ec '%s'\n"
                     .formatted(number, String.join("\n", setup.commands("ExecStop"))));
         }

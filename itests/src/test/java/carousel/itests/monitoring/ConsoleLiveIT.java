@@ -20,7 +20,7 @@ class ConsoleLiveIT {
         ConsoleRing console = ConsoleRing.start(
                 directory,
                 0,
-                (unused, id) -> {},
+                (_, id) -> {},
                 "--set",
                 "interface.1.knet_ping_interval=100",
                 "--set",

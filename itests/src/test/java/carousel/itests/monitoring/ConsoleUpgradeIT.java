@@ -24,7 +24,7 @@ class ConsoleUpgradeIT {
         Path earlier = directory.resolve("earlier");
         EarlierDistribution.PREVIOUS.unpack(earlier);
         NamespaceRing ring = NamespaceRing.started(
-                Path.of(System.getProperty("full.dir")), directory, 0, 2, (unused, id) -> {}, "--token", "5000");
+                Path.of(System.getProperty("full.dir")), directory, 0, 2, (_, id) -> {}, "--token", "5000");
         NodeProcess old = null;
         try {
             ring.node(2).stop();

@@ -30,7 +30,7 @@ class DoctorIT {
         console = ConsoleRing.start(
                 directory,
                 0,
-                (unused, id) -> {},
+                (_, id) -> {},
                 "--crypto",
                 "aes256/sha256",
                 "--token",

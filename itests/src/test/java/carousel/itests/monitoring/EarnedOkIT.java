@@ -62,13 +62,6 @@ class EarnedOkIT {
             """;
 
     /** The kernel's lock shows even the shortest overlap. */
-    private static final String PROGRAM = """
-            #!/bin/sh
-            exec 9>> %s
-            flock -n 9 && echo alone >&9 || echo overlap >&9
-            exec sleep 600
-            """;
-
     @TempDir
     Path directory;
 
@@ -87,7 +80,12 @@ class EarnedOkIT {
                 3,
                 (nodes, id) -> {
                     Path file = nodes.configuration(id);
-                    Files.writeString(file.resolveSibling("program"), PROGRAM.formatted(directory.resolve("starts")));
+                    Files.writeString(file.resolveSibling("program"), """
+            #!/bin/sh
+            exec 9>> %s
+            flock -n 9 && echo alone >&9 || echo overlap >&9
+            exec sleep 600
+            """.formatted(directory.resolve("starts")));
                     assertTrue(file.resolveSibling("program").toFile().setExecutable(true, false));
                     Files.writeString(
                             file,

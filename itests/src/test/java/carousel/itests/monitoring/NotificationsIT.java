@@ -77,18 +77,6 @@ class NotificationsIT {
             """;
 
     /** Like the standard policy of the system bus, it allows signals but no bus names. */
-    private static final String BUS_POLICY = """
-            <busconfig>
-              <listen>unix:path=%s</listen>
-              <policy context="default">
-                <allow user="*"/>
-                <allow send_destination="*"/>
-                <allow receive_sender="*"/>
-                <deny own="*"/>
-              </policy>
-            </busconfig>
-            """;
-
     @TempDir
     static Path directory;
 
@@ -137,7 +125,17 @@ class NotificationsIT {
     @Test
     void signalsNeedNoBusName() throws Exception {
         Path socket = directory.resolve("bus");
-        Path policy = Files.writeString(directory.resolve("bus.conf"), BUS_POLICY.formatted(socket));
+        Path policy = Files.writeString(directory.resolve("bus.conf"), """
+            <busconfig>
+              <listen>unix:path=%s</listen>
+              <policy context="default">
+                <allow user="*"/>
+                <allow send_destination="*"/>
+                <allow receive_sender="*"/>
+                <deny own="*"/>
+              </policy>
+            </busconfig>
+            """.formatted(socket));
         try (BackgroundRun bus = new BackgroundRun(
                 directory, List.of("dbus-daemon", "--nofork", "--print-address", "--config-file=" + policy))) {
             bus.awaitText("unix:path=");
@@ -167,10 +165,13 @@ class NotificationsIT {
                 home.resolve("settings"),
                 "createUser %s SHA-256 first-password AES second-password%nauthUser log %s priv%n"
                         .formatted(user, user));
-        String command =
-                "env SNMP_PERSISTENT_DIR=%s MIBS= /usr/sbin/snmptrapd -f -C -c %s -X -n -On -Lo udp:127.0.0.1:1620";
+
         return new BackgroundRun(
-                directory, List.of(command.formatted(home, settings).split(" ", -1)));
+                directory,
+                List.of(
+                        "env SNMP_PERSISTENT_DIR=%s MIBS= /usr/sbin/snmptrapd -f -C -c %s -X -n -On -Lo udp:127.0.0.1:1620"
+                                .formatted(home, settings)
+                                .split(" ", -1)));
     }
 
     @Test

@@ -21,26 +21,6 @@ import java.util.jar.Manifest;
 public record EchoBundle(String name, int serviceId, boolean hasHelper) {
     private static final int CPG_ID = 2;
 
-    private static final String SERVICE = """
-            <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.3.0" name="%s" immediate="true"
-                    configuration-policy="%s">
-              <property name="osgi.command.scope" value="%s"/>
-              <property name="osgi.command.function" value="ping"/>
-              <property name="id" value="%d"/>
-              <property name="version" value="%s"/>
-              <property name="fault" value="%s"/>
-              <service><provide interface="carousel.api.service.ClusterService"/></service>
-              %s
-              <implementation class="%s"/>
-            </scr:component>
-            """;
-
-    private static final String HELPER = """
-            <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.3.0" name="%s.helper" immediate="true">
-              <implementation class="java.lang.Object"/>
-            </scr:component>
-            """;
-
     /** Returns the bundle's symbolic name, which is also the name of the service's settings. */
     public String symbolicName() {
         return "example." + name;
@@ -61,7 +41,11 @@ public record EchoBundle(String name, int serviceId, boolean hasHelper) {
                 jar.write(descriptor(fault, version).getBytes(StandardCharsets.UTF_8));
             }
             jar.putNextEntry(new JarEntry("OSGI-INF/helper.xml"));
-            jar.write(HELPER.formatted(symbolicName()).getBytes(StandardCharsets.UTF_8));
+            jar.write("""
+            <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.3.0" name="%s.helper" immediate="true">
+              <implementation class="java.lang.Object"/>
+            </scr:component>
+            """.formatted(symbolicName()).getBytes(StandardCharsets.UTF_8));
         }
         return file;
     }
@@ -87,17 +71,29 @@ public record EchoBundle(String name, int serviceId, boolean hasHelper) {
             case ID_OF_ANOTHER_SERVICE -> CPG_ID;
             default -> serviceId;
         };
-        return SERVICE.formatted(
-                symbolicName(),
-                fault == ServiceFault.REQUIRES_SETTINGS ? "require" : "optional",
-                name,
-                id,
-                version,
-                fault,
-                fault == ServiceFault.UNSATISFIED_REFERENCE
-                        ? "<reference name=\"journal\" interface=\"java.io.Flushable\"/>"
-                        : "",
-                EchoService.class.getName());
+        return """
+            <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.3.0" name="%s" immediate="true"
+                    configuration-policy="%s">
+              <property name="osgi.command.scope" value="%s"/>
+              <property name="osgi.command.function" value="ping"/>
+              <property name="id" value="%d"/>
+              <property name="version" value="%s"/>
+              <property name="fault" value="%s"/>
+              <service><provide interface="carousel.api.service.ClusterService"/></service>
+              %s
+              <implementation class="%s"/>
+            </scr:component>
+            """.formatted(
+                        symbolicName(),
+                        fault == ServiceFault.REQUIRES_SETTINGS ? "require" : "optional",
+                        name,
+                        id,
+                        version,
+                        fault,
+                        fault == ServiceFault.UNSATISFIED_REFERENCE
+                                ? "<reference name=\"journal\" interface=\"java.io.Flushable\"/>"
+                                : "",
+                        EchoService.class.getName());
     }
 
     /** Waits until this version of the service sends and receives a message on the node with this state directory. */

@@ -22,37 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 class PlannedStopIT {
     private static final List<String> HOSTS = List.of("one", "two");
 
-    private static final String CONFIGURATION = """
-            totem {
-                version: 2
-                cluster_name: stops
-                token: 10000
-                failure_detection: adaptive
-            }
-            system {
-                sched_rr: no
-            }
-            nodelist {
-                node {
-                    name: one
-                    nodeid: 1
-                    ring0_addr: 10.77.0.1
-                }
-                node {
-                    name: two
-                    nodeid: 2
-                    ring0_addr: 10.77.0.2
-                }
-            }
-            quorum {
-                provider: corosync_votequorum
-                two_node: 1
-            }
-            sam {
-                %s
-            }
-            """;
-
     private static final String LEDGER = """
             application {
                 name: ledger
@@ -199,7 +168,36 @@ class PlannedStopIT {
 
     private void configure(String applications) throws Exception {
         for (String host : HOSTS) {
-            hosts.write(host, "etc/corosync/corosync.conf", CONFIGURATION.formatted(applications));
+            hosts.write(host, "etc/corosync/corosync.conf", """
+            totem {
+                version: 2
+                cluster_name: stops
+                token: 10000
+                failure_detection: adaptive
+            }
+            system {
+                sched_rr: no
+            }
+            nodelist {
+                node {
+                    name: one
+                    nodeid: 1
+                    ring0_addr: 10.77.0.1
+                }
+                node {
+                    name: two
+                    nodeid: 2
+                    ring0_addr: 10.77.0.2
+                }
+            }
+            quorum {
+                provider: corosync_votequorum
+                two_node: 1
+            }
+            sam {
+                %s
+            }
+            """.formatted(applications));
         }
     }
 

@@ -58,17 +58,6 @@ class UnitChainIT {
             }
             """;
 
-    private static final String APPLICATION = """
-            sam {
-                application {
-                    name: db
-                    unit: %s
-                    singleton: yes
-                    stop_timeout: 60000
-                }
-            }
-            """;
-
     /** The units have no dependencies on each other, so only the node can order them. */
     private static final String UNITS = """
             mkdir -p /srv/my-db /srv/alias
@@ -258,7 +247,16 @@ class UnitChainIT {
 
     private void configure(String units) throws Exception {
         for (String host : HOSTS) {
-            hosts.write(host, "etc/corosync/corosync.conf", CONFIGURATION + APPLICATION.formatted(units));
+            hosts.write(host, "etc/corosync/corosync.conf", CONFIGURATION + """
+            sam {
+                application {
+                    name: db
+                    unit: %s
+                    singleton: yes
+                    stop_timeout: 60000
+                }
+            }
+            """.formatted(units));
         }
     }
 

@@ -22,40 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 class UnitSingletonIT {
     private static final List<String> HOSTS = List.of("one", "two", "three");
 
-    private static final String CONFIGURATION = """
-            totem {
-                version: 2
-                cluster_name: units
-                token: 4000
-                failure_detection: adaptive
-                crypto_cipher: none
-                crypto_hash: none
-            }
-            system {
-                sched_rr: no
-            }
-            nodelist {
-            %s}
-            quorum {
-                provider: corosync_votequorum
-            }
-            sam {
-                application {
-                    name: web
-                    unit: nginx.service
-                    singleton: yes
-                }
-            }
-            maglev {
-                floating {
-                    web {
-                        addr: 10.77.0.20
-                        application: web
-                    }
-                }
-            }
-            """;
-
     /** Records each start with its token, and whether another host still serves. systemd must not restart a kill. */
     private static final String NGINX_DROP_IN = """
             [Service]
@@ -140,7 +106,39 @@ class UnitSingletonIT {
                     "sh",
                     "-ec",
                     "cd /etc/systemd/system; cp -r /opt/carousel/systemd/* .; mkdir -p nginx.service.d /var/www/html");
-            hosts.write(host, "etc/corosync/corosync.conf", CONFIGURATION.formatted(nodes));
+            hosts.write(host, "etc/corosync/corosync.conf", """
+            totem {
+                version: 2
+                cluster_name: units
+                token: 4000
+                failure_detection: adaptive
+                crypto_cipher: none
+                crypto_hash: none
+            }
+            system {
+                sched_rr: no
+            }
+            nodelist {
+            %s}
+            quorum {
+                provider: corosync_votequorum
+            }
+            sam {
+                application {
+                    name: web
+                    unit: nginx.service
+                    singleton: yes
+                }
+            }
+            maglev {
+                floating {
+                    web {
+                        addr: 10.77.0.20
+                        application: web
+                    }
+                }
+            }
+            """.formatted(nodes));
             hosts.write(host, "etc/systemd/system/nginx.service.d/test.conf", NGINX_DROP_IN);
             hosts.write(
                     host,

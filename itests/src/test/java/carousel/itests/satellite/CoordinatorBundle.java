@@ -83,7 +83,7 @@ public final class CoordinatorBundle implements BundleActivator {
                 .lock("invoices")
                 .tryAcquire()
                 .map(held -> {
-                    var unused = held.lost().thenRun(held::close); // The bundle's stop waits for the handle.
+                    var _ = held.lost().thenRun(held::close); // The bundle's stop waits for the handle.
                     return "" + held.fencingToken();
                 })
                 .orElse("taken");

@@ -93,7 +93,7 @@ final class NumberedTraffic implements AutoCloseable {
 
     private void sendAndRepeat() {
         members.values().forEach(Member::send);
-        var unused = timer.schedule(this::sendAndRepeat, intervalMillis, TimeUnit.MILLISECONDS);
+        var _ = timer.schedule(this::sendAndRepeat, intervalMillis, TimeUnit.MILLISECONDS);
     }
 
     void join(int id, Cpg cpg, boolean isSender) {

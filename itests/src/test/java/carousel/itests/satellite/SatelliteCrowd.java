@@ -89,7 +89,7 @@ final class SatelliteCrowd implements AutoCloseable {
     void awaitMembers(int count) throws InterruptedException {
         Await.untilAsserted(count + " members", TIMEOUT, () -> {
             Map<Integer, List<Integer>> seen = new TreeMap<>();
-            notes.forEach((id, listener) -> seen.computeIfAbsent(listener.members(), unused -> new ArrayList<>())
+            notes.forEach((id, listener) -> seen.computeIfAbsent(listener.members(), _ -> new ArrayList<>())
                     .add(id));
             if (!seen.keySet().equals(Set.of(count))) {
                 throw new AssertionError("numbers of members, and the nodes that see them: " + seen + "; " + held());

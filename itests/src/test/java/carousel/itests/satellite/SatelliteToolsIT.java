@@ -35,24 +35,6 @@ class SatelliteToolsIT {
     private static final int TOOL_TIMEOUT_SECONDS = 20;
     private static final int NOT_QUORATE = 2;
     private static final String VOTEQUORUM = "quorum {\nprovider: corosync_votequorum\n}\n";
-    private static final String CONFIGURATION = """
-            totem {
-                version: 2
-                cluster_name: tools
-                key: %s
-            }
-            nodelist {
-                node {
-                    name: %s
-                    nodeid: %d
-                    ring0_addr: 10.77.0.%d
-                }
-            }
-            logging {
-                to_stderr: yes
-                to_syslog: no
-            }
-            """;
 
     @TempDir
     static Path directory;
@@ -99,8 +81,24 @@ class SatelliteToolsIT {
 
     private static void configure(int slot, String name, int nodeId, String sections) throws IOException {
         Files.writeString(
-                directory.resolve(slot + ".conf"),
-                CONFIGURATION.formatted("k".repeat(200), name, nodeId, slot) + sections);
+                directory.resolve(slot + ".conf"), """
+            totem {
+                version: 2
+                cluster_name: tools
+                key: %s
+            }
+            nodelist {
+                node {
+                    name: %s
+                    nodeid: %d
+                    ring0_addr: 10.77.0.%d
+                }
+            }
+            logging {
+                to_stderr: yes
+                to_syslog: no
+            }
+            """.formatted("k".repeat(200), name, nodeId, slot) + sections);
     }
 
     private static void configureSatellite(String credentials) throws IOException {

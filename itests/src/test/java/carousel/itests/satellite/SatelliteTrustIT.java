@@ -21,7 +21,24 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A satellite that is called by its name, and has no key of the ring. */
 class SatelliteTrustIT {
-    private static final String CONFIGURATION = """
+
+    private static final String CHANGED = "certificates for satellite connections have changed";
+    private static final String REPLACED = "The connection to the parent was replaced";
+
+    @TempDir
+    Path directory;
+
+    private final List<NodeProcess> nodes = new ArrayList<>();
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        for (NodeProcess node : nodes) {
+            node.close();
+        }
+    }
+
+    private Path configure(int id, String trust) throws IOException {
+        return Files.writeString(directory.resolve(id + ".conf"), """
             totem {
                 version: 2
                 cluster_name: trust
@@ -44,25 +61,7 @@ class SatelliteTrustIT {
                     address: localhost
                 }
             }
-            """;
-
-    private static final String CHANGED = "certificates for satellite connections have changed";
-    private static final String REPLACED = "The connection to the parent was replaced";
-
-    @TempDir
-    Path directory;
-
-    private final List<NodeProcess> nodes = new ArrayList<>();
-
-    @AfterEach
-    void stop() throws InterruptedException {
-        for (NodeProcess node : nodes) {
-            node.close();
-        }
-    }
-
-    private Path configure(int id, String trust) throws IOException {
-        return Files.writeString(directory.resolve(id + ".conf"), CONFIGURATION.formatted(id, trust));
+            """.formatted(id, trust));
     }
 
     private NodeProcess start(String distribution, int id, String trust) throws IOException, InterruptedException {

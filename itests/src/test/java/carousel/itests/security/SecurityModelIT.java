@@ -206,17 +206,16 @@ class SecurityModelIT {
     private static byte[] message(Object... fields) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         for (Object field : fields) {
-            if (field instanceof Byte value) {
-                bytes.write(value);
-            } else if (field instanceof Integer value) {
-                bytes.writeBytes(
-                        ByteBuffer.allocate(Integer.BYTES).putInt(value).array());
-            } else if (field instanceof Long value) {
-                bytes.writeBytes(ByteBuffer.allocate(Long.BYTES).putLong(value).array());
-            } else if (field instanceof String value) {
-                bytes.writeBytes(message(value.length(), value.getBytes(UTF_8)));
-            } else {
-                bytes.writeBytes((byte[]) field);
+            switch (field) {
+                case Byte value -> bytes.write(value);
+                case Integer value ->
+                    bytes.writeBytes(
+                            ByteBuffer.allocate(Integer.BYTES).putInt(value).array());
+                case Long value ->
+                    bytes.writeBytes(
+                            ByteBuffer.allocate(Long.BYTES).putLong(value).array());
+                case String value -> bytes.writeBytes(message(value.length(), value.getBytes(UTF_8)));
+                default -> bytes.writeBytes((byte[]) field);
             }
         }
         return bytes.toByteArray();

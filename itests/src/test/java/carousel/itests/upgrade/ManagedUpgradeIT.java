@@ -46,43 +46,6 @@ class ManagedUpgradeIT {
     private static final List<Integer> ALL = List.of(1, 2, 3);
 
     /** Real-time scheduling would starve concurrent tests, and a loaded machine needs a longer token timeout. */
-    private static final String SECTIONS = """
-            system {
-                sched_rr: no
-                move_to_root_cgroup: no
-            }
-            sam {
-                application {
-                    name: plain
-                    command: sleep 1000
-                }
-                application {
-                    name: single
-                    command: sh single.sh
-                    working_dir: %s
-                    singleton: yes
-                }
-                application {
-                    name: retired
-                    command: sleep 1001
-                    singleton: yes
-                }
-                application {
-                    name: pinned
-                    command: sleep 1002
-                    singleton: yes
-                }
-            }
-            maglev {
-                pool {
-                    web {
-                        backends: 10.77.0.1 10.77.0.2
-                    }
-                }
-            }
-            totem {
-                token: 5000""";
-
     private static final String SINGLETON = """
             exec 9>> single.lock
             flock -n 9 || echo two instances >> tokens
@@ -226,7 +189,42 @@ class ManagedUpgradeIT {
                     .results()
                     .map(match -> match.group())
                     .toList();
-            Files.writeString(file, Files.readString(file).replace("totem {", SECTIONS.formatted(directory)));
+            Files.writeString(file, Files.readString(file).replace("totem {", """
+            system {
+                sched_rr: no
+                move_to_root_cgroup: no
+            }
+            sam {
+                application {
+                    name: plain
+                    command: sleep 1000
+                }
+                application {
+                    name: single
+                    command: sh single.sh
+                    working_dir: %s
+                    singleton: yes
+                }
+                application {
+                    name: retired
+                    command: sleep 1001
+                    singleton: yes
+                }
+                application {
+                    name: pinned
+                    command: sleep 1002
+                    singleton: yes
+                }
+            }
+            maglev {
+                pool {
+                    web {
+                        backends: 10.77.0.1 10.77.0.2
+                    }
+                }
+            }
+            totem {
+                token: 5000""".formatted(directory)));
         }
         NodeProcess node = new NodeProcess(release, home, List.of(), "-c", file.toString(), "--node", "node" + id);
         if (id == 1) {

@@ -43,10 +43,12 @@ final class RollingSatellites {
     void start(Path configuration) throws Exception {
         Path secret = Files.writeString(directory.resolve("join.secret"), "a secret for this test\n".repeat(16));
         Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("r--------"));
-        String section = "satellites {\nsecretfile: %s\nedge {\nnodeid: %d\naddress: 127.0.0.21\ncount: 2\n}\n}\n";
+
         Path changed = Files.writeString(
                 directory.resolve("satellites.conf"),
-                Files.readString(configuration) + section.formatted(secret, FIRST));
+                Files.readString(configuration)
+                        + "satellites {\nsecretfile: %s\nedge {\nnodeid: %d\naddress: 127.0.0.21\ncount: 2\n}\n}\n"
+                                .formatted(secret, FIRST));
         cluster.node(1).shell("cluster apply " + changed);
 
         Path release = directory.resolve("released-satellite");

@@ -107,7 +107,7 @@ public final class CarouselLockProvider implements ExtensibleLockProvider {
 
     /** Tries to remove a lease that may have been stored although its task will not run. */
     private void abandon(String name, JobLease lease) {
-        var unused = leases.removeAsync(name, lease).exceptionally(failure -> {
+        var _ = leases.removeAsync(name, lease).exceptionally(failure -> {
             LOG.warn("The lock {} may stay taken until it expires: {}", name, failure.getMessage());
             return false;
         });

@@ -93,7 +93,7 @@ final class NodeBuilders {
                 throw new IllegalStateException(
                         "Set both carousel.discovery.service and carousel.discovery.initial-size.");
             }
-            apply("discovery", discovery, unused -> builder.discover(service, initialSize));
+            apply("discovery", discovery, _ -> builder.discover(service, initialSize));
         }
     }
 

@@ -210,7 +210,7 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
             throws InterruptedException {
         try (pending) {
             // Receivers that have not replied are reported as failed below.
-            var unused = Futures.tryAwait(pending.result(), timeout);
+            var _ = Futures.tryAwait(pending.result(), timeout);
         }
         SortedMap<GroupMember, PeerReply> replies = new TreeMap<>(pending.responses());
         PeerReply timedOut = PeerReply.failed("no reply within " + timeout.toSeconds() + " s");

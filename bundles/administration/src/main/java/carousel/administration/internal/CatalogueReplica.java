@@ -127,15 +127,13 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
 
     @Override
     public void requested(GroupMember sender, PeerRequest request, Consumer<PeerReply> reply) {
-        if (request instanceof PeerRequest.Run run) {
-            commands.run(sender, run, reply);
-        } else if (request instanceof PeerRequest.Cancel cancel) {
-            commands.cancel(sender, cancel.number());
-        } else if (request instanceof PeerRequest.Fetch fetch) {
-            // Do not use the worker thread: two nodes that fetch jars from each other would deadlock.
-            reply.accept(attempt(() -> PeerReply.of(store.readChunk(fetch.digest(), fetch.offset()))));
-        } else {
-            submit(() -> handle(sender, request), reply);
+        switch (request) {
+            case PeerRequest.Run run -> commands.run(sender, run, reply);
+            case PeerRequest.Cancel cancel -> commands.cancel(sender, cancel.number());
+            case PeerRequest.Fetch fetch ->
+                // Do not use the worker thread: two nodes that fetch jars from each other would deadlock.
+                reply.accept(attempt(() -> PeerReply.of(store.readChunk(fetch.digest(), fetch.offset()))));
+            default -> submit(() -> handle(sender, request), reply);
         }
     }
 

@@ -51,7 +51,7 @@ public interface CpgSession extends AutoCloseable {
      * @param onFailure receives the exception, on the calling thread or a thread of the shared executor
      */
     default void send(ByteBuffer message, Consumer<Throwable> onFailure) {
-        var unused = multicast(message).exceptionally(failure -> {
+        var _ = multicast(message).exceptionally(failure -> {
             onFailure.accept(failure);
             return null;
         });

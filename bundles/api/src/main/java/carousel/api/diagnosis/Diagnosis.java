@@ -88,7 +88,7 @@ public record Diagnosis(
         findings.addAll(new NodeAnalysis(this).findings(findings));
         findings.sort(Comparator.comparing(Finding::kind)
                 .thenComparing(Finding::nodeId, Integer::compareUnsigned)
-                .thenComparing(Finding::linkNumber));
+                .thenComparingInt(Finding::linkNumber));
         return List.copyOf(findings);
     }
 

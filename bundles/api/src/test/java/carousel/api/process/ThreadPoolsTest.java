@@ -121,7 +121,7 @@ class ThreadPoolsTest {
             running.countDown();
             assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
         };
-        IntStream.range(0, 3).forEach(unused -> pool.execute(blocking));
+        IntStream.range(0, 3).forEach(_ -> pool.execute(blocking));
         assertThrows(RejectedExecutionException.class, () -> pool.execute(blocking));
         running.await();
         assertEquals(1, pool.shutdownNow().size());

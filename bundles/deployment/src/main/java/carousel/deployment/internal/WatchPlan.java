@@ -120,7 +120,7 @@ record WatchPlan(Set<Path> trees, Map<Path, Set<Path>> entries, Set<Path> files)
     private void addEntry(Path path) {
         Path directory = path.getParent();
         if (directory != null && Files.isDirectory(directory) && Files.isReadable(directory)) {
-            entries.computeIfAbsent(directory, unused -> new HashSet<>()).add(path.getFileName());
+            entries.computeIfAbsent(directory, _ -> new HashSet<>()).add(path.getFileName());
         }
     }
 }

@@ -55,7 +55,7 @@ class AmongDaemonsTest {
 
     @BeforeEach
     void connectMemberToDaemon() throws IOException {
-        var unused = new ScriptedPeer(clock, network, 1, 2);
+        var _ = new ScriptedPeer(clock, network, 1, 2);
         member.loop.run(() -> member.handle.connectivity().setHeartbeatUser(ring));
         member.peer(1, 1);
         member.peer(3, 1);
@@ -99,7 +99,7 @@ class AmongDaemonsTest {
 
     @Test
     void startingNodeSendsNoSoonerThanADaemon() throws IOException {
-        var unused = new ScriptedPeer(clock, network, 4, 3);
+        var _ = new ScriptedPeer(clock, network, 4, 3);
         ring.candidates.add(3); // After a crash, the member still has the node in its ring, and sends to it.
         TestNode returning = start(3);
         returning.peer(4, 1);

@@ -83,7 +83,7 @@ class PeerExitTest {
     @Test
     void usesTheNormalPingIntervalForARestartedPeerAmongDaemons() throws IOException {
         awaitPeerExit();
-        var unused = new ScriptedPeer(clock, network, 3, 1);
+        var _ = new ScriptedPeer(clock, network, 3, 1);
         node.peer(3, 1);
         clock.runMillis(50);
         restartPeer();

@@ -263,7 +263,7 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
         };
         Thread thread = new FastThreadLocalThread(watched, THREAD_NAME);
         thread.setDaemon(true);
-        thread.setUncaughtExceptionHandler((unused, failure) -> uncaught(failure, exit));
+        thread.setUncaughtExceptionHandler((_, failure) -> uncaught(failure, exit));
         return thread;
     }
 

@@ -202,7 +202,7 @@ public final class LibCSharedMemory extends LibCUser implements SharedMemory {
          * not.
          */
         private static void raisePendingFault() {
-            byte[][] unused = new byte[zero][0];
+            var _ = new byte[zero][0];
         }
 
         private void requireOpen() {

@@ -157,6 +157,6 @@ public final class BundleJar implements AutoCloseable {
     @Override
     public void close() {
         // The next start of the node clears the directory anyway.
-        var unused = file.toFile().delete();
+        var _ = file.toFile().delete();
     }
 }

@@ -82,7 +82,7 @@ class SimulatedDatagramsTest {
         group.cutLinks(List.of(Set.of(1, 2), Set.of(3)));
         first.send(second, 7);
         first.send(third, 8);
-        var unused = first.session.multicast(number(9));
+        var _ = first.session.multicast(number(9));
         group.settle();
         assertEquals(List.of(7), second.datagrams);
         assertEquals(List.of(), second.messages);

@@ -85,7 +85,7 @@ public final class NatsSwarm {
         byte[] head = ("PUB " + SUBJECT + " " + bytes + "\r\n").getBytes(StandardCharsets.US_ASCII);
         ByteBuf frame = channel.alloc().buffer(head.length + bytes + END.length);
         frame.writeBytes(head).writeLong(number).writeZero(bytes - Long.BYTES).writeBytes(END);
-        var unused = channel.writeAndFlush(frame);
+        var _ = channel.writeAndFlush(frame);
         return true;
     }
 
@@ -100,8 +100,7 @@ public final class NatsSwarm {
         }
 
         private void write(ChannelHandlerContext context, byte[] bytes) {
-            var unused =
-                    context.writeAndFlush(context.alloc().buffer(bytes.length).writeBytes(bytes));
+            var _ = context.writeAndFlush(context.alloc().buffer(bytes.length).writeBytes(bytes));
         }
 
         @Override

@@ -36,7 +36,7 @@ final class ParentView implements GroupListener {
     @Override
     public void membershipChanged(GroupChange change) {
         change.joined()
-                .forEach(joined -> joins.computeIfAbsent(joined.member().nodeId(), unused -> new ArrayList<>())
+                .forEach(joined -> joins.computeIfAbsent(joined.member().nodeId(), _ -> new ArrayList<>())
                         .add(messages.size()));
         nodes = nodes(change);
     }

@@ -236,7 +236,7 @@ public final class SimulatedSatellites {
     HostedServices started(SimulatedNode node, SimulatedLoop loop, NodeLog log) {
         ParentMember member = new ParentMember(node, loop, log, this, configuration);
         parents.put(node.id(), member);
-        views.computeIfAbsent(node.id(), unused -> new ArrayList<>()).add(member.view);
+        views.computeIfAbsent(node.id(), _ -> new ArrayList<>()).add(member.view);
         return member;
     }
 

@@ -18,7 +18,7 @@ public final class JdkTimer {
         }
         thread.setContextClassLoader(ClassLoader.getSystemClassLoader());
         try {
-            var unused = new CompletableFuture<>().orTimeout(0, TimeUnit.SECONDS);
+            var _ = new CompletableFuture<>().orTimeout(0, TimeUnit.SECONDS);
         } finally {
             thread.setContextClassLoader(loader);
         }

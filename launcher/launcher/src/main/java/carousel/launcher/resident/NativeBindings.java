@@ -73,7 +73,7 @@ public final class NativeBindings {
                 } else if (event.getType() == BundleEvent.STOPPED) {
                     Class<?> jna = bundle.loadClass(JNA + ".Native");
                     // This loads the types of all signatures, which a stale class loader could no longer do.
-                    var unused = jna.getMethods();
+                    var _ = jna.getMethods();
                     stoppedUsers.put(bundle, jna);
                 } else {
                     unbindLater(stoppedUsers.remove(bundle), bundle);

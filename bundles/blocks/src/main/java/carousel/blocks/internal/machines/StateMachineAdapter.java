@@ -63,7 +63,7 @@ public final class StateMachineAdapter implements Machine {
     public Snapshot snapshot() {
         ByteBuffer saved = ByteBuffer.wrap(machine.save());
         return new Snapshot() {
-            /** Even an empty array needs a chunk, because a snapshot without chunks means the initial state. */
+            /* Even an empty array needs a chunk, because a snapshot without chunks means the initial state. */
             private boolean isFirst = true;
 
             @Override

@@ -139,6 +139,6 @@ public final class CallbackExecutor implements Executor {
         } catch (RuntimeException | Error e) {
             LOG.error("A callback failed", e);
         }
-        var unused = Thread.interrupted(); // The interrupt status of one task must not reach the next.
+        var _ = Thread.interrupted(); // The interrupt status of one task must not reach the next.
     }
 }

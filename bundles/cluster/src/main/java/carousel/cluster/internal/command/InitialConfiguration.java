@@ -11,6 +11,7 @@ import java.util.UUID;
 
 /** Creates the corosync.conf of a new cluster, and recognises the example that it may replace. */
 public final class InitialConfiguration {
+    @SuppressWarnings("InlineFormatString") // the file is easier to read on its own
     private static final String TEMPLATE = """
             # Run "carousel cluster edit" to change this file on all nodes.
 

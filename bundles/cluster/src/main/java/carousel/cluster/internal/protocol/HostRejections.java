@@ -26,8 +26,8 @@ final class HostRejections {
         validations.byNode().forEach((id, reply) -> {
             for (Findings.Rejection rejection : reply.findings().rejections()) {
                 nodesBySubjectAndReason
-                        .computeIfAbsent(rejection.subject(), unused -> new LinkedHashMap<>())
-                        .computeIfAbsent(rejection.reason(), unused -> new ArrayList<>())
+                        .computeIfAbsent(rejection.subject(), _ -> new LinkedHashMap<>())
+                        .computeIfAbsent(rejection.reason(), _ -> new ArrayList<>())
                         .add(id);
                 if (rejection.isNew()) {
                     worsened.add(rejection.subject());

@@ -50,7 +50,7 @@ public record MemberReplies(Revision revision, SortedMap<Integer, MemberReply> b
             if (nodeIds.contains(id)) {
                 reply.text()
                         .lines()
-                        .forEach(line -> senders.computeIfAbsent(line, unused -> new TreeSet<>())
+                        .forEach(line -> senders.computeIfAbsent(line, _ -> new TreeSet<>())
                                 .add(id));
             }
         });

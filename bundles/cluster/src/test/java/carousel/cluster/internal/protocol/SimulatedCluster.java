@@ -314,7 +314,7 @@ public final class SimulatedCluster {
             if (file.equals(store.stateFile())) {
                 Revision committed = decode(content, MemberState::read).committed();
                 assertEquals(
-                        history.computeIfAbsent(committed.sequence(), unused -> committed),
+                        history.computeIfAbsent(committed.sequence(), _ -> committed),
                         committed,
                         "two revisions have one number");
             }

@@ -91,13 +91,13 @@ public final class KeyRules {
 
     private static void type(String section, NumberType type, String keys) {
         for (String key : keys.split(" ", -1)) {
-            TYPES.computeIfAbsent(section, unused -> new HashMap<>()).put(key, type);
+            TYPES.computeIfAbsent(section, _ -> new HashMap<>()).put(key, type);
         }
     }
 
     private static void allowedValues(String section, String key, String errorMessage, String allowed) {
         ALLOWED_VALUES
-                .computeIfAbsent(section, unused -> new HashMap<>())
+                .computeIfAbsent(section, _ -> new HashMap<>())
                 .put(key, new AllowedValues(List.of(allowed.split(" ", -1)), errorMessage));
     }
 
@@ -105,9 +105,9 @@ public final class KeyRules {
     static Map<String, Set<String>> names() {
         Map<String, Set<String>> names = new HashMap<>();
         TYPES.forEach((section, keys) ->
-                names.computeIfAbsent(section, unused -> new TreeSet<>()).addAll(keys.keySet()));
+                names.computeIfAbsent(section, _ -> new TreeSet<>()).addAll(keys.keySet()));
         ALLOWED_VALUES.forEach((section, keys) ->
-                names.computeIfAbsent(section, unused -> new TreeSet<>()).addAll(keys.keySet()));
+                names.computeIfAbsent(section, _ -> new TreeSet<>()).addAll(keys.keySet()));
         return names;
     }
 

@@ -141,7 +141,7 @@ final class KnownKeys {
     private KnownKeys() {}
 
     private static Set<String> section(String path) {
-        return KEYS.computeIfAbsent(path, unused -> new TreeSet<>());
+        return KEYS.computeIfAbsent(path, _ -> new TreeSet<>());
     }
 
     private static String withPlaceholder(String path) {

@@ -27,7 +27,7 @@ public final class SharedCalls {
     public byte[] get(Object key, Supplier<byte[]> call) {
         long nowNanos = nanoTime.getAsLong();
         calls.values().removeIf(old -> old.task().isDone() && nowNanos - old.startNanos() >= MAX_AGE_NANOS);
-        FutureTask<byte[]> task = calls.computeIfAbsent(key, unused -> new Call(nowNanos, new FutureTask<>(call::get)))
+        FutureTask<byte[]> task = calls.computeIfAbsent(key, _ -> new Call(nowNanos, new FutureTask<>(call::get)))
                 .task();
         task.run(); // does nothing if another thread has started it
         return Blocking.result(task);

@@ -43,7 +43,7 @@ final class ProblemHistory {
                     problem,
                     (first, second) -> isAtLeast(first, second.severity()) ? first : second);
         }
-        current.keySet().forEach(key -> entries.computeIfAbsent(key, unused -> new Entry()));
+        current.keySet().forEach(key -> entries.computeIfAbsent(key, _ -> new Entry()));
         List<ProblemChange> changes = new ArrayList<>();
         entries.forEach((key, entry) -> entry.update(current.get(key), nowNanos, changes));
         entries.values().removeIf(entry -> entry.reported == null && entry.pendingSince.isEmpty() && entry.falls == 0);
@@ -114,7 +114,7 @@ final class ProblemHistory {
                 return;
             }
             unsettledNanos = nowNanos;
-            long lastedNanos = nowNanos - pendingSince.computeIfAbsent(severity, unused -> nowNanos);
+            long lastedNanos = nowNanos - pendingSince.computeIfAbsent(severity, _ -> nowNanos);
             if (lastedNanos >= (isPresent ? SETTLE_NANOS : SETTLE_NANOS << falls)) {
                 pendingSince.remove(severity);
                 if (isPresent) {

@@ -350,7 +350,7 @@ public final class ServiceTable {
     public void nodeFailed() {
         for (ClusterService service : services.values()) {
             if (service instanceof NodeFailureListener listener) {
-                guardedAgainstAll(service, unused -> listener.nodeFailed());
+                guardedAgainstAll(service, _ -> listener.nodeFailed());
             }
         }
     }

@@ -141,9 +141,7 @@ final class CmapIpcSession implements IpcSession {
 
     private Progress status(int responseId, CompletableFuture<Void> done) {
         return replies.when(
-                done,
-                unused -> IpcMessages.ok(responseId),
-                status -> IpcMessages.error(responseId, forExistingKey(status)));
+                done, _ -> IpcMessages.ok(responseId), status -> IpcMessages.error(responseId, forExistingKey(status)));
     }
 
     private Progress adjust(ByteBuffer request) {

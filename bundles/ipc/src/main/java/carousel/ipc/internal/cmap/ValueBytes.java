@@ -20,24 +20,29 @@ final class ValueBytes {
     static byte[] of(CmapValue value) {
         int size = value.type().sizeBytes();
         ByteBuffer bytes = ByteBuffer.allocate(Math.max(size, Long.BYTES)).order(ByteOrder.nativeOrder());
-        if (value instanceof IntegerValue integer) {
-            switch (size) {
-                case Byte.BYTES -> bytes.put(0, (byte) integer.number());
-                case Short.BYTES -> bytes.putShort(0, (short) integer.number());
-                case Integer.BYTES -> bytes.putInt(0, (int) integer.number());
-                default -> bytes.putLong(0, integer.number());
+        switch (value) {
+            case IntegerValue integer -> {
+                switch (size) {
+                    case Byte.BYTES -> bytes.put(0, (byte) integer.number());
+                    case Short.BYTES -> bytes.putShort(0, (short) integer.number());
+                    case Integer.BYTES -> bytes.putInt(0, (int) integer.number());
+                    default -> bytes.putLong(0, integer.number());
+                }
             }
-        } else if (value instanceof DecimalValue decimal) {
-            if (size == Float.BYTES) {
-                bytes.putFloat(0, (float) decimal.number());
-            } else {
-                bytes.putDouble(0, decimal.number());
+            case DecimalValue decimal -> {
+                if (size == Float.BYTES) {
+                    bytes.putFloat(0, (float) decimal.number());
+                } else {
+                    bytes.putDouble(0, decimal.number());
+                }
             }
-        } else if (value instanceof BinaryValue binary) {
-            return binary.bytes();
-        } else {
-            byte[] text = TextBytes.of(value.toString());
-            return Arrays.copyOf(text, text.length + 1);
+            case BinaryValue binary -> {
+                return binary.bytes();
+            }
+            default -> {
+                byte[] text = TextBytes.of(value.toString());
+                return Arrays.copyOf(text, text.length + 1);
+            }
         }
         return Arrays.copyOf(bytes.array(), size);
     }

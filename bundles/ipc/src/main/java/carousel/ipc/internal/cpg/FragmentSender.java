@@ -56,7 +56,7 @@ final class FragmentSender {
         CompletableFuture<?>[] results = Fragment.split(part, type).stream()
                 .map(fragment -> session.multicastFragment(fragment.type(), message.sizeBytes(), fragment.bytes()))
                 .toArray(CompletableFuture<?>[]::new);
-        return replies.when(CompletableFuture.allOf(results), unused -> sent(message, type), this::fail);
+        return replies.when(CompletableFuture.allOf(results), _ -> sent(message, type), this::fail);
     }
 
     /** Makes a reservation for a new message. Returns the reason if the message is rejected. */

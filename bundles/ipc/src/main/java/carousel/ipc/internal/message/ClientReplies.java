@@ -65,6 +65,6 @@ public final class ClientReplies {
 
     /** Responds with only a status when a call without a result completes. */
     public Progress status(int responseId, CompletableFuture<Void> done) {
-        return when(done, unused -> IpcMessages.ok(responseId), status -> IpcMessages.error(responseId, status));
+        return when(done, _ -> IpcMessages.ok(responseId), status -> IpcMessages.error(responseId, status));
     }
 }

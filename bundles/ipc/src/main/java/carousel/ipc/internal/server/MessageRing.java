@@ -212,7 +212,7 @@ final class MessageRing implements AutoCloseable {
      * instead of at some later, unexpected point.
      */
     private void surfaceFaults() {
-        int unused = headerRegion.value(SEMAPHORE);
+        var _ = headerRegion.value(SEMAPHORE);
     }
 
     /**
@@ -223,7 +223,7 @@ final class MessageRing implements AutoCloseable {
         try {
             // On a truncated page, the JDK's retry loop for an atomic addition may never end. A plain read finds that.
             surfaceFaults();
-            int unused = (int) INTS.getAndAdd(header, REF_COUNT, -1);
+            var _ = (int) INTS.getAndAdd(header, REF_COUNT, -1);
             surfaceFaults();
         } catch (InternalError e) {
             LOG.debug("A client has truncated its shared memory files: {}", e.toString());

@@ -139,7 +139,7 @@ final class SocketChannels implements ClientChannels {
     }
 
     private void count(int channel, int difference) {
-        int unused = control.value(0); // fails if the file was truncated, whereas the addition might retry forever
+        var _ = control.value(0); // fails if the file was truncated, whereas the addition might retry forever
         INTS.getAndAdd(control.bytes(), channel, difference);
     }
 

@@ -120,16 +120,16 @@ final class VotequorumIpcSession implements IpcSession {
     private VotequorumListener listener(long context, Tracking.Subscriber subscriber) {
         int processId = client.processId();
         return new VotequorumListener() {
-            /**
+            /*
              * The events about nodes' extra information that are held back until the first quorum event has been sent,
              * as in Corosync. Event loop only.
              */
             private final List<ByteBuffer> initialExtras = new ArrayList<>();
 
-            /** Accessed on the event loop only. */
+            /* Accessed on the event loop only. */
             private boolean initialStateSent;
 
-            /**
+            /*
              * Whether the client's libvotequorum supports extra information events; null until first checked. Accessed
              * only by this listener's callbacks.
              */

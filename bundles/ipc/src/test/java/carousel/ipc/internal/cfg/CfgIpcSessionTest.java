@@ -59,22 +59,22 @@ class CfgIpcSessionTest {
 
         @Override
         public CompletableFuture<ReloadResult> reload() {
-            return sendRequest("reload").thenApply(unused -> new ReloadResult(List.of(), List.of(), List.of()));
+            return sendRequest("reload").thenApply(_ -> new ReloadResult(List.of(), List.of(), List.of()));
         }
 
         @Override
         public CompletableFuture<List<NodeState>> nodes() {
-            return sendRequest("nodes").thenApply(unused -> List.of(state(1), state(2)));
+            return sendRequest("nodes").thenApply(_ -> List.of(state(1), state(2)));
         }
 
         @Override
         public CompletableFuture<NodeState> node(int nodeId) {
-            return sendRequest("node " + nodeId).thenApply(unused -> state(nodeId));
+            return sendRequest("node " + nodeId).thenApply(_ -> state(nodeId));
         }
 
         @Override
         public CompletableFuture<List<InetAddress>> addresses(int nodeId) {
-            return sendRequest("addresses " + nodeId).thenApply(unused -> {
+            return sendRequest("addresses " + nodeId).thenApply(_ -> {
                 try {
                     return List.of(InetAddress.getByAddress(new byte[] {10, 77, 0, 1}));
                 } catch (UnknownHostException e) {

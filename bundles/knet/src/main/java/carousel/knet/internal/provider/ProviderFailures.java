@@ -71,7 +71,7 @@ public final class ProviderFailures {
 
     /** Drops a provider. Its successor is selected in a later task, because the caller may be sending a packet. */
     public void drop(Object provider, Throwable cause) {
-        Failure failure = failures.computeIfAbsent(provider, unused -> new Failure());
+        Failure failure = failures.computeIfAbsent(provider, _ -> new Failure());
         if (failure.isDropped) {
             return;
         }

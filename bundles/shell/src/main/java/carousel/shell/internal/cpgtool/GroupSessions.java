@@ -83,7 +83,7 @@ final class GroupSessions implements AutoCloseable {
 
     private static void send(CpgSession session, String text) throws CommandFailure, InterruptedException {
         ByteBuffer message = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
-        CompletableFuture<Void> accepted = session.joined().thenCompose(unused -> session.multicast(message));
+        CompletableFuture<Void> accepted = session.joined().thenCompose(_ -> session.multicast(message));
         Responses.await(accepted, NOT_SENT);
     }
 

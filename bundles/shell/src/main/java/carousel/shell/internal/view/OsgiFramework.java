@@ -51,7 +51,7 @@ public final class OsgiFramework {
         }
         found.sort(Comparator.comparing(Provider::kind)
                 .thenComparing(Provider::name)
-                .thenComparing(Provider::bundleId));
+                .thenComparingLong(Provider::bundleId));
         return found;
     }
 
@@ -71,7 +71,7 @@ public final class OsgiFramework {
                         bundle.getVersion().toString(),
                         bundle.getBundleId(),
                         true)));
-        found.sort(Comparator.comparing(InstalledService::id));
+        found.sort(Comparator.comparingInt(InstalledService::id));
         List<Provider> inactive = new ArrayList<>();
         for (Bundle bundle : context.getBundles()) {
             if (found.stream().noneMatch(service -> service.bundleId() == bundle.getBundleId())) {
@@ -79,7 +79,7 @@ public final class OsgiFramework {
             }
         }
         inactive.stream()
-                .sorted(Comparator.comparing(Provider::name).thenComparing(Provider::bundleId))
+                .sorted(Comparator.comparing(Provider::name).thenComparingLong(Provider::bundleId))
                 .map(provider -> new InstalledService(
                         InstalledService.UNKNOWN,
                         provider.name(),

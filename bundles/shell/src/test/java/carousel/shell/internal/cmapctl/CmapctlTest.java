@@ -107,7 +107,7 @@ class CmapctlTest {
     void formatsBinaryAndNumericValues() throws Exception {
         cmap.icmap.put("abc.a", new CmapValue.BinaryValue(new byte[] {'\\', (byte) 0x80, 'x', 0}));
         cmap.icmap.put("abc.b", new CmapValue.DecimalValue(CmapType.DOUBLE, Double.POSITIVE_INFINITY));
-        cmap.icmap.put("abc.c", new CmapValue.DecimalValue(CmapType.FLOAT, 123456792f));
+        cmap.icmap.put("abc.c", new CmapValue.DecimalValue(CmapType.FLOAT, 1.2345679E+8f));
         cmap.icmap.put("abc.d", CmapValue.of("\u001b[2J"));
         prints(
                 "abc.a (bin) = \\\\\\x80x\\x00\nabc.b (dbl) = inf\nabc.c (flt) = 123456792.000000\nabc.d (str) = \\x1b[2J\n",

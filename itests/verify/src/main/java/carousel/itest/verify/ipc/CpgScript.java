@@ -104,7 +104,7 @@ final class CpgScript extends Script implements Cpg {
         return outcome(answer -> {
             SortedMap<GroupName, List<GroupMember>> groups = new TreeMap<>();
             for (MessageFields next : transcript.answersWith(answer.number("handle"), request(), "REQ_ITERATIONNEXT")) {
-                groups.computeIfAbsent(GroupName.of(next.bytes("group")), unused -> new ArrayList<>())
+                groups.computeIfAbsent(GroupName.of(next.bytes("group")), _ -> new ArrayList<>())
                         .add(new GroupMember(next.integer("node"), next.integer("process")));
             }
             return groups;

@@ -30,7 +30,7 @@ final class Transcript {
                 continue;
             }
             transcripts
-                    .computeIfAbsent(message.connection(), unused -> {
+                    .computeIfAbsent(message.connection(), _ -> {
                         Transcript begun = new Transcript();
                         all.add(begun);
                         return begun;

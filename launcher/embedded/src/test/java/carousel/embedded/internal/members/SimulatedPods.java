@@ -69,7 +69,7 @@ final class SimulatedPods {
         Pod(int id, int address) {
             this.id = id;
             this.address = address;
-            volume = volumes.computeIfAbsent(id, unused -> new Volume());
+            volume = volumes.computeIfAbsent(id, _ -> new Volume());
             view = new ClusterView(
                     new ClusterView.Settings(hasKey, discovery, domain, Optional.empty()),
                     new Assignment(discovery.initialMembers("orders", name(id)), discovery.self(name(id))),
@@ -84,7 +84,7 @@ final class SimulatedPods {
 
         /** Returns the address of a pod's name, or 0. Names of the other namespace resolve only if they differ. */
         int resolve(String name) {
-            Integer found = cache.computeIfAbsent(name, unused -> records.getOrDefault(name, otherRecords.get(name)));
+            Integer found = cache.computeIfAbsent(name, _ -> records.getOrDefault(name, otherRecords.get(name)));
             return found == null ? 0 : found;
         }
 

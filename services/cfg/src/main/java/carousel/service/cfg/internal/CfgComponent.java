@@ -146,7 +146,7 @@ public final class CfgComponent implements Cfg {
         // Switch threads: the log thread completes this future, and a blocking callback must not stall logging.
         return targets.reopen()
                 .handleAsync(
-                        (unused, failure) -> {
+                        (_, failure) -> {
                             if (failure != null) {
                                 throw new CorosyncException(
                                         CorosyncStatus.FAILED_OPERATION,

@@ -24,7 +24,7 @@ final class NodeStates {
     /** Returns all nodes, sorted by node id. */
     static List<NodeState> of(ClusterConfiguration configuration, List<LinkStatus> links) {
         return configuration.nodes().stream()
-                .sorted(Comparator.comparing(NodeConfiguration::nodeId))
+                .sorted(Comparator.comparingInt(NodeConfiguration::nodeId))
                 .map(node -> node.nodeId() == configuration.local().nodeId()
                         ? local(configuration)
                         : peer(configuration, node, links))

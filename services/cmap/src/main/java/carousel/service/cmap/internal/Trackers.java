@@ -27,7 +27,7 @@ final class Trackers {
 
     private final class Tracker implements CmapTrack {
         private static final Comparator<Tracker> ORDER =
-                Comparator.<Tracker, Boolean>comparing(t -> t.isPrefix).thenComparing(t -> -t.key.length());
+                Comparator.<Tracker, Boolean>comparing(t -> t.isPrefix).thenComparingInt(t -> -t.key.length());
 
         private final String key;
         private final boolean isPrefix;

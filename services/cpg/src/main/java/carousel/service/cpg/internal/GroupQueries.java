@@ -46,7 +46,7 @@ final class GroupQueries {
         if (knowsAllGroups || hasLocalMember(name)) {
             caller.accept(known(name));
         } else {
-            pending.computeIfAbsent(name, unused -> new Query()).callers.add(caller);
+            pending.computeIfAbsent(name, _ -> new Query()).callers.add(caller);
         }
     }
 
@@ -76,7 +76,7 @@ final class GroupQueries {
     }
 
     void listReceived(ByteBuffer list) {
-        MemberLists.forEach(list, response.computeIfAbsent(CpgMessages.group(list), unused -> new ArrayList<>())::add);
+        MemberLists.forEach(list, response.computeIfAbsent(CpgMessages.group(list), _ -> new ArrayList<>())::add);
     }
 
     void responseEnded(GroupName queried) {

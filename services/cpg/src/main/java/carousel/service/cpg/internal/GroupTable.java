@@ -64,7 +64,7 @@ final class GroupTable implements DatagramRouter.Groups {
     }
 
     Group getOrCreate(GroupName name) {
-        return groups.computeIfAbsent(name, unused -> new Group(name, participants));
+        return groups.computeIfAbsent(name, _ -> new Group(name, participants));
     }
 
     void removeIfEmpty(Group group) {

@@ -64,7 +64,7 @@ final class Mailbox {
 
     /** Queues a call, or discards it if the mailbox is closed. Returns the number of bytes queued before it. */
     long post(int sizeBytes, Runnable call) {
-        return post(sizeBytes, 1, unused -> call.run());
+        return post(sizeBytes, 1, _ -> call.run());
     }
 
     /**
@@ -81,12 +81,12 @@ final class Mailbox {
      * @param release runs exactly once, on any thread, after the call has been made or discarded
      */
     long post(int sizeBytes, Runnable call, Runnable release) {
-        return post(new Batch((long) sizeBytes + ENTRY_OVERHEAD_BYTES, 1, unused -> call.run(), release), false);
+        return post(new Batch((long) sizeBytes + ENTRY_OVERHEAD_BYTES, 1, _ -> call.run(), release), false);
     }
 
     /** Queues a final call and closes the mailbox. */
     void postLast(Runnable call) {
-        post(new Batch(ENTRY_OVERHEAD_BYTES, 1, unused -> call.run(), () -> {}), true);
+        post(new Batch(ENTRY_OVERHEAD_BYTES, 1, _ -> call.run(), () -> {}), true);
     }
 
     private long post(Batch batch, boolean last) {

@@ -95,7 +95,7 @@ final class MemberFeed {
     }
 
     private Subscribers subscribers(GroupName group) {
-        return byGroup.computeIfAbsent(group, unused -> new Subscribers());
+        return byGroup.computeIfAbsent(group, _ -> new Subscribers());
     }
 
     private void unsubscribe(int nodeId, GroupName group) {

@@ -196,7 +196,7 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
             for (GroupMember member : group.members().list()) {
                 if (nodes.contains(member.nodeId())) {
                     processes
-                            .computeIfAbsent(member.nodeId(), unused -> new ArrayList<>())
+                            .computeIfAbsent(member.nodeId(), _ -> new ArrayList<>())
                             .add(new CpgMessages.GroupProcess(member.processId(), group.name()));
                 }
             }

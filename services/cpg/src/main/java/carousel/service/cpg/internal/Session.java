@@ -236,7 +236,7 @@ final class Session implements CpgSession {
     public void send(ByteBuffer message, Consumer<Throwable> onFailure) {
         Pending request = new Pending(message.slice(), false);
         request.reportsSuccess = false;
-        var unused = enqueue(request).exceptionally(failure -> {
+        var _ = enqueue(request).exceptionally(failure -> {
             onFailure.accept(failure);
             return null;
         });
@@ -269,7 +269,7 @@ final class Session implements CpgSession {
     public void cancelFragments() {
         // This fails only if the session has ended or its queue is full. The receivers then drop the fragments when
         // the session leaves the group or begins its next fragmented message.
-        var unused = sendOrQueue(FragmentType.FIRST, 0, ByteBuffer.allocate(0));
+        var _ = sendOrQueue(FragmentType.FIRST, 0, ByteBuffer.allocate(0));
     }
 
     /** Queuing a fragment, instead of rejecting it, gives this session its turn among the node's other senders. */

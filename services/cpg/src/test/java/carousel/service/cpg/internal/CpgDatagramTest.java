@@ -267,7 +267,7 @@ class CpgDatagramTest {
             sender.session.sendDatagram(slow.session.self(), largest);
         }
         assertFalse(two.service.backlog().isHigh());
-        var unused = sender.session.multicast(UTF_8.encode("ordered"));
+        var _ = sender.session.multicast(UTF_8.encode("ordered"));
         ring.run();
         stalled.remove().run();
 

@@ -281,8 +281,7 @@ class CpgPropertyTest {
             for (Member member : members) {
                 assertTrue(member.session.joined().isDone());
                 if (!member.closed) {
-                    expected.computeIfAbsent(member.group, unused -> new TreeSet<>())
-                            .add(member.session.self());
+                    expected.computeIfAbsent(member.group, _ -> new TreeSet<>()).add(member.session.self());
                 }
             }
             for (Member member : members) {

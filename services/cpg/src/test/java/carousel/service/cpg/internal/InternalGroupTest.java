@@ -120,7 +120,7 @@ class InternalGroupTest {
         assertFalse(client.lines.contains("message 1 secret"));
         assertEquals(receivedBefore, satellite.received);
 
-        var unused = session.multicastToObservers(UTF_8.encode("public"));
+        var _ = session.multicastToObservers(UTF_8.encode("public"));
         ring.run();
         assertTrue(client.lines.contains("message 1 public"));
         assertTrue(outside.lines.contains("message 1 public"));
@@ -229,7 +229,7 @@ class InternalGroupTest {
         CpgSession remote = two.join(CONSOLE, new RecordingListener());
         ring.run();
         for (int i = 0; i <= one.service.backlog().pauseBytes() / 1_000_000; i++) {
-            var unused = remote.multicast(ByteBuffer.allocate(1_000_000));
+            var _ = remote.multicast(ByteBuffer.allocate(1_000_000));
             ring.run();
         }
         List<CompletableFuture<Void>> results =

@@ -94,7 +94,7 @@ class MemberFeedTest {
                 }
                 case 7 -> {
                     if (!sessions.isEmpty()) {
-                        var unused = sessions.get(random.nextInt(sessions.size()))
+                        var _ = sessions.get(random.nextInt(sessions.size()))
                                 .multicast(StandardCharsets.UTF_8.encode("m" + step));
                     }
                 }
@@ -133,8 +133,8 @@ class MemberFeedTest {
     @Test
     void membersSeeTheSameEventsAsOnSatellitesThatReceiveAllChanges() {
         for (int seed : Seeds.range(1, 300)) {
-            List<List<String>> expected = history(seed, unused -> false);
-            assertEquals(expected, history(seed, unused -> true), "seed " + seed);
+            List<List<String>> expected = history(seed, _ -> false);
+            assertEquals(expected, history(seed, _ -> true), "seed " + seed);
             assertEquals(expected, history(seed, index -> index >= 3), "both releases, seed " + seed);
         }
     }

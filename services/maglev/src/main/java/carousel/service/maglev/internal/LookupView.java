@@ -42,20 +42,21 @@ record LookupView(Verdict verdict, String plane, ForwardingState state) {
     Map<String, Object> json() {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("plane", plane);
-        if (verdict instanceof Verdict.Forwarded forwarded) {
-            json.put("outcome", "forward");
-            json.put("vip", forwarded.address());
-            json.put("pool", forwarded.pool());
-            json.put("backend", forwarded.backend());
-            json.put("hash", "%016x".formatted(forwarded.flowHash()));
-            json.put("known", forwarded.known());
-        } else if (verdict instanceof Verdict.Dropped dropped) {
-            json.put("outcome", "drop");
-            json.put("reason", dropped.reason().text());
-        } else if (verdict instanceof Verdict.Answered) {
-            json.put("outcome", "answer");
-        } else {
-            json.put("outcome", "none");
+        switch (verdict) {
+            case Verdict.Forwarded forwarded -> {
+                json.put("outcome", "forward");
+                json.put("vip", forwarded.address());
+                json.put("pool", forwarded.pool());
+                json.put("backend", forwarded.backend());
+                json.put("hash", "%016x".formatted(forwarded.flowHash()));
+                json.put("known", forwarded.known());
+            }
+            case Verdict.Dropped dropped -> {
+                json.put("outcome", "drop");
+                json.put("reason", dropped.reason().text());
+            }
+            case Verdict.Answered _ -> json.put("outcome", "answer");
+            default -> json.put("outcome", "none");
         }
         return json;
     }

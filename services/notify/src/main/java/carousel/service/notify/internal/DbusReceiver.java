@@ -38,40 +38,42 @@ final class DbusReceiver implements NotificationReceiver {
         try {
             String localName = event.local().name();
             UInt32 localId = number(event.local().id());
-            if (event instanceof ClusterEvent.Member member) {
-                signal(
-                        bus,
-                        "NodeStateChange",
-                        "suss",
-                        member.name(),
-                        number(member.node()),
-                        member.address(),
-                        member.state());
-            } else if (event instanceof ClusterEvent.Quorum quorum) {
-                signal(bus, "QuorumStateChange", "sus", localName, localId, quorum.state());
-            } else if (event instanceof ClusterEvent.Application application) {
-                signal(
-                        bus,
-                        "ConnectionStateChange",
-                        "suss",
-                        localName,
-                        localId,
-                        application.application(),
-                        application.state());
-            } else if (event instanceof ClusterEvent.Link link) {
-                signal(
-                        bus,
-                        "LinkStateChange",
-                        "suuus",
-                        localName,
-                        localId,
-                        number(link.node()),
-                        number(link.link()),
-                        link.state());
-            } else {
-                Map<String, String> fields = new LinkedHashMap<>();
-                notification.fields().forEach((name, value) -> fields.put(name, value.toString()));
-                signal(bus, "CarouselEvent", "ssa{ss}", event.type().label(), event.state(), fields);
+            switch (event) {
+                case ClusterEvent.Member member ->
+                    signal(
+                            bus,
+                            "NodeStateChange",
+                            "suss",
+                            member.name(),
+                            number(member.node()),
+                            member.address(),
+                            member.state());
+                case ClusterEvent.Quorum quorum ->
+                    signal(bus, "QuorumStateChange", "sus", localName, localId, quorum.state());
+                case ClusterEvent.Application application ->
+                    signal(
+                            bus,
+                            "ConnectionStateChange",
+                            "suss",
+                            localName,
+                            localId,
+                            application.application(),
+                            application.state());
+                case ClusterEvent.Link link ->
+                    signal(
+                            bus,
+                            "LinkStateChange",
+                            "suuus",
+                            localName,
+                            localId,
+                            number(link.node()),
+                            number(link.link()),
+                            link.state());
+                default -> {
+                    Map<String, String> fields = new LinkedHashMap<>();
+                    notification.fields().forEach((name, value) -> fields.put(name, value.toString()));
+                    signal(bus, "CarouselEvent", "ssa{ss}", event.type().label(), event.state(), fields);
+                }
             }
             // Signals are not acknowledged, but the bus answers this call only after it has read the signal.
             bus.getRemoteObject("org.freedesktop.DBus", "/org/freedesktop/DBus", DBus.class)

@@ -284,21 +284,21 @@ class VotequorumPropertyTest {
     }
 
     private static int chooseTieBreaker(Random random, VoteSettings settings, int nodes) {
-        switch (random.nextInt(3)) {
+        return switch (random.nextInt(3)) {
             case 0 -> {
                 settings.lowest();
-                return 1;
+                yield 1;
             }
             case 1 -> {
                 settings.highest();
-                return nodes;
+                yield nodes;
             }
             default -> {
                 int first = 1 + random.nextInt(nodes);
                 settings.listed(first, 1 + random.nextInt(nodes));
-                return first;
+                yield first;
             }
-        }
+        };
     }
 
     /** "Suffer up to 50 % of the nodes failing": what is not an even split is as without a tie-breaker. */

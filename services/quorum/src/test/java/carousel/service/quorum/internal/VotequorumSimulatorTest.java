@@ -260,7 +260,7 @@ class VotequorumSimulatorTest {
                 TreeMap<Integer, List<String>> moved = new TreeMap<>();
                 for (int id : partitions.keySet()) {
                     if (random.nextInt(3) == 0) {
-                        moved.computeIfAbsent(random.nextInt(3), unused -> new ArrayList<>())
+                        moved.computeIfAbsent(random.nextInt(3), _ -> new ArrayList<>())
                                 .add(Integer.toString(id));
                     }
                 }

@@ -186,7 +186,7 @@ final class Supervisor implements ChildAcceptor {
         if (isUnchanged) {
             if (running != null && successor == null) {
                 if (!application.user().isEmpty()) {
-                    var unused = context.host().problem(application); // looks the user up again
+                    var _ = context.host().problem(application); // looks the user up again
                 }
                 running.retryFailedStart();
             }

@@ -46,7 +46,7 @@ class HostChecksTest {
 
     @Test
     void reusesAResultForTwentyTimesItsDuration() {
-        var unused = checks.refresh(DB, 500);
+        var _ = checks.refresh(DB, 500);
         finish("", 10);
         loop.advanceMillis(189);
         assertTrue(checks.refresh(DB, 500).isDone());
@@ -58,7 +58,7 @@ class HostChecksTest {
     @Test
     void hangingCheckIsNotRepeatedAndLetsTheLastResultExpire() {
         assertFalse(checks.hasRecentResult(DB));
-        var unused = checks.refresh(DB, 500);
+        var _ = checks.refresh(DB, 500);
         finish("", 0);
         for (long ageMillis = 500; ageMillis <= HostChecks.MAX_AGE_MILLIS; ageMillis += 500) {
             CompletableFuture<Void> refreshed = checks.refresh(DB, 500);
@@ -71,7 +71,7 @@ class HostChecksTest {
 
     @Test
     void failedCheckIsAProblemUntilTheSettingsChange() {
-        var unused = checks.refresh(DB, 500);
+        var _ = checks.refresh(DB, 500);
         probes.get(0).completeExceptionally(new IllegalStateException());
         loop.run();
         assertTrue(checks.problem(DB).startsWith("its host cannot be checked"));

@@ -140,7 +140,7 @@ class OwnerFaultsRulesTest implements HostWatchdog {
     }
 
     private void useReservation() {
-        var unused = supervisor.remove("db");
+        var _ = supervisor.remove("db");
         machine.loop.advanceMillis(1000);
         supervisor.add(DB.withDiskReservation());
         units.configure(new SamConfiguration(List.of(DB.withDiskReservation()), new TreeMap<>()));
@@ -694,7 +694,7 @@ class OwnerFaultsRulesTest implements HostWatchdog {
 
     private void loseProgram() {
         machine.problems.put("db", "there is no program");
-        var unused = fitness.checkForQuery();
+        var _ = fitness.checkForQuery();
         advance(OwnerFaults.SUCCESSOR_MILLIS + 2000);
     }
 

@@ -174,7 +174,7 @@ class PublishedKeysTest {
         machine.exitsOnWarning = false;
         add(Recovery.QUIT);
         send(Kind.START);
-        var unused = switch (cause) {
+        var _ = switch (cause) {
             case "stop" -> supervisor.stop("app");
             case "remove" -> supervisor.remove("app");
             default -> supervisor.stopAll(5000);

@@ -72,7 +72,7 @@ class SupervisorTest {
     }
 
     private void stop() {
-        var unused = supervisor.stop("app");
+        var _ = supervisor.stop("app");
     }
 
     private void quorum(boolean isQuorate) {

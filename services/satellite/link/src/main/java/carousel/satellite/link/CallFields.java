@@ -16,31 +16,29 @@ final class CallFields {
     private CallFields() {}
 
     static void put(ByteBuf out, Call call) {
-        if (call instanceof Call.Get get) {
-            putKey(out.writeByte(0), get.map(), get.key());
-        } else if (call instanceof Call.Put put) {
-            CmapValue value = put.value();
-            putKey(out.writeByte(1), put.map(), put.key());
-            out.writeBoolean(value != null);
-            if (value != null) {
-                FrameFields.putValue(out, value);
+        switch (call) {
+            case Call.Get get -> putKey(out.writeByte(0), get.map(), get.key());
+            case Call.Put put -> {
+                CmapValue value = put.value();
+                putKey(out.writeByte(1), put.map(), put.key());
+                out.writeBoolean(value != null);
+                if (value != null) {
+                    FrameFields.putValue(out, value);
+                }
             }
-        } else if (call instanceof Call.Adjust adjust) {
-            putKey(out.writeByte(2), adjust.map(), adjust.key());
-            out.writeInt(adjust.step());
-        } else if (call instanceof Call.Entries entries) {
-            putKey(out.writeByte(3), entries.map(), entries.prefix());
-        } else if (call instanceof Call.Track track) {
-            putKey(out.writeByte(4), track.map(), track.key());
-            out.writeInt(track.track()).writeBoolean(track.isPrefix()).writeByte(track.kinds());
-        } else if (call instanceof Call.Untrack untrack) {
-            out.writeByte(5).writeInt(untrack.track());
-        } else if (call instanceof Call.Votes votes) {
-            out.writeByte(6).writeInt(votes.nodeId());
-        } else if (call instanceof Call.Addresses addresses) {
-            out.writeByte(8).writeInt(addresses.nodeId());
-        } else {
-            out.writeByte(7);
+            case Call.Adjust adjust -> {
+                putKey(out.writeByte(2), adjust.map(), adjust.key());
+                out.writeInt(adjust.step());
+            }
+            case Call.Entries entries -> putKey(out.writeByte(3), entries.map(), entries.prefix());
+            case Call.Track track -> {
+                putKey(out.writeByte(4), track.map(), track.key());
+                out.writeInt(track.track()).writeBoolean(track.isPrefix()).writeByte(track.kinds());
+            }
+            case Call.Untrack untrack -> out.writeByte(5).writeInt(untrack.track());
+            case Call.Votes votes -> out.writeByte(6).writeInt(votes.nodeId());
+            case Call.Addresses addresses -> out.writeByte(8).writeInt(addresses.nodeId());
+            default -> out.writeByte(7);
         }
     }
 
@@ -74,27 +72,29 @@ final class CallFields {
     }
 
     static void put(ByteBuf out, Result result) {
-        if (result instanceof Result.Failed failed) {
-            out.writeByte(0).writeInt(failed.status().number());
-            FrameFields.putText(out, failed.reason());
-        } else if (result instanceof Result.Value value) {
-            FrameFields.putValue(out.writeByte(2), value.value());
-        } else if (result instanceof Result.Keys keys) {
-            out.writeByte(3).writeInt(keys.entries().size());
-            keys.entries().forEach((key, value) -> {
-                FrameFields.putText(out, key);
-                FrameFields.putValue(out, value);
-            });
-        } else if (result instanceof Result.Votes votes) {
-            VoteFields.putInfo(out.writeByte(4), votes.info());
-        } else if (result instanceof Result.Nodes nodes) {
-            out.writeByte(5).writeInt(nodes.nodes().size());
-            nodes.nodes().forEach(node -> VoteFields.putNode(out, node));
-        } else if (result instanceof Result.Addresses addresses) {
-            out.writeByte(6).writeInt(addresses.addresses().size());
-            addresses.addresses().forEach(address -> FrameFields.putBytes(out, address.getAddress()));
-        } else {
-            out.writeByte(1);
+        switch (result) {
+            case Result.Failed failed -> {
+                out.writeByte(0).writeInt(failed.status().number());
+                FrameFields.putText(out, failed.reason());
+            }
+            case Result.Value value -> FrameFields.putValue(out.writeByte(2), value.value());
+            case Result.Keys keys -> {
+                out.writeByte(3).writeInt(keys.entries().size());
+                keys.entries().forEach((key, value) -> {
+                    FrameFields.putText(out, key);
+                    FrameFields.putValue(out, value);
+                });
+            }
+            case Result.Votes votes -> VoteFields.putInfo(out.writeByte(4), votes.info());
+            case Result.Nodes nodes -> {
+                out.writeByte(5).writeInt(nodes.nodes().size());
+                nodes.nodes().forEach(node -> VoteFields.putNode(out, node));
+            }
+            case Result.Addresses addresses -> {
+                out.writeByte(6).writeInt(addresses.addresses().size());
+                addresses.addresses().forEach(address -> FrameFields.putBytes(out, address.getAddress()));
+            }
+            default -> out.writeByte(1);
         }
     }
 

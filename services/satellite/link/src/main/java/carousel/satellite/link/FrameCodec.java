@@ -77,77 +77,73 @@ public final class FrameCodec {
     }
 
     private static void put(ByteBuf out, Frame frame) {
-        if (frame instanceof Frame.Delivered delivered) {
-            out.writeByte(DELIVERED)
-                    .writeInt(delivered.senderNodeId())
-                    .writeBytes(delivered.message().duplicate());
-        } else if (frame instanceof Frame.Changes changes) {
-            out.writeByte(CHANGES).writeBytes(changes.list().duplicate());
-        } else if (frame instanceof Frame.Messages messages) {
-            out.writeByte(MESSAGES).writeBytes(messages.list().duplicate());
-        } else if (frame instanceof Frame.Multicast multicast) {
-            out.writeByte(MULTICAST).writeBytes(multicast.message().duplicate());
-        } else if (frame instanceof Frame.Datagram datagram) {
-            out.writeByte(DATAGRAM).writeBytes(datagram.message().duplicate());
-        } else if (frame instanceof Frame.ParentHello hello) {
-            out.writeByte(PARENT_HELLO).writeInt(hello.version());
-            FrameFields.putText(out, hello.cluster());
-            out.writeInt(hello.parentId()).writeInt(hello.satelliteId()).writeBoolean(hello.quorate());
-            FrameFields.putRing(out, hello.ring());
-            FrameFields.putNumbers(out, hello.members());
-        } else if (frame instanceof Frame.SatelliteHello hello) {
-            out.writeByte(SATELLITE_HELLO).writeInt(hello.version());
-            FrameFields.putText(out, hello.cluster());
-            out.writeInt(hello.nodeId());
-            FrameFields.putText(out, hello.name());
-            FrameFields.putText(out, hello.release());
-        } else if (frame instanceof Frame.Rejection rejection) {
-            FrameFields.putText(out.writeByte(REJECTION), rejection.reason());
-        } else if (frame instanceof Frame.Ring ring) {
-            out.writeByte(RING);
-            FrameFields.putNumbers(out, ring.transitional());
-            FrameFields.putNumbers(out, ring.members());
-            FrameFields.putRing(out, ring.ring());
-        } else if (frame instanceof Frame.Quorum quorum) {
-            VoteFields.putState(out.writeByte(QUORUM), quorum.state());
-        } else if (frame instanceof Frame.Membership membership) {
-            MembershipChange change = membership.change();
-            FrameFields.putRing(out.writeByte(MEMBERSHIP), change.ring());
-            FrameFields.putNumbers(out, change.members());
-            FrameFields.putNumbers(out, change.joined());
-            FrameFields.putNumbers(out, change.left());
-        } else if (frame instanceof Frame.Request request) {
-            CallFields.put(out.writeByte(REQUEST).writeInt(request.number()), request.call());
-        } else if (frame instanceof Frame.Response response) {
-            CallFields.put(out.writeByte(RESPONSE).writeInt(response.number()), response.result());
-        } else if (frame instanceof Frame.MapChange change) {
-            CmapEvent event = change.event();
-            out.writeByte(MAP_CHANGE)
-                    .writeInt(change.track())
-                    .writeByte(event.kind().number());
-            FrameFields.putText(out, event.key());
-            putOptional(out, event.newValue());
-            putOptional(out, event.oldValue());
-        } else if (frame instanceof Frame.IdleTimeout timeout) {
-            out.writeByte(PING).writeByte(PING_IDLE_TIMEOUT).writeLong(timeout.millis());
-        } else if (frame instanceof Frame.RenewalRequest) {
-            out.writeByte(PING).writeByte(PING_RENEWAL_REQUEST);
-        } else if (frame instanceof Frame.Probe) {
-            out.writeByte(PING).writeByte(PING_PROBE);
-        } else if (frame instanceof Frame.Replacement replacement) {
-            out.writeByte(REPLACEMENT).writeInt(replacement.parentId()).writeInt(replacement.satelliteId());
-        } else if (frame instanceof Frame.Switch) {
-            out.writeByte(SWITCH);
-        } else if (frame instanceof Frame.Standby) {
-            out.writeByte(STANDBY);
-        } else if (frame instanceof Frame.Ready) {
-            out.writeByte(READY);
-        } else if (frame instanceof Frame.RingDone) {
-            out.writeByte(RING_DONE);
-        } else if (frame instanceof Frame.ResendState) {
-            out.writeByte(RESEND_STATE);
-        } else {
-            out.writeByte(PING);
+        switch (frame) {
+            case Frame.Delivered delivered ->
+                out.writeByte(DELIVERED)
+                        .writeInt(delivered.senderNodeId())
+                        .writeBytes(delivered.message().duplicate());
+            case Frame.Changes changes ->
+                out.writeByte(CHANGES).writeBytes(changes.list().duplicate());
+            case Frame.Messages messages ->
+                out.writeByte(MESSAGES).writeBytes(messages.list().duplicate());
+            case Frame.Multicast multicast ->
+                out.writeByte(MULTICAST).writeBytes(multicast.message().duplicate());
+            case Frame.Datagram datagram ->
+                out.writeByte(DATAGRAM).writeBytes(datagram.message().duplicate());
+            case Frame.ParentHello hello -> {
+                out.writeByte(PARENT_HELLO).writeInt(hello.version());
+                FrameFields.putText(out, hello.cluster());
+                out.writeInt(hello.parentId()).writeInt(hello.satelliteId()).writeBoolean(hello.quorate());
+                FrameFields.putRing(out, hello.ring());
+                FrameFields.putNumbers(out, hello.members());
+            }
+            case Frame.SatelliteHello hello -> {
+                out.writeByte(SATELLITE_HELLO).writeInt(hello.version());
+                FrameFields.putText(out, hello.cluster());
+                out.writeInt(hello.nodeId());
+                FrameFields.putText(out, hello.name());
+                FrameFields.putText(out, hello.release());
+            }
+            case Frame.Rejection rejection -> FrameFields.putText(out.writeByte(REJECTION), rejection.reason());
+            case Frame.Ring ring -> {
+                out.writeByte(RING);
+                FrameFields.putNumbers(out, ring.transitional());
+                FrameFields.putNumbers(out, ring.members());
+                FrameFields.putRing(out, ring.ring());
+            }
+            case Frame.Quorum quorum -> VoteFields.putState(out.writeByte(QUORUM), quorum.state());
+            case Frame.Membership membership -> {
+                MembershipChange change = membership.change();
+                FrameFields.putRing(out.writeByte(MEMBERSHIP), change.ring());
+                FrameFields.putNumbers(out, change.members());
+                FrameFields.putNumbers(out, change.joined());
+                FrameFields.putNumbers(out, change.left());
+            }
+            case Frame.Request request ->
+                CallFields.put(out.writeByte(REQUEST).writeInt(request.number()), request.call());
+            case Frame.Response response ->
+                CallFields.put(out.writeByte(RESPONSE).writeInt(response.number()), response.result());
+            case Frame.MapChange change -> {
+                CmapEvent event = change.event();
+                out.writeByte(MAP_CHANGE)
+                        .writeInt(change.track())
+                        .writeByte(event.kind().number());
+                FrameFields.putText(out, event.key());
+                putOptional(out, event.newValue());
+                putOptional(out, event.oldValue());
+            }
+            case Frame.IdleTimeout timeout ->
+                out.writeByte(PING).writeByte(PING_IDLE_TIMEOUT).writeLong(timeout.millis());
+            case Frame.RenewalRequest _ -> out.writeByte(PING).writeByte(PING_RENEWAL_REQUEST);
+            case Frame.Probe _ -> out.writeByte(PING).writeByte(PING_PROBE);
+            case Frame.Replacement replacement ->
+                out.writeByte(REPLACEMENT).writeInt(replacement.parentId()).writeInt(replacement.satelliteId());
+            case Frame.Switch _ -> out.writeByte(SWITCH);
+            case Frame.Standby _ -> out.writeByte(STANDBY);
+            case Frame.Ready _ -> out.writeByte(READY);
+            case Frame.RingDone _ -> out.writeByte(RING_DONE);
+            case Frame.ResendState _ -> out.writeByte(RESEND_STATE);
+            default -> out.writeByte(PING);
         }
     }
 

@@ -309,7 +309,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
             ChannelFuture written = channel.writeAndFlush(queued.take(channel.alloc(), RECORD_BYTES));
             if (!written.isDone()) {
                 isSocketFull = true;
-                Futures.ignore(written.addListener(unused -> {
+                Futures.ignore(written.addListener(_ -> {
                     isSocketFull = false;
                     listener.writable(this);
                 }));

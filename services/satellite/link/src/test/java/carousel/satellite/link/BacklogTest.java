@@ -51,7 +51,7 @@ class BacklogTest {
                 await().atMost(Duration.ofSeconds(20)).until(() -> !Bottleneck.isSendingMoreThan(SENT_BYTES, channel));
             }
         } finally {
-            var unused = thread.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+            var _ = thread.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         }
     }
 

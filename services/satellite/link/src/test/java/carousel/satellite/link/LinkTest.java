@@ -103,7 +103,7 @@ class LinkTest {
                 .bind(new InetSocketAddress(loopback, 0))
                 .sync()
                 .channel();
-        var unused = new Bootstrap()
+        var _ = new Bootstrap()
                 .group(threads)
                 .channel(LinkSockets.client(threads))
                 .handler(end(caller, parent))
@@ -113,7 +113,7 @@ class LinkTest {
 
     @AfterEach
     void stop() {
-        var unused = threads.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        var _ = threads.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 
     @Test

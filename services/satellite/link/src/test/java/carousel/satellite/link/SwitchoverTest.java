@@ -62,7 +62,7 @@ class SwitchoverTest {
         } else if (bytes != null) {
             bytes.release();
         } else if (!from.isOpen()) {
-            var unused = to.close();
+            var _ = to.close();
         }
     }
 

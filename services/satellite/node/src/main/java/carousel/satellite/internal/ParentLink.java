@@ -202,24 +202,26 @@ final class ParentLink {
         if (frame instanceof Frame.Ring next) {
             route = new Route(route.parentAddress(), next.members());
         }
-        if (frame instanceof Frame.Delivered || frame instanceof Frame.Ring || frame instanceof Frame.RingDone) {
-            if (present != null) {
-                present.received(frame);
+        switch (frame) {
+            case Frame.Delivered _, Frame.Ring _, Frame.RingDone _ -> {
+                if (present != null) {
+                    present.received(frame);
+                }
             }
-        } else if (frame instanceof Frame.Changes changes) {
-            ChangeList.forEach(changes, this::received);
-        } else if (frame instanceof Frame.Messages messages) {
-            MessageList.forEach(messages, this::received);
-        } else if (frame instanceof Frame.Response response) {
-            CompletableFuture<Result> pending = requests.remove(response.number());
-            if (pending != null) {
-                pending.complete(response.result());
+            case Frame.Changes changes -> ChangeList.forEach(changes, this::received);
+            case Frame.Messages messages -> MessageList.forEach(messages, this::received);
+            case Frame.Response response -> {
+                CompletableFuture<Result> pending = requests.remove(response.number());
+                if (pending != null) {
+                    pending.complete(response.result());
+                }
             }
-        } else {
-            if (frame instanceof Frame.Quorum quorum) {
-                quorate = quorum.state().quorate();
+            default -> {
+                if (frame instanceof Frame.Quorum quorum) {
+                    quorate = quorum.state().quorate();
+                }
+                listeners.forEach(listener -> listener.frameReceived(frame));
             }
-            listeners.forEach(listener -> listener.frameReceived(frame));
         }
     }
 

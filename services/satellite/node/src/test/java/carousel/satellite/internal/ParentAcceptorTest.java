@@ -99,7 +99,7 @@ class ParentAcceptorTest {
         Caller(int key, Frame hello) throws GeneralSecurityException {
             this.hello = hello;
             LinkSecurity security = new LinkSecurity(key(key), LinkSecurity.Role.PARENT);
-            var unused = new Bootstrap()
+            var _ = new Bootstrap()
                     .group(loop.netty())
                     .channel(LinkSockets.client(loop.netty()))
                     .handler(new ChannelInitializer<Channel>() {

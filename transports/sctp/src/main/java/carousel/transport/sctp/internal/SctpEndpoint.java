@@ -53,7 +53,7 @@ final class SctpEndpoint implements TransportEndpoint, Sctp.Acceptor {
         if (remote.isUnresolved()) {
             throw new IllegalArgumentException("The host name of " + remote + " has no address.");
         }
-        Peer peer = peers.computeIfAbsent(remote.getAddress(), unused -> new Peer());
+        Peer peer = peers.computeIfAbsent(remote.getAddress(), _ -> new Peer());
         SctpLink link = new SctpLink(sctp(), loop, listener, remote, this::remove);
         peer.links.add(link);
         link.connect();

@@ -28,7 +28,7 @@ public final class RequestCache {
         Command replaced = commands.put(new Key(command.id()), command);
         sizeBytes += command.sizeBytes() - (replaced == null ? 0 : replaced.sizeBytes());
         while (sizeBytes > maxBytes && commands.size() > 1) {
-            var unused = takeOldest();
+            var _ = takeOldest();
         }
     }
 

@@ -458,7 +458,7 @@ public sealed interface RaftMessage {
     }
 
     private static Decoder skipReserved(Decoder in) {
-        var unused = LogPosition.read(in);
+        var _ = LogPosition.read(in);
         return in;
     }
 

@@ -193,21 +193,24 @@ final class Roles {
     /** Handles the messages of an election, which can cross lineages. Returns false for any other message. */
     boolean handleElection(GroupMember from, Envelope envelope) {
         RaftMessage message = envelope.message();
-        if (message instanceof VoteRequest request) {
-            election.voteRequested(from, envelope.lineage(), request);
-        } else if (message instanceof Vote vote) {
-            Eligibility.Plan won = election.voted(vote);
-            if (won != null) {
-                lead(won.first());
+        switch (message) {
+            case VoteRequest request -> election.voteRequested(from, envelope.lineage(), request);
+            case Vote vote -> {
+                Eligibility.Plan won = election.voted(vote);
+                if (won != null) {
+                    lead(won.first());
+                }
             }
-        } else if (message instanceof Continue decision) {
-            if (!hasLeader() && decision.isEmptyStart()) {
-                election.acceptEmptyStart();
-            } else if (!hasLeader()) {
-                election.acceptLoss(decision.newest());
+            case Continue decision -> {
+                if (!hasLeader() && decision.isEmptyStart()) {
+                    election.acceptEmptyStart();
+                } else if (!hasLeader()) {
+                    election.acceptLoss(decision.newest());
+                }
             }
-        } else {
-            return false;
+            default -> {
+                return false;
+            }
         }
         return true;
     }

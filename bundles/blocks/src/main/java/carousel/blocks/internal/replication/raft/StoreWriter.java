@@ -403,7 +403,7 @@ final class StoreWriter {
         applier.snapshot(
                 snapshot -> submit(thread, target -> {
                     open(target, draft);
-                    submit(snapshotThread, unused -> writeAll(draft, header, snapshot, finish));
+                    submit(snapshotThread, _ -> writeAll(draft, header, snapshot, finish));
                 }),
                 failure -> host.fail("state machine", failure));
     }

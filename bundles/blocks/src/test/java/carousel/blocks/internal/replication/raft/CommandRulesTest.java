@@ -114,7 +114,7 @@ class CommandRulesTest {
 
     @Test
     void Z13_senderNumbersItsCommandsAndRepeatsThemToANewLeader() {
-        var unused = List.of(submit(7), submit(8));
+        var _ = List.of(submit(7), submit(8));
         assertEquals(List.of(own(1, true), own(2, false)), sentTo(leader));
 
         member.peer(3).lead(2);
@@ -213,7 +213,7 @@ class CommandRulesTest {
         endSessions();
         CompletableFuture<byte[]> expired = submit(7);
         member.advance(ReplicaSettings.DEFAULT_TIMEOUT.toMillis() - 200);
-        var unused = submit(8);
+        var _ = submit(8);
         member.advance(200);
 
         member.admit().activate();
@@ -224,7 +224,7 @@ class CommandRulesTest {
 
     @Test
     void thirdMessageWaitsForACommitAndCarriesAllWaitingCommands() {
-        var unused = submit(1);
+        var _ = submit(1);
         Command first = leader.takeLast(Requests.class).commands().get(0);
         var unusedLater = List.of(submit(2), submit(3), submit(4));
         assertEquals(List.of(2L), valuesSentToLeader());
@@ -238,7 +238,7 @@ class CommandRulesTest {
     void commandWaitsWhileAWindowIsInFlight() {
         int windowBytes = (int) new MemoryLimits(member.heapBytes).windowBytes();
         ByteBuffer large = ByteBuffer.allocate(windowBytes - Payload.OVERHEAD_BYTES);
-        var unused = List.of(member.call(replica -> replica.submit(large)), submit(2));
+        var _ = List.of(member.call(replica -> replica.submit(large)), submit(2));
         assertEquals(List.of(own(1, true)), sentTo(leader));
 
         leader.appendAndCommit(new Command(own(1, true), new byte[8]));

@@ -60,7 +60,7 @@ class FoundingRulesTest {
         member.peer(2).send(new Continue(LogPosition.NONE, false));
         assertFalse(campaigns(member));
 
-        var unused = member.recover(Replica::startEmpty);
+        var _ = member.recover(Replica::startEmpty);
 
         assertTrue(campaigns(member));
     }

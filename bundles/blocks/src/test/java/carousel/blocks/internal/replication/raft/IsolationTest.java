@@ -218,7 +218,7 @@ class IsolationTest {
             byte[] bytes = new byte[length + 3];
             cluster.random.nextBytes(bytes);
             ByteBuffer message = ByteBuffer.wrap(bytes).put(0, new byte[] {'R', 1, (byte) (1 + length % 20)});
-            var unused = foreign.multicast(message);
+            var _ = foreign.multicast(message);
         }
         cluster.group.advance(6000);
         cluster.write(1, 1);

@@ -172,7 +172,7 @@ class LineageRulesTest {
         List<ReplicaMember> departed = new ArrayList<>();
         member.start(2, 3).journal().onDeparture = departed::add;
 
-        var unused = member.recover(Replica::continueAfterLoss);
+        var _ = member.recover(Replica::continueAfterLoss);
         member.elect().commitAll();
 
         assertTrue(member.lineage().supersedes(LINEAGE));
@@ -262,7 +262,7 @@ class LineageRulesTest {
     void Z11_callDoesNotAcceptAnOlderLogThanTheNewestThatItHasSeen() {
         ScriptedMember member = survivor(3, 2, 3);
         member.peer(4).last = new LogPosition(1, 3);
-        var unused = member.start(2, 3, 4).recover(Replica::continueAfterLoss);
+        var _ = member.start(2, 3, 4).recover(Replica::continueAfterLoss);
         member.setPeers(2, 3);
 
         member.advance(5000);
@@ -276,7 +276,7 @@ class LineageRulesTest {
         ScriptedMember member = survivor(3, 2, 3).start(2);
         member.advance(60_000);
         member.setPeers(3);
-        var unused = member.call(Replica::continueAfterLoss);
+        var _ = member.call(Replica::continueAfterLoss);
 
         member.advance(ScriptedMember.LEASE_MILLIS * 122 / 100);
         assertFalse(member.peer(3).hasReceived(Continue.class));

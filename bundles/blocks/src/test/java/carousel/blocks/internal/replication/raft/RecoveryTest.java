@@ -175,7 +175,7 @@ class RecoveryTest {
     }
 
     private static void killLeaderOfNewGeneration(SimulatedCluster cluster, int caller, int leader, int steps) {
-        var unused = cluster.replica(caller).continueAfterLoss();
+        var _ = cluster.replica(caller).continueAfterLoss();
         while (cluster.replica(leader).status().leader() != leader) {
             assertTrue(stepOrWait(cluster), cluster::describe);
         }

@@ -10,6 +10,7 @@ import carousel.itest.fuzz.Violation;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Kind;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Mode;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Setting;
+import carousel.service.sam.internal.storage.FencingTokens;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;

@@ -211,7 +211,7 @@ public final class DatagramRouter {
             routes.put(sender.nodeId(), new Route(hostId, attached.node.loop().nanoTime()));
         }
         // A datagram for another node is not passed on, so it cannot circulate.
-        var unused = deliverHere(attached, group, sender, DatagramFormat.recipient(datagram), datagram);
+        var _ = deliverHere(attached, group, sender, DatagramFormat.recipient(datagram), datagram);
     }
 
     /** Delivers a datagram if its recipient is on this node or on one of its satellites. Otherwise returns false. */

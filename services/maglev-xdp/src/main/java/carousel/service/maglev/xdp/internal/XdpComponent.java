@@ -42,7 +42,7 @@ public final class XdpComponent {
     public XdpComponent(BundleContext context) {
         registration = context.registerService(
                 DataPlane.class, plane, FrameworkUtil.asDictionary(Map.of(Constants.SERVICE_RANKING, RANKING)));
-        var unused = timer.scheduleWithFixedDelay(
+        var _ = timer.scheduleWithFixedDelay(
                 this::sweep, SWEEP_INTERVAL_MILLIS, SWEEP_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }
 

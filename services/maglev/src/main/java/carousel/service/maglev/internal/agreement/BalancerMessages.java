@@ -111,52 +111,64 @@ public final class BalancerMessages {
     }
 
     private static void write(Encoder output, Message message) {
-        if (message instanceof State state) {
-            output.putByte(STATE);
-            output.putInt(state.view());
-            output.putLong(state.epoch());
-            output.putLong(state.version());
-            output.putLong(state.ageMillis());
-            writeKeys(output, state.keys());
-            write(output, state.steps());
-            write(output, state.results());
-        } else if (message instanceof Change change) {
-            output.putByte(CHANGE);
-            output.putInt(change.view());
-            writeChanges(output, change.keys());
-        } else if (message instanceof FileReport report) {
-            output.putByte(FILE);
-            report.overlay().write(output);
-            output.putBoolean(report.isCurrent());
-            writeChanges(output, MapKeys.difference(report.overlay().base(), report.file()));
-            output.putBoolean(report.hasReread());
-        } else if (message instanceof Adoption adoption) {
-            output.putByte(ADOPTION);
-            output.putInt(adoption.change().view());
-            output.putLong(adoption.version());
-            writeChanges(output, adoption.change().keys());
-            writeKeys(output, adoption.file());
-        } else if (message instanceof Health health) {
-            output.putByte(HEALTH);
-            write(output, health.results());
-        } else if (message instanceof Settle settle) {
-            output.putByte(SETTLE);
-            output.putInt(settle.view());
-        } else if (message instanceof OwnerCandidacy candidacy) {
-            output.putByte(CANDIDACY);
-            CandidacyFormat.write(output, candidacy);
-        } else if (message instanceof LinkReport report) {
-            output.putByte(LINKS);
-            CandidacyFormat.write(output, report);
-        } else if (message instanceof FlowReport report) {
-            output.putByte(FLOWS);
-            report.write(output);
-        } else if (message instanceof Claimed claimed) {
-            output.putByte(CLAIMED);
-            output.putString(claimed.name());
-        } else {
-            output.putByte(STEPS);
-            write(output, ((Steps) message).steps());
+        switch (message) {
+            case State state -> {
+                output.putByte(STATE);
+                output.putInt(state.view());
+                output.putLong(state.epoch());
+                output.putLong(state.version());
+                output.putLong(state.ageMillis());
+                writeKeys(output, state.keys());
+                write(output, state.steps());
+                write(output, state.results());
+            }
+            case Change change -> {
+                output.putByte(CHANGE);
+                output.putInt(change.view());
+                writeChanges(output, change.keys());
+            }
+            case FileReport report -> {
+                output.putByte(FILE);
+                report.overlay().write(output);
+                output.putBoolean(report.isCurrent());
+                writeChanges(output, MapKeys.difference(report.overlay().base(), report.file()));
+                output.putBoolean(report.hasReread());
+            }
+            case Adoption adoption -> {
+                output.putByte(ADOPTION);
+                output.putInt(adoption.change().view());
+                output.putLong(adoption.version());
+                writeChanges(output, adoption.change().keys());
+                writeKeys(output, adoption.file());
+            }
+            case Health health -> {
+                output.putByte(HEALTH);
+                write(output, health.results());
+            }
+            case Settle settle -> {
+                output.putByte(SETTLE);
+                output.putInt(settle.view());
+            }
+            case OwnerCandidacy candidacy -> {
+                output.putByte(CANDIDACY);
+                CandidacyFormat.write(output, candidacy);
+            }
+            case LinkReport report -> {
+                output.putByte(LINKS);
+                CandidacyFormat.write(output, report);
+            }
+            case FlowReport report -> {
+                output.putByte(FLOWS);
+                report.write(output);
+            }
+            case Claimed claimed -> {
+                output.putByte(CLAIMED);
+                output.putString(claimed.name());
+            }
+            default -> {
+                output.putByte(STEPS);
+                write(output, ((Steps) message).steps());
+            }
         }
     }
 

@@ -195,7 +195,7 @@ public final class FloatingKeys {
         boolean isBalanced =
                 virtualAddresses.stream().anyMatch(other -> other.address().equals(address));
         List<String> names = interfaces.names();
-        List<List<String>> earlier = uses.computeIfAbsent(address, unused -> new ArrayList<>());
+        List<List<String>> earlier = uses.computeIfAbsent(address, _ -> new ArrayList<>());
         if (!earlier.isEmpty() && (isBalanced || !LinkLocalIds.isPerInterface(address))) {
             throw KeyReader.invalid(key, text, "an address that occurs only once in maglev.floating");
         }

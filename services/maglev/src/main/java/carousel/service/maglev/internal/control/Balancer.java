@@ -212,7 +212,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     private void sendBeforeClose(ByteBuffer message) {
         CpgSession current = session.current();
         try {
-            var unused = current != null && current.offer(message);
+            var _ = current != null && current.offer(message);
         } catch (CorosyncException e) {
             LOG.debug("Cannot send a last message to the other balancers", e);
         }
@@ -325,7 +325,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
             }
         }
         try {
-            var unused = ConfigurationParser.parse(desired);
+            var _ = ConfigurationParser.parse(desired);
         } catch (InvalidConfigurationException e) {
             reportProblem(e.reason());
             return;

@@ -88,7 +88,7 @@ final class AddressWatch {
             contenders.put(mac, new Contender(tag, nowNanos));
         }
         if (tag.role() == ProbeTag.Role.OWNING) {
-            var unused = claim(mac, nowNanos);
+            var _ = claim(mac, nowNanos);
         } else if (claims.containsKey(mac)) {
             isSuspect = true; // that node has released the address
         }

@@ -45,7 +45,7 @@ public final class BindPermission implements ReconcileStep {
 
     /** Turns the setting on now, because an application is about to start. The reconcile loop reports a failure. */
     public synchronized void prepareStart() {
-        var unused = setting.allow(addresses());
+        var _ = setting.allow(addresses());
     }
 
     @Override

@@ -96,13 +96,13 @@ final class NeighbourPorts {
         if (LinkLocalIds.isPerInterface(address.address())) {
             entry.linkLocalIds().put(address.address(), address.id());
         }
-        used.computeIfAbsent(key, unused -> new HashSet<>());
+        used.computeIfAbsent(key, _ -> new HashSet<>());
         return entry;
     }
 
     /** Makes the port respond for an address from the end of this pass until the end of the next. */
     void answerFor(Place place, InetAddress address) {
-        used.computeIfAbsent(new Key(place, address), unused -> new HashSet<>()).add(address);
+        used.computeIfAbsent(new Key(place, address), _ -> new HashSet<>()).add(address);
     }
 
     /** Applies the pass: sets the addresses of the used ports, and closes the others. */

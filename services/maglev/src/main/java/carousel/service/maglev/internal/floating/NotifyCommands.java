@@ -275,7 +275,7 @@ final class NotifyCommands {
                                 + " notify, notify_master, notify_backup, notify_fault or notify_stop."));
             }
             try {
-                var unused = CommandArguments.split(line);
+                var _ = CommandArguments.split(line);
             } catch (IllegalArgumentException e) {
                 problems.add(new Problem(key, "The command cannot run, because " + e.getMessage() + "."));
             }

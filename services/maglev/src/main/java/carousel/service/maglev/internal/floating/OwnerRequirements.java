@@ -139,7 +139,7 @@ public final class OwnerRequirements {
         Sam current = sam;
         if (current != null && isPolling.compareAndSet(false, true)) {
             isStale = false;
-            var unused = current.applications().whenComplete((statuses, failure) -> {
+            var _ = current.applications().whenComplete((statuses, failure) -> {
                 try {
                     if (statuses != null) {
                         polled(current, statuses);

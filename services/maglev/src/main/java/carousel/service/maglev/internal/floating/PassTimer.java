@@ -29,6 +29,6 @@ record PassTimer(
             }
             requirements.poll();
         }
-        var unused = wakeups.tryAcquire(endNanos - clockNanos.getAsLong(), TimeUnit.NANOSECONDS);
+        var _ = wakeups.tryAcquire(endNanos - clockNanos.getAsLong(), TimeUnit.NANOSECONDS);
     }
 }

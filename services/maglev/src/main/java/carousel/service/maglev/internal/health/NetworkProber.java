@@ -83,7 +83,7 @@ public final class NetworkProber implements BackendProber, AutoCloseable {
     @Override
     public void check(Probe probe, Consumer<CheckResult> callback) {
         submit(() -> {
-            var unused = runner.run(probe)
+            var _ = runner.run(probe)
                     .exceptionally(failure -> CheckResult.unavailable(failure.toString()))
                     .thenAccept(result -> loop.execute(() -> callback.accept(result)));
         });

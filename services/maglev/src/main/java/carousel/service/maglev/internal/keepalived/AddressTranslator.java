@@ -71,7 +71,7 @@ final class AddressTranslator {
                         "The servers use different interfaces. Each takes the one in the address's subnet, or else the"
                                 + " first that it has.");
             }
-            addresses.computeIfAbsent(names, unused -> new ArrayList<>()).add(address.get());
+            addresses.computeIfAbsent(names, _ -> new ArrayList<>()).add(address.get());
         }
     }
 
@@ -92,7 +92,7 @@ final class AddressTranslator {
         Map<String, List<String>> interfaces = new HashMap<>();
         for (ListedAddress listed : ListedAddress.allOf(instance)) {
             interfaces
-                    .computeIfAbsent(listed.text(), unused -> new ArrayList<>())
+                    .computeIfAbsent(listed.text(), _ -> new ArrayList<>())
                     .add(listed.options().getOrDefault("dev", ofInstance));
         }
         return interfaces;

@@ -35,7 +35,7 @@ final class GeneratedSection {
 
     /** Returns the subsection with this name, and creates it if necessary. */
     GeneratedSection section(String name) {
-        return sections.computeIfAbsent(name, unused -> new GeneratedSection());
+        return sections.computeIfAbsent(name, _ -> new GeneratedSection());
     }
 
     /** Adds a subsection under a valid, unused name that resembles the wanted one, and returns that name. */

@@ -134,7 +134,7 @@ final class TrackerTranslator {
             result.remark(entry, "Nothing of this name is defined, so keepalived does not track it either.");
             return;
         }
-        Tracker tracker = trackers.computeIfAbsent(key, unused -> isInterface ? ofInterface(entry) : defined(key));
+        Tracker tracker = trackers.computeIfAbsent(key, _ -> isInterface ? ofInterface(entry) : defined(key));
         Weight weight = weight(entry, 1, tracker.weight());
         if (!usesWeights && isInterface) {
             weight = new Weight(0, weight.isReversed()); // as keepalived does in a sync group
@@ -154,7 +154,7 @@ final class TrackerTranslator {
             result.remark(entry, POLLED);
         }
         String name = checkNames.computeIfAbsent(
-                key, unused -> checks.add(tracker.name(), tracker.check().get()));
+                key, _ -> checks.add(tracker.name(), tracker.check().get()));
         Weight earlier = tracked.putIfAbsent(name, weight);
         if (earlier != null && !earlier.equals(weight)) {
             result.note(entry, "It is tracked twice with different weights. Only the first weight counts.");

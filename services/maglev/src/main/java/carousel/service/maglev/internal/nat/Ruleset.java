@@ -165,7 +165,7 @@ final class Ruleset {
     }
 
     private void rule(String chain, String rule) {
-        objects.computeIfAbsent("chain " + chain, unused -> new StringBuilder())
+        objects.computeIfAbsent("chain " + chain, _ -> new StringBuilder())
                 .append(rule)
                 .append('\n');
     }
@@ -268,7 +268,7 @@ final class Ruleset {
                     && port != 0
                     && port <= lastSourcePort) {
                 guarded.computeIfAbsent(
-                                new Port(backend.address() instanceof Inet4Address, port), unused -> new ArrayList<>())
+                                new Port(backend.address() instanceof Inet4Address, port), _ -> new ArrayList<>())
                         .add(backend.address());
                 isGuarded = true;
             }

@@ -44,7 +44,7 @@ class DrainingFlowsTest {
                 .filter(port -> backend(1, port, ACK) == DRAINING)
                 .boxed()
                 .toList();
-        var unused = cluster.node(1).balancer.change(BackendChange.drain("10.77.0.11"));
+        var _ = cluster.node(1).balancer.change(BackendChange.drain("10.77.0.11"));
         cluster.loop.advanceMillis(500);
         assertNotEquals(0, ports.size());
         assertEquals(ports.size(), continued(1));

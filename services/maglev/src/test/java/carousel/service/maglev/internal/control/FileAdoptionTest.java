@@ -90,7 +90,7 @@ class FileAdoptionTest {
     }
 
     private void change(BackendChange change) {
-        var unused = cluster.node(1).balancer.change(change);
+        var _ = cluster.node(1).balancer.change(change);
         cluster.loop.advanceMillis(500);
     }
 

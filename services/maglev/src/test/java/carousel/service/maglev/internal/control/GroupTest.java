@@ -85,7 +85,7 @@ class GroupTest {
                         .map(state -> BalancerMessages.encode(new BalancerMessages.State(
                                 state.view(), 0, 99, 0, keys, new TreeMap<>(), HealthResults.NONE)))
                         .ifPresent(response -> {
-                            var unused = cluster.network.sessions(4).get(0).multicast(response);
+                            var _ = cluster.network.sessions(4).get(0).multicast(response);
                         }));
         loop.advanceMillis(500);
         assertNull(cluster.node(2).map.get("maglev.command.web"));

@@ -60,7 +60,7 @@ final class TestElectors {
 
         void send(ElectionMessage message) {
             sentCount++;
-            var unused = session.multicast(BalancerMessages.encode(message));
+            var _ = session.multicast(BalancerMessages.encode(message));
         }
 
         @Override
@@ -156,7 +156,7 @@ final class TestElectors {
     void kill(int id) {
         group.crash(id);
         group.restart(id);
-        var unused = node(id).elector.stop();
+        var _ = node(id).elector.stop();
         nodes.remove(id);
     }
 

@@ -179,7 +179,7 @@ final class TestServers {
 
     void setConnected(int id, boolean isConnected) {
         for (Set<Integer> faults : List.of(mute, deaf)) {
-            var unused = isConnected ? faults.remove(id) : faults.add(id);
+            var _ = isConnected ? faults.remove(id) : faults.add(id);
         }
     }
 

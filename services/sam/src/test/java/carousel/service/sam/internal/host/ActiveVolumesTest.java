@@ -120,6 +120,6 @@ class ActiveVolumesTest {
                 .map(device -> new Disk("srv.mount", device, false))
                 .toList();
         UnitChain chain = new UnitChain(db.units(), Map.of(), false, List.of(), disks, Map.of(), Map.of());
-        return new UnitScript(Path.of("unit"), directory).instanceCommand(db, chain, unused -> List.of());
+        return new UnitScript(Path.of("unit"), directory).instanceCommand(db, chain, _ -> List.of());
     }
 }

@@ -145,7 +145,7 @@ class MaintenanceTest {
         cluster.node(1).stops = false;
         for (List<Action> pair :
                 List.of(List.of(Action.STANDBY, Action.UNSTANDBY), List.of(Action.DISABLE, Action.ENABLE))) {
-            var unused = begin(3, pair.get(0), 1);
+            var _ = begin(3, pair.get(0), 1);
             cluster.advance(1000);
             cluster.node(1).blockUnmount("web");
             cluster.advance(SETTLE_MILLIS);

@@ -149,7 +149,7 @@ class SuccessorTest {
 
     @Test
     void nodeInStandbyOrWithAnActivePartElsewhereIsNoSuccessor() {
-        var unused = request(Action.STANDBY, 2);
+        var _ = request(Action.STANDBY, 2);
         assertSettlesOn(1);
         assertEquals(List.of("OUT_OF_SERVICE", "USABLE"), List.of(predicted(2), predicted(3)));
         cluster.node(2).exit("web", new LocalState(Availability.UNCOORDINATED, false));

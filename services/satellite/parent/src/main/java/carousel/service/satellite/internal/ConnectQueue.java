@@ -31,7 +31,7 @@ final class ConnectQueue {
     private final Set<Integer> backingOff = new LinkedHashSet<>();
 
     void add(int satellite) {
-        waiting.computeIfAbsent(priorities.getOrDefault(satellite, Priority.UNTRIED), unused -> new LinkedHashSet<>())
+        waiting.computeIfAbsent(priorities.getOrDefault(satellite, Priority.UNTRIED), _ -> new LinkedHashSet<>())
                 .add(satellite);
     }
 

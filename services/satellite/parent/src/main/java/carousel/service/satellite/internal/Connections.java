@@ -270,7 +270,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
     private void scheduleConnects() {
         if (!areConnectsScheduled && !queue.isEmpty()) {
             areConnectsScheduled = true;
-            pacer.add(unused -> startConnects());
+            pacer.add(_ -> startConnects());
         }
     }
 
@@ -370,7 +370,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
         overview = null;
         // Across a partition, this node has not seen which parents a satellite has had.
         for (int id : keys.writers()) {
-            pacer.add(unused -> {
+            pacer.add(_ -> {
                 SatelliteConnection connection = connections.get(id);
                 if (connection == null || !connection.isMember()) {
                     keys.discardOwnKeys(id);
@@ -384,17 +384,16 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
     @Override
     public void noticeReceived(int sender, Notice notice) {
         overview = null;
-        if (notice instanceof Notice.Outcomes outcomes) {
-            list.received(sender, outcomes);
-        } else if (notice instanceof Notice.Reaches results) {
-            reaches.received(sender, results);
-        } else if (notice instanceof Notice.Prepare prepare && prepare.target() == node.nodeId()) {
-            arrivals.prepare(prepare.satellites());
-        } else if (notice instanceof Notice.Stayed stayed) {
-            requests.received(stayed);
-        } else {
-            moves.received(sender, notice);
-            rebalancer.received(sender, notice);
+        switch (notice) {
+            case Notice.Outcomes outcomes -> list.received(sender, outcomes);
+            case Notice.Reaches results -> reaches.received(sender, results);
+            case Notice.Prepare prepare
+            when prepare.target() == node.nodeId() -> arrivals.prepare(prepare.satellites());
+            case Notice.Stayed stayed -> requests.received(stayed);
+            default -> {
+                moves.received(sender, notice);
+                rebalancer.received(sender, notice);
+            }
         }
     }
 

@@ -57,7 +57,7 @@ final class EventLog {
     }
 
     void log(Kind kind, String line) {
-        Period period = periods.computeIfAbsent(kind, unused -> new Period(nanoTime.getAsLong(), MAX_LINES_PER_PERIOD));
+        Period period = periods.computeIfAbsent(kind, _ -> new Period(nanoTime.getAsLong(), MAX_LINES_PER_PERIOD));
         if (period.allowedLines > 0) {
             period.allowedLines--;
             log.accept(kind.level, line);

@@ -145,7 +145,7 @@ final class Moves implements Rebalancer.Owner, Departures.Owner {
     public void inTurn(int satellite, Runnable release) {
         SatelliteConnection connection = connections.get(satellite);
         if (connection != null) {
-            pacer.add(unused -> {
+            pacer.add(_ -> {
                 if (connection.isMember()) {
                     release.run();
                 }

@@ -144,7 +144,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
     /** Makes this node the satellite's parent, over the standby connection. */
     void takeOver() {
         isStandby = false;
-        shared.pacer().add(unused -> {
+        shared.pacer().add(_ -> {
             LinkChannel present = channel;
             if (present != null && isStandingBy()) {
                 present.setStandingBy(false);
@@ -427,26 +427,30 @@ final class SatelliteConnection implements LinkChannel.Listener {
     }
 
     private void handleMemberFrame(LinkChannel from, Frame frame) {
-        if (frame instanceof Frame.Multicast message) {
-            if (!sendQueue.isEmpty() || !relay.multicast(satellite.nodeId(), message.message())) {
-                sendQueue.add(copy(message.message()));
-                sendQueueBytes += message.message().remaining();
-                if (!hasSentDatagram || sendQueueBytes > READ_AHEAD_BYTES || sendQueue.size() > READ_AHEAD_MESSAGES) {
-                    from.setReading(false);
+        switch (frame) {
+            case Frame.Multicast message -> {
+                if (!sendQueue.isEmpty() || !relay.multicast(satellite.nodeId(), message.message())) {
+                    sendQueue.add(copy(message.message()));
+                    sendQueueBytes += message.message().remaining();
+                    if (!hasSentDatagram
+                            || sendQueueBytes > READ_AHEAD_BYTES
+                            || sendQueue.size() > READ_AHEAD_MESSAGES) {
+                        from.setReading(false);
+                    }
                 }
             }
-        } else if (frame instanceof Frame.Datagram datagram) {
-            hasSentDatagram = true;
-            relay.routeDatagram(satellite.nodeId(), datagram.message());
-        } else if (frame instanceof Frame.ResendState) {
-            relay.resendState(satellite.nodeId());
-        } else if (frame instanceof Frame.Request request) {
-            SatelliteRequestHandler handler = requestHandler;
-            if (handler != null) {
-                handler.handle(request);
+            case Frame.Datagram datagram -> {
+                hasSentDatagram = true;
+                relay.routeDatagram(satellite.nodeId(), datagram.message());
             }
-        } else {
-            from.close("it sent a frame that only a parent may send, or repeated its greeting");
+            case Frame.ResendState _ -> relay.resendState(satellite.nodeId());
+            case Frame.Request request -> {
+                SatelliteRequestHandler handler = requestHandler;
+                if (handler != null) {
+                    handler.handle(request);
+                }
+            }
+            default -> from.close("it sent a frame that only a parent may send, or repeated its greeting");
         }
     }
 

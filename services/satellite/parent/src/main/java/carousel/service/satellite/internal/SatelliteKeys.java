@@ -91,7 +91,7 @@ final class SatelliteKeys {
         }
         if (!unwritten.isEmpty() && !isScheduled) {
             isScheduled = true;
-            pacer.add(unused -> {
+            pacer.add(_ -> {
                 isScheduled = false;
                 writeSome();
             });
@@ -132,7 +132,7 @@ final class SatelliteKeys {
 
     /** Notes that a satellite has set or deleted one of its own keys. */
     void ownKeyWritten(int satellite, String key) {
-        Set<String> names = ownKeys.computeIfAbsent(satellite, unused -> new HashSet<>());
+        Set<String> names = ownKeys.computeIfAbsent(satellite, _ -> new HashSet<>());
         if (map != null && map.get(key) == null) {
             names.remove(key);
         } else {

@@ -142,12 +142,12 @@ public final class SatellitesCommand {
     }
 
     private static String request(CompletableFuture<Void> queued) throws CommandFailure, InterruptedException {
-        return await(queued.thenApply(unused -> "request sent to the parents"));
+        return await(queued.thenApply(_ -> "request sent to the parents"));
     }
 
     private static String awaitMoves(CompletableFuture<Void> outcome, String success)
             throws CommandFailure, InterruptedException {
-        return await(outcome.thenApply(unused -> success), MOVES_TIMEOUT_SECONDS);
+        return await(outcome.thenApply(_ -> success), MOVES_TIMEOUT_SECONDS);
     }
 
     private static <T> T await(CompletableFuture<T> result) throws CommandFailure, InterruptedException {

@@ -181,7 +181,7 @@ class FanOutTest extends ConnectionFixture {
             @Override
             public void write(ChannelHandlerContext context, Object bytes, ChannelPromise promise) {
                 unfinished.add(promise);
-                var unused = context.write(bytes);
+                var _ = context.write(bytes);
             }
         };
         wires.get(7).pipeline().addFirst(fullSocket);
@@ -254,7 +254,7 @@ class FanOutTest extends ConnectionFixture {
         deliver(List.of(7), "a".repeat(3 * Outbox.LAG_BYTES + (1 << 20)));
         loop.run();
         assertEquals(List.of("congested true"), log);
-        var unused = wires.get(7).close();
+        var _ = wires.get(7).close();
         assertEquals(List.of("congested true", "congested false", "failed: the connection was closed"), log);
     }
 

@@ -230,7 +230,7 @@ final class ParentCluster {
         private Parent(int id) {
             this.id = id;
             configuration = configuration(id);
-            service = new SatelliteService(group.cpg(id), this, () -> QUORATE, (unused, listener) -> this);
+            service = new SatelliteService(group.cpg(id), this, () -> QUORATE, (_, listener) -> this);
             service.attach(new FakeNode(id, configuration, loop) {
                 @Override
                 public ClusterConfiguration configuration() {

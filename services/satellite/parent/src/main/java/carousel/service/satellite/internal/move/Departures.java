@@ -97,7 +97,7 @@ public final class Departures {
                 Map<Integer, String> reasons = failures.remove(id);
                 if (reported.add(id)) {
                     String reason = reasons == null ? lackOfParents() : String.join("; ", reasons.values());
-                    stayed.computeIfAbsent(reason, unused -> new ArrayList<>()).add(id);
+                    stayed.computeIfAbsent(reason, _ -> new ArrayList<>()).add(id);
                 }
             }
         }
@@ -118,7 +118,7 @@ public final class Departures {
             Move earlier = pending.get(id);
             long startSeconds = earlier != null && earlier.target() == target ? earlier.startSeconds() : nowSeconds;
             pending.put(id, new Move(target, isDrain, startSeconds, false));
-            byTarget.computeIfAbsent(target, unused -> new ArrayList<>()).add(id);
+            byTarget.computeIfAbsent(target, _ -> new ArrayList<>()).add(id);
         });
         byTarget.forEach((target, satellites) -> owner.send(new Notice.Prepare(target, satellites)));
     }
@@ -157,7 +157,7 @@ public final class Departures {
             pending.remove(satellite);
             String reason = owner.names().describe(target) + " " + predicate;
             if (move.isDrain()) {
-                failures.computeIfAbsent(satellite, unused -> new TreeMap<>()).put(target, reason);
+                failures.computeIfAbsent(satellite, _ -> new TreeMap<>()).put(target, reason);
             } else {
                 giveUpMove(satellite, reason);
             }

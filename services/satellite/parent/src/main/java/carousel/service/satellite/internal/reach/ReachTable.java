@@ -80,7 +80,7 @@ public final class ReachTable {
         if (notice.isComplete()) {
             others.remove(sender);
         }
-        Results results = others.computeIfAbsent(sender, unused -> new Results());
+        Results results = others.computeIfAbsent(sender, _ -> new Results());
         notice.bySatellite().forEach(results::put);
     }
 

@@ -119,7 +119,7 @@ public final class SpareResults {
         confirmed.remove(satellite);
         remembered.remove(satellite);
         int delaySeconds = failures.containsKey(satellite) ? RETRY_SECONDS : FIRST_RETRY_SECONDS;
-        Failure failure = failures.computeIfAbsent(satellite, unused -> new Failure());
+        Failure failure = failures.computeIfAbsent(satellite, _ -> new Failure());
         failure.reason = PeerText.printable(reason);
         failure.wasRejectedLate = isAuthentication && wasAfterHandshake;
         failure.retryAtSeconds = nowSeconds + delaySeconds;

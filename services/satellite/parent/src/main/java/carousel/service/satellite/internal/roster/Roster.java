@@ -156,7 +156,7 @@ public final class Roster {
     }
 
     private void claim(int parent, int satellite) {
-        List<Integer> all = claims.computeIfAbsent(satellite, unused -> new ArrayList<>());
+        List<Integer> all = claims.computeIfAbsent(satellite, _ -> new ArrayList<>());
         all.remove((Integer) parent);
         all.add(parent);
         holders.put(satellite, parent);
@@ -174,7 +174,7 @@ public final class Roster {
     }
 
     void markUnable(int parent, int satellite) {
-        unable.computeIfAbsent(satellite, unused -> new HashSet<>()).add(parent);
+        unable.computeIfAbsent(satellite, _ -> new HashSet<>()).add(parent);
         requestedParents.remove(satellite, parent);
         if (connector(satellite) == parent) {
             connectors.remove(satellite);
@@ -350,7 +350,7 @@ public final class Roster {
         for (Satellite satellite : satellites.values()) {
             int holder = holder(satellite.nodeId());
             if (load.containsKey(holder) && satellite.parents().isEmpty()) {
-                movable.computeIfAbsent(holder, unused -> new ArrayDeque<>()).add(satellite.nodeId());
+                movable.computeIfAbsent(holder, _ -> new ArrayDeque<>()).add(satellite.nodeId());
             }
         }
         Comparator<Integer> byLoad = byLoad(parent -> load.getOrDefault(parent, 0));
