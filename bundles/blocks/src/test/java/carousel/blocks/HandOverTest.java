@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class HandOverTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    private enum Release {
+    enum Release {
         CANDIDACY,
         HANDLE,
         CLOSE,

@@ -172,6 +172,7 @@ public final class ProcessEnvironment {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // compares instances
     synchronized void unbindTargets(LogTargets service) {
         if (targets == service) {
             targets = null;
@@ -189,6 +190,7 @@ public final class ProcessEnvironment {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // compares instances
     synchronized void unbindProcess(ProcessControl service) {
         if (process == service) {
             process = null;

@@ -75,6 +75,7 @@ public final class ReplaceableConfigurationReader implements ConfigurationReader
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // compares instances
     synchronized void unbindReader(ConfigurationReader unbound) {
         if (reader == unbound) {
             reader = null;

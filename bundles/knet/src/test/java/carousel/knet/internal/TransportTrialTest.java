@@ -89,7 +89,7 @@ class TransportTrialTest {
     }
 
     /** The virtual network's transport, with changes to what it sends and receives. */
-    private final class Variant implements TransportProvider {
+    final class Variant implements TransportProvider {
         UnaryOperator<List<ByteBuffer>> batches = batch -> batch;
         UnaryOperator<ByteBuffer> incoming = packet -> packet;
 

@@ -74,6 +74,7 @@ final class FlightRecord {
         return texts;
     }
 
+    @SuppressWarnings("ReferenceEquality") // compares instances
     private static void addFrames(List<byte[]> texts, Throwable failure) {
         for (Throwable cause = failure; cause != null && texts.size() < MAX_FRAMES; cause = cause.getCause()) {
             if (cause != failure) {

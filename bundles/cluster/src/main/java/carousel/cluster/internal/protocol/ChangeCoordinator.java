@@ -250,7 +250,7 @@ public final class ChangeCoordinator {
             step = successor(step, content).with(target.origin().asStep(steps.size() + 1, contents.size()));
             steps.add(step);
         }
-        return steps;
+        return List.copyOf(steps);
     }
 
     /** Applies each step when the previous one is in effect. Every step is a safe place to stop. */

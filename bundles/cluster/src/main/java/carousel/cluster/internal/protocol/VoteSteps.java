@@ -89,7 +89,7 @@ final class VoteSteps {
                 candidates.add(withExpected(without, Math.max(votes.total(), expected(base))));
             }
         }
-        return candidates;
+        return List.copyOf(candidates);
     }
 
     /** Adapts the settings that depend on the votes. Expected votes above their sum stay if the target has them too. */

@@ -60,6 +60,6 @@ public final class ConfigurationProblems implements ProblemSource {
                         .text()
                         .lines()
                         .forEach(messages::add));
-        return messages;
+        return List.copyOf(messages);
     }
 }

@@ -162,6 +162,7 @@ public final class ServiceTable {
     }
 
     /** Returns the table index of an attached service, or -1. It calls no method of the service, which may throw. */
+    @SuppressWarnings("ReferenceEquality") // compares instances
     private int attachedSlot(ClusterService service) {
         return services.entrySet().stream()
                 .filter(entry -> entry.getValue() == service)

@@ -100,6 +100,7 @@ public final class Synchronisation {
     }
 
     /** Returns whether the service takes part in the current or last synchronisation. */
+    @SuppressWarnings("ReferenceEquality") // compares instances
     public boolean includes(ClusterService service) {
         return localServices.get(ServiceTable.slot(service)) == service;
     }

@@ -70,7 +70,7 @@ final class ServiceAddresses {
             listening.forEach(this::close);
             throw failure;
         }
-        return listening;
+        return List.copyOf(listening);
     }
 
     /** Closes a socket that has not been handed to Netty. */

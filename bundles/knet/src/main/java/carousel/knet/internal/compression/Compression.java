@@ -304,6 +304,7 @@ public final class Compression {
     }
 
     /** Returns why outgoing messages are not compressed with a provider, or an empty string if they are. */
+    @SuppressWarnings("ReferenceEquality") // compares instances
     public String reasonUnused(CompressionProvider provider) {
         if (settings == null || !settings.model().equals(provider.model())) {
             return "knet_compression_model is " + (settings == null ? "none" : settings.model());
@@ -325,6 +326,7 @@ public final class Compression {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // compares instances
     private void useTransmitProvider(CompressionSettings wanted) {
         CompressionProvider before = own.provider();
         own.select(providersOf(wanted));

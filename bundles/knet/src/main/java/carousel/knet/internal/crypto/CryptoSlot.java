@@ -73,6 +73,7 @@ final class CryptoSlot {
      * uses a provider of another model, because all models have the same wire format. The current provider is kept
      * unless a better one is available.
      */
+    @SuppressWarnings("ReferenceEquality") // compares instances
     void useProviders(List<CryptoProvider> providers) {
         rejections.clear();
         List<CryptoProvider> candidates = new ArrayList<>(providers);
@@ -97,6 +98,7 @@ final class CryptoSlot {
     }
 
     /** Returns why this slot does not use a provider, or an empty string if it does. */
+    @SuppressWarnings("ReferenceEquality") // compares instances
     String reasonUnused(CryptoProvider candidate) {
         if (candidate == choice.provider()) {
             return "";

@@ -35,6 +35,7 @@ public final class DuplicateWindow {
         return isSet(seenFragment, sequence);
     }
 
+    @SuppressWarnings("ReferenceEquality") // compares instances
     void markSeen(int sequence) {
         if (seen == EMPTY) {
             seen = new long[EMPTY.length];
@@ -43,6 +44,7 @@ public final class DuplicateWindow {
     }
 
     /** Marks a packet's reassembly as started. */
+    @SuppressWarnings("ReferenceEquality") // compares instances
     void markSeenFragment(int sequence) {
         if (seenFragment == EMPTY) {
             seenFragment = new long[EMPTY.length];
@@ -54,6 +56,7 @@ public final class DuplicateWindow {
      * Clears the window and makes {@code newReference} the newest sequence number. If it is 0, the next packet supplies
      * that number.
      */
+    @SuppressWarnings("ReferenceEquality") // compares instances
     public void reset(int newReference) {
         if (seen != EMPTY) {
             Arrays.fill(seen, 0);
@@ -104,6 +107,7 @@ public final class DuplicateWindow {
         set[(sequence & SLOT_MASK) >> 6] |= 1L << (sequence & 63);
     }
 
+    @SuppressWarnings("ReferenceEquality") // compares instances
     private static void clear(long[] set, int slot) {
         if (set != EMPTY) {
             set[slot >> 6] &= ~(1L << (slot & 63));

@@ -156,6 +156,7 @@ final class SharedEndpoint implements LinkEndpoint, TransportListener {
     }
 
     /** Selects the provider from the available ones, which are ordered by ranking. */
+    @SuppressWarnings("ReferenceEquality") // compares instances
     void useProviders(List<TransportProvider> available, Consumer<Link> beforeClosing) {
         List<TransportProvider> named = available.stream()
                 .filter(candidate -> candidate.name().equals(transport))
@@ -496,6 +497,7 @@ final class SharedEndpoint implements LinkEndpoint, TransportListener {
         closing.close();
     }
 
+    @SuppressWarnings("ReferenceEquality") // compares instances
     private @Nullable Link find(TransportLink transportLink) {
         for (Link link : links) {
             if (link.transportLink() instanceof GuardedLink guarded && guarded.target() == transportLink) {

@@ -140,6 +140,7 @@ public final class SharedEndpoints {
     }
 
     /** Returns why no link uses a provider, or an empty string if one does. */
+    @SuppressWarnings("ReferenceEquality") // compares instances
     public String reasonUnused(TransportProvider provider) {
         if (endpoints.stream().anyMatch(endpoint -> endpoint.provider() == provider)) {
             return "";

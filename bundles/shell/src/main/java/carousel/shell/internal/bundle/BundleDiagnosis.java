@@ -57,7 +57,7 @@ record BundleDiagnosis(Bundles bundles, Services services) {
     private List<String> whyInactive(Bundle bundle) {
         List<String> missing = missingRequirements(bundle);
         if (!missing.isEmpty()) {
-            return missing;
+            return List.copyOf(missing);
         }
         if (Bundles.isFragment(bundle)) {
             return bundle.getState() == Bundle.RESOLVED
@@ -71,7 +71,7 @@ record BundleDiagnosis(Bundles bundles, Services services) {
         }
         List<String> problems = new ArrayList<>(List.of(whyStopped(bundle)));
         lastError(bundle).ifPresent(error -> problems.add("Last error in the log: " + error));
-        return problems;
+        return List.copyOf(problems);
     }
 
     private String whyStopped(Bundle bundle) {

@@ -42,6 +42,6 @@ final class SectionCheck {
                 mistakes.add("The bundle " + bundle.getSymbolicName() + " cannot check its sections: " + e);
             }
         }
-        return mistakes;
+        return List.copyOf(mistakes);
     }
 }

@@ -53,6 +53,7 @@ public final class CpgCommand implements GroupNames {
     }
 
     /** Closes the group sessions of a departing CPG service, unless another service has already replaced it. */
+    @SuppressWarnings("ReferenceEquality") // compares instances
     void unbindCpg(Cpg cpg) {
         GroupSessions current = sessions;
         if (current != null && current.cpg() == cpg) {

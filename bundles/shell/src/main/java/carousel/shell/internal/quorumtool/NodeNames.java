@@ -71,6 +71,6 @@ final class NodeNames {
                 names.add(host.equals(address.getHostAddress()) ? "" : host);
             }
         }
-        return names;
+        return List.copyOf(names);
     }
 }

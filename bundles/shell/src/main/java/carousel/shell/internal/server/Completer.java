@@ -82,7 +82,7 @@ final class Completer {
                 candidates.addAll(own.isEmpty() ? values(word, words, prefix, session) : own);
             }
         }
-        return candidates;
+        return List.copyOf(candidates);
     }
 
     private Optional<Command> find(CommandSession session, String name) {

@@ -126,6 +126,7 @@ final class TestCluster {
     }
 
     /** One node, which is also its own link layer. */
+    @SuppressWarnings("TimeUnitConversionChecker") // the constant is a whole number of the larger unit
     final class Member implements TotemListener, TotemNetwork, RingStore, Connectivity {
         final Totem totem;
         final List<List<Integer>> rings = new ArrayList<>();

@@ -53,7 +53,7 @@ public final class LibCryptoComponent {
                 providers.add(new LibCryptoProvider(model, random));
             }
             testRoundTrip(providers.get(0));
-            return providers;
+            return List.copyOf(providers);
         } catch (LinkageError | IllegalArgumentException | IllegalStateException e) {
             LOG.info(
                     "crypto: {} is not usable, so the providers in Java encrypt the packets. They need more CPU time"

@@ -43,6 +43,7 @@ final class ChartRecorder implements Trace {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // compares instances
     public void carried(int from, int to, byte[] datagram, long arrivalNanos, DatagramOutcome fate) {
         boolean isSame = last == datagram && lastNanos == simulation.nowNanos();
         if (!isSame) {

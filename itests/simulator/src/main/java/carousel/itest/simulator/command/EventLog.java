@@ -26,6 +26,7 @@ final class EventLog implements Trace {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // compares instances
     public void carried(int from, int to, byte[] bytes, long arrivalNanos, DatagramOutcome fate) {
         boolean isSame =
                 receivers.length() > 0 && from == sender && sentNanos == simulation.nowNanos() && bytes == datagram;

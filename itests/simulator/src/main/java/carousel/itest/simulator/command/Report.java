@@ -88,6 +88,7 @@ final class Report {
                 + " ms after all faults were repaired";
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // that annotation would add a dependency
     private static void line(StringBuilder text, String name, String pattern, Object... values) {
         text.append(String.format(Locale.ROOT, "  %-10s", name))
                 .append(String.format(Locale.ROOT, pattern, values))

@@ -62,6 +62,7 @@ final class StoryWriter implements Trace {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // compares instances
     public void carried(int from, int to, byte[] bytes, long arrivalNanos, DatagramOutcome fate) {
         if (bytes != datagram) {
             flush();

@@ -160,7 +160,7 @@ class LostMemberTest extends Scenario {
         }
         Integer victim = candidates.get(candidates.size() - 1);
         node(victim).crash();
-        survivors.remove(victim);
+        survivors.remove(/* element */ victim);
         awaitRing(
                 3 * CRASH_BOUND_MILLIS,
                 survivors.stream().mapToInt(Integer::intValue).toArray());

@@ -34,6 +34,7 @@ final class ReloadKeys {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // compares instances
     synchronized void unbind(Icmap oldMap) {
         if (map == oldMap) {
             map = null;

@@ -200,6 +200,7 @@ final class HostOffersProgram {
     }
 
     /** Starts the balancer with these lines of its section. The check "closed" goes to a port that is not in use. */
+    @SuppressWarnings("ReferenceEquality") // compares instances
     private void start(String section) {
         (section + "check.closed.port: 1\n").lines().forEach(line -> {
             String[] parts = line.split(": ", 2);

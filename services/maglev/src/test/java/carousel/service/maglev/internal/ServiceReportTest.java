@@ -103,6 +103,7 @@ class ServiceReportTest {
     }
 
     /** Adds a plane that forwards nothing and always has this status. */
+    @SuppressWarnings("ReferenceEquality") // compares instances
     private void addPlane(PlaneStatus status) {
         Object plane = Proxy.newProxyInstance(
                 DataPlane.class.getClassLoader(),

@@ -204,6 +204,7 @@ final class NozzleService extends AbstractClusterService implements LocalService
         }
     }
 
+    @SuppressWarnings("TimeUnitConversionChecker") // the constant is a whole number of the larger unit
     private void retryLater(NozzleSettings settings, String failure, EventLoop loop) {
         if (!failure.equals(lastFailure)) {
             lastFailure = failure;

@@ -81,7 +81,7 @@ class QuorumPredictionTest {
             VoteSettings settings = VoteSettings.votes(votes).lowest().waitForAll();
             for (int failed = 1; votes.length > 1 && failed <= votes.length; failed++) {
                 List<Integer> rest = new ArrayList<>(settings.nodeIds());
-                rest.remove(failed - 1);
+                rest.remove(/* index */ failed - 1);
                 VoteCount count = countOfAll(settings, rest.get(0), false);
                 QuorumPrediction predicted = new QuorumPrediction(
                                 settings.nodeVotes(), 0, count.highestExpected(), count.quorum(), false, 1)

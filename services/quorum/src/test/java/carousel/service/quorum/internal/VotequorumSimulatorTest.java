@@ -57,7 +57,7 @@ class VotequorumSimulatorTest {
         assumeTrue(missing.isEmpty(), () -> missing.orElse(""));
     }
 
-    private record Life(String name, VoteSettings settings, List<String> events) {
+    record Life(String name, VoteSettings settings, List<String> events) {
         static Life of(String name, VoteSettings settings, String events) {
             return new Life(name, settings, List.of(events.split("; ", -1)));
         }

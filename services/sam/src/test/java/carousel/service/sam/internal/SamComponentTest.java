@@ -147,6 +147,7 @@ class SamComponentTest {
     }
 
     /** Returns a service that reports a lease of an hour. */
+    @SuppressWarnings("ReferenceEquality") // compares instances
     private Quorum leasedQuorum() {
         FailoverTimes times = new FailoverTimes(FailoverTimes.Guarantee.LEASE, 3000, 3800, 3800, 0, 0);
         Lease lease = new Lease(times, System.nanoTime() + TimeUnit.HOURS.toNanos(1), 4);

@@ -81,6 +81,7 @@ final class SctpLink implements TransportLink {
     }
 
     /** Handles the events of one association. Events from earlier associations are ignored. */
+    @SuppressWarnings("ReferenceEquality") // compares instances
     private final class Attempt implements AssociationListener {
         private @Nullable Association association;
 

@@ -162,6 +162,7 @@ final class TcpLink implements TransportLink {
     }
 
     /** Handles the events of one outgoing connection. Events from earlier connections are ignored. */
+    @SuppressWarnings("ReferenceEquality") // compares instances
     private final class Attempt implements ConnectionListener {
         private @Nullable LinkConnection connection;
 
@@ -283,6 +284,7 @@ final class TcpLink implements TransportLink {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // compares instances
     private final class Accepted implements ConnectionListener {
         private final LinkConnection connection;
 
@@ -347,6 +349,7 @@ final class TcpLink implements TransportLink {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // compares instances
     private void abortSilentConnections() {
         LinkConnection oldIncoming = silentIncoming;
         LinkConnection oldOutgoing = silentOutgoing;

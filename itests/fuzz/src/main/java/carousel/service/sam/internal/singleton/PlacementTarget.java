@@ -7,6 +7,7 @@ import carousel.itest.doubles.ManualLoop;
 import carousel.itest.fuzz.GroupInput;
 import carousel.itest.fuzz.LoopbackGroup;
 import carousel.itest.fuzz.Violation;
+import carousel.service.sam.internal.lease.TakeoverDelay;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Kind;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Mode;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Setting;

@@ -139,7 +139,7 @@ final class KeepalivedReader {
         }
         files.removeIf(Files::isDirectory);
         Collections.sort(files);
-        return files;
+        return List.copyOf(files);
     }
 
     private void brace(String brace, String location) throws IOException {

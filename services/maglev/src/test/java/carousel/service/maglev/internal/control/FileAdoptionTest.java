@@ -26,7 +26,7 @@ class FileAdoptionTest {
     private static final List<Integer> IDS = List.of(1, 2, 3);
     private static final String DRAINED = "pool.web.backend.10.77.0.11.state";
 
-    private enum Way {
+    enum Way {
         RELOAD,
         ROLLING_RESTART,
         FULL_RESTART

@@ -103,6 +103,7 @@ class OwnerRequirementsTest {
     }
 
     @Test
+    @SuppressWarnings("ReferenceEquality") // compares instances
     void singletonLosesItsAddressWithItsSupervisor() {
         Sam sam = (Sam) Proxy.newProxyInstance(
                 Sam.class.getClassLoader(),

@@ -308,7 +308,7 @@ public final class ApplicationKeys {
                 arguments.add(mainClass);
             }
             arguments.addAll(CommandArguments.split(SamKeys.ARGUMENTS.valueIn(keys)));
-            return arguments;
+            return List.copyOf(arguments);
         }
         for (String key : List.of("class_path", "java_options", "arguments")) {
             if (keys.containsKey(key)) {
@@ -322,7 +322,7 @@ public final class ApplicationKeys {
         if (arguments.isEmpty()) {
             throw new IllegalArgumentException("its command is empty");
         }
-        return arguments;
+        return List.copyOf(arguments);
     }
 
     private @Nullable Path workingDirectory() {

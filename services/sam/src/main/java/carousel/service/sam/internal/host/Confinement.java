@@ -198,7 +198,7 @@ final class Confinement {
                 canLockAllMemory() ? "yes" : ""));
         command.addAll(envOptions);
         command.add("--");
-        return command;
+        return List.copyOf(command);
     }
 
     /** A shell would read this file with one system call per byte. */

@@ -204,11 +204,13 @@ class ReleaseScriptsTest {
     @Test
     void timeoutOfAnOptionalStopCommandIsNoKill() throws Exception {
         ScriptHost host = new ScriptHost(directory, null);
-        started(
-                host,
-                "service",
-                "ActiveState=failed\nType=forking\nResult=timeout\nExecMainCode=1\n"
-                        + "ExecStop={ path=/sbin/stop ; ignore_errors=yes ; pid=7 ; code=killed ; status=15/TERM }\n");
+        started(host, "service", """
+                ActiveState=failed
+                Type=forking
+                Result=timeout
+                ExecMainCode=1
+                ExecStop={ path=/sbin/stop ; ignore_errors=yes ; pid=7 ; code=killed ; status=15/TERM }
+                """);
         host.write("part.active", "");
         assertReleased(host);
         assertEquals("unit part\n", host.read("db.kills"));

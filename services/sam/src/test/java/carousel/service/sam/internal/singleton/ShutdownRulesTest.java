@@ -58,7 +58,7 @@ class ShutdownRulesTest {
             assertTrue(step < 2000, run + ": a shutdown does not end");
             for (int nodeId : beginSteps.keySet()) {
                 SimulatedCluster.Node node = cluster.node(nodeId);
-                if (step == beginSteps.get(nodeId)) {
+                if (step == beginSteps.getOrDefault(nodeId, -1)) {
                     node.beginShutdown();
                 } else if (!endSteps.containsKey(nodeId) && node.placement().isHandedOver()) {
                     node.setJoined(false);

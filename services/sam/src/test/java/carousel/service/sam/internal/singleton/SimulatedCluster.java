@@ -260,6 +260,7 @@ final class SimulatedCluster {
     private record Event(boolean changesGroup, Runnable callback) {}
 
     /** A machine with its supervisor. */
+    @SuppressWarnings("ReferenceEquality") // compares instances
     final class Node {
         private final int id;
         private final Map<String, Long> instances = new TreeMap<>();

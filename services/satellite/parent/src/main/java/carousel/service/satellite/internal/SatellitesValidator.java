@@ -98,7 +98,7 @@ public final class SatellitesValidator implements SectionValidator {
             effects.add(ChangeEffect.harmless(
                     "The connections to satellites are replaced gradually, with the parents' new credentials."));
         }
-        return effects;
+        return List.copyOf(effects);
     }
 
     private static List<ChangeEffect> effectsOfSections(Map<Integer, Satellite> before, Map<Integer, Satellite> after) {

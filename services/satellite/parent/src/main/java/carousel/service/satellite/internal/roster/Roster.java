@@ -157,14 +157,14 @@ public final class Roster {
 
     private void claim(int parent, int satellite) {
         List<Integer> all = claims.computeIfAbsent(satellite, _ -> new ArrayList<>());
-        all.remove((Integer) parent);
+        all.remove(/* element */ (Integer) parent);
         all.add(parent);
         holders.put(satellite, parent);
     }
 
     private void unclaim(int parent, int satellite) {
         List<Integer> all = claims.getOrDefault(satellite, new ArrayList<>());
-        all.remove((Integer) parent);
+        all.remove(/* element */ (Integer) parent);
         if (all.isEmpty()) {
             claims.remove(satellite);
             holders.remove(satellite);
