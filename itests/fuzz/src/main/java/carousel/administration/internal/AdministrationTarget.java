@@ -71,7 +71,7 @@ public final class AdministrationTarget implements AuthenticatedPeers.Listener {
     public void requested(GroupMember sender, PeerRequest request, Consumer<PeerReply> reply) {
         requests++;
         if (request instanceof PeerRequest.Adopt adopt) {
-            var unused = catalogue.merge(adopt.entries());
+            var _ = catalogue.merge(adopt.entries());
         }
         Violation.require(
                 PeerRequest.read(new Decoder(request.write(new Encoder()).toBuffer()))

@@ -41,7 +41,7 @@ public final class ConsoleTarget implements ConsolePeers.Handler {
     public void broadcastReceived(int nodeId, ConsolePeers.Kind kind, byte[] body) {
         if (kind == ConsolePeers.Kind.REPORT) {
             // A report goes on to the browsers, so it must be possible to write it again.
-            var unused = JsonBytes.of(JsonBytes.read(body, ConsoleReport.class));
+            var _ = JsonBytes.of(JsonBytes.read(body, ConsoleReport.class));
         }
     }
 

@@ -179,7 +179,7 @@ final class FakeServices {
             } else if (listener instanceof CmapListener cmap) {
                 cmap.changed(new CmapEvent(CmapEvent.Kind.ADD, "some.key", CmapValue.of("x"), null));
             } else if (listener instanceof ShutdownListener cfg) {
-                var unused = cfg.shutdownRequested(ShutdownMode.REQUEST);
+                var _ = cfg.shutdownRequested(ShutdownMode.REQUEST);
             }
         };
         boolean isQuorum = listener instanceof QuorumListener || listener instanceof VotequorumListener;

@@ -40,7 +40,7 @@ public final class FrameTarget {
         boolean isMalformed = hasMalformedFrame(Unpooled.wrappedBuffer(stream));
         EmbeddedChannel channel = new EmbeddedChannel();
         CloseCounter closings = new CloseCounter();
-        var unused = LinkChannel.of(channel, new ChannelInboundHandlerAdapter(), BACKLOG_BYTES, closings);
+        var _ = LinkChannel.of(channel, new ChannelInboundHandlerAdapter(), BACKLOG_BYTES, closings);
         int half = stream.length / 2;
         channel.writeInbound(
                 Unpooled.copiedBuffer(stream, 0, half), Unpooled.copiedBuffer(stream, half, stream.length - half));

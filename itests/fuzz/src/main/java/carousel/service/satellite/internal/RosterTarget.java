@@ -47,7 +47,7 @@ public final class RosterTarget {
         ManualLoop loop = new ManualLoop();
         LoopbackGroup group = new LoopbackGroup();
         Roster roster = new Roster(SETTINGS.satellites());
-        var unused = new ParentGroup(LoopbackGroup.SELF.nodeId(), loop, group, roster, new Checks(roster));
+        var _ = new ParentGroup(LoopbackGroup.SELF.nodeId(), loop, group, roster, new Checks(roster));
         group.togglePeer();
         GroupInput.play(input, (step, message) -> {
             loop.run();

@@ -53,7 +53,7 @@ public final class BalancerTarget {
     private BalancerTarget() {
         KEYS.forEach((key, value) -> map.set(MapKeys.PREFIX + key, CmapValue.of(value)));
         map.set(HOOK_KEY, OWN_HOOK);
-        var unused = new Balancer(
+        var _ = new Balancer(
                 LoopbackGroup.SELF.nodeId(),
                 loop,
                 map,
