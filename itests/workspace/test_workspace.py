@@ -141,9 +141,9 @@ class WorkspaceTest(unittest.TestCase):
         self.assertIn("org.tukaani:xz:1.9", output)
 
     def test_comparison_names_a_missing_export(self):
-        self.addCleanup(self.bnd, "build", "-p", "bundles")
+        self.addCleanup(self.bnd, "build", "-P", "bundles")
         with self.changed("bundles/blocks/bnd.bnd", "Export-Package: .*", ""):
-            self.bnd("build", "-p", "bundles")
+            self.bnd("build", "-P", "bundles")
             status, output = self.compare()
         self.assertEqual(1, status)
         self.assertRegex(
@@ -151,23 +151,23 @@ class WorkspaceTest(unittest.TestCase):
         )
 
     def test_provider_gets_a_new_package_that_uses_shared_code(self):
-        self.addCleanup(self.bnd, "build", "-p", "compression-providers")
+        self.addCleanup(self.bnd, "build", "-P", "compression-providers")
         package = self.workspace / "compression-providers/zlib/src/main/java/carousel/compression/zlib/added"
         package.mkdir()
         self.addCleanup(shutil.rmtree, package)
         (package / "Added.java").write_text(
             "package carousel.compression.zlib.added; class Added { carousel.text.value.Booleans shared; }"
         )
-        self.bnd("build", "-p", "compression-providers")
+        self.bnd("build", "-P", "compression-providers")
         with zipfile.ZipFile(self.workspace / "compression-providers/generated/carousel.compression.zlib.jar") as jar:
             self.assertIn("carousel/compression/zlib/added/Added.class", jar.namelist())
             self.assertIn("carousel/text/value/Booleans.class", jar.namelist())
 
     def test_compile_error_keeps_the_last_good_classes_in_the_jars(self):
-        self.addCleanup(self.bnd, "build", "-p", "compression-providers")
+        self.addCleanup(self.bnd, "build", "-P", "compression-providers")
         source = "compression-providers/zlib/src/main/java/carousel/compression/zlib/internal/ZlibProvider.java"
         with self.changed(source, r"\Z", "class Broken { int x = y; }"):
-            done = run(*self.command, "build", "-p", "compression-providers", cwd=self.workspace)
+            done = run(*self.command, "build", "-P", "compression-providers", cwd=self.workspace)
         self.assertNotEqual(0, done.returncode)
         self.assertIn("cannot find symbol", done.stdout)
         self.assertEqual((0, "Both builds give the same jars.\n"), self.compare())
@@ -234,12 +234,12 @@ class WorkspaceTest(unittest.TestCase):
 
         exchange(2)
         rings = re.findall("(?m)^R .*", events[0].read_text())
-        self.addCleanup(self.bnd, "build", "-p", "transports")
+        self.addCleanup(self.bnd, "build", "-P", "transports")
         source = "transports/udp/src/main/java/carousel/transport/udp/internal/UdpTransportProvider.java"
         with self.changed(
             source, r"(?m)^(public |final )*class .*\{$", r'\g<0> static { System.out.println("rebuilt udp"); }'
         ):
-            self.bnd("build", "-p", "transports")
+            self.bnd("build", "-P", "transports")
             wait("the node runs the rebuilt transport", lambda: "rebuilt udp" in log.read_text())
             exchange(4)
             self.assertEqual(rings, re.findall("(?m)^R .*", events[0].read_text()))
