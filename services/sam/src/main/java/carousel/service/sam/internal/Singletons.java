@@ -141,6 +141,11 @@ final class Singletons {
         applicationsChanged();
     }
 
+    /** Call this before {@link #configureApplications}. The role changes only with a restart. */
+    void becomeWitness() {
+        units.keepDropInsAsWitness();
+    }
+
     /** Passes the applications of corosync.conf to the supervisor, without the changes of frozen singletons. */
     void configureApplications(SamConfiguration configuration) {
         frozenSettings.configure(configuration);

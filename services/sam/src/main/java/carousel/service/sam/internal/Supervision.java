@@ -108,6 +108,9 @@ final class Supervision {
 
     void configure(ClusterConfiguration configuration) {
         supervisor.nodesChanged(NodeNames.of(configuration));
+        if (configuration.isWitness()) {
+            singletons.becomeWitness();
+        }
         singletons.configureKeys(configuration.keys());
         singletons.configureApplications(ConfigurationSection.read(configuration, host::javaCommand));
         plannedStop.configure(configuration.quorum());

@@ -47,6 +47,15 @@ class UnitWatchTest {
     }
 
     @Test
+    void serverThatBecomesAWitnessKeepsItsDropIns() {
+        units.restricted.add("web");
+        watch.keepDropInsAsWitness();
+        watch.configure(new SamConfiguration(List.of(), new TreeMap<>()));
+        loop.advanceMillis(60_000);
+        assertEquals(Set.of("web"), units.restricted);
+    }
+
+    @Test
     void startsNothingBeforeItsUnitsAreRestricted() {
         configure(CHAIN);
         assertEquals(Map.of("db", Availability.BUSY), watch.availability());

@@ -92,6 +92,7 @@ public final class UnitWatch {
 
     private @Nullable SamConfiguration configuration;
     private boolean isRestricting;
+    private boolean isWitness;
 
     /** What the latest restriction was based on. It is repeated when this changes. */
     private List<Object> restrictedFor = List.of();
@@ -134,6 +135,11 @@ public final class UnitWatch {
     public boolean hasLeftovers(String name) {
         Entry entry = entries.get(name);
         return entry != null && entry.release != null && entry.release.isOfEarlierInstance();
+    }
+
+    /** A witness does not see the section, so it cannot know that the singleton of a drop-in has been removed. */
+    public void keepDropInsAsWitness() {
+        isWitness = true;
     }
 
     public void configure(SamConfiguration next) {
@@ -234,7 +240,7 @@ public final class UnitWatch {
         List<List<String>> mounted =
                 entries.values().stream().map(entry -> entry.mounted).toList();
         List<Object> basis = List.of(wanted, Set.copyOf(running), kept, units.fingerprint(), mounted);
-        if (isRestricting || basis.equals(restrictedFor)) {
+        if (isWitness || isRestricting || basis.equals(restrictedFor)) {
             return;
         }
         isRestricting = true;
