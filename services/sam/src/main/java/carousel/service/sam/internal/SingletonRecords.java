@@ -50,6 +50,10 @@ final class SingletonRecords {
 
     void gaveUp(String name, String lastFailure) {
         set(GAVE_UP + name, lastFailure);
+        clearProven(name);
+    }
+
+    void clearProven(String name) {
         set(PROVEN + name, null);
     }
 

@@ -343,6 +343,11 @@ final class Singletons {
             records.gaveUp(name, progress.lastFailure());
         } else if (progress.phase() == Phase.RUNNING) {
             records.clearGaveUp(name);
+        }
+        // Without a health check, each restart of a program that only crashes would count as a proof.
+        if (singleton.isRetrying()) {
+            records.clearProven(name);
+        } else if (!singleton.hasGivenUp() && progress.phase() == Phase.RUNNING) {
             records.setProven(singleton.settings());
         }
         if (singleton.fencingToken() != 0) {

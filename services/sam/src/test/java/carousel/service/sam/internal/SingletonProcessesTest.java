@@ -1,6 +1,7 @@
 package carousel.service.sam.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -43,6 +44,23 @@ class SingletonProcessesTest {
     private long tokenOf(int instance) throws Exception {
         node.await(() -> node.output().size() >= instance);
         return Long.parseLong(node.output().get(instance - 1));
+    }
+
+    @Test
+    void crashEndsTheProofAndARestartDoesNotRenewIt() throws Exception {
+        node.configure("command: sleep 600", "singleton: yes");
+        node.await(this::isProven);
+        ProcessHandle.of(node.status().processId()).orElseThrow().destroyForcibly();
+        node.await(() -> node.status().restarts() == 1 && node.status().processId() != 0);
+        assertFalse(isProven());
+        node.stop();
+        node.start();
+        node.await(this::isProven);
+    }
+
+    private boolean isProven() throws IOException {
+        Path records = directory.resolve("sam/.singletons");
+        return Files.exists(records) && Files.readString(records).contains("proven.app");
     }
 
     @Test

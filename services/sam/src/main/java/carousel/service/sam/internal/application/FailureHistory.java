@@ -21,6 +21,7 @@ final class FailureHistory {
     private String last;
     private boolean isCrashLooping;
     private boolean hasGivenUp;
+    private boolean isRetrying;
 
     /** Whether {@link #last} is the reason for which the current instance is stopping. */
     private boolean isReasonForStop;
@@ -36,6 +37,7 @@ final class FailureHistory {
     /** Records the failure of an instance. Returns the delay of the restart in milliseconds, if there is to be one. */
     OptionalLong instanceFailed(String reason, long healthyMillis, boolean isFinal) {
         last = reason;
+        isRetrying = true;
         backoff.add(healthyMillis);
         isCrashLooping = backoff.count() >= CRASH_LOOP_FAILURES;
         boolean isLast = recovery == Recovery.QUIT || isFinal || backoff.isOverLimit();
@@ -69,6 +71,11 @@ final class FailureHistory {
         isReasonForStop = false;
     }
 
+    /** Records that an instance was stopped before it failed. */
+    void instanceStopped() {
+        isRetrying = false;
+    }
+
     void restarted() {
         restarts++;
     }
@@ -76,11 +83,13 @@ final class FailureHistory {
     /** Begins a new series of failures, because a start was requested. */
     void startRequested() {
         backoff.clear();
+        isRetrying = false;
         hasGivenUp = false;
     }
 
     /** Records that this node is a singleton's owner again. The series continues if the instance fails too. */
     void ownershipGranted() {
+        isRetrying &= !hasGivenUp;
         isCrashLooping = false;
         hasGivenUp = false;
     }
@@ -104,6 +113,11 @@ final class FailureHistory {
 
     boolean isCrashLooping() {
         return isCrashLooping;
+    }
+
+    /** Returns whether an instance has failed, and this node is trying again by itself. */
+    boolean isRetrying() {
+        return isRetrying;
     }
 
     /** Returns whether the latest failure made this node give up, and no start has followed. */

@@ -304,6 +304,11 @@ public final class SupervisedApplication implements Instance.Owner {
         return failures.hasGivenUp();
     }
 
+    /** Returns whether an instance has failed, and this node is trying again by itself. */
+    public boolean isRetrying() {
+        return failures.isRetrying();
+    }
+
     /** Requests one instance although the singleton is frozen, unless one is running, or withdraws that request. */
     public void requestFrozenStart(boolean isRequested) {
         isFrozenStartRequested = isRequested && (instance == null || instance.isStopping());
@@ -622,6 +627,7 @@ public final class SupervisedApplication implements Instance.Owner {
         State next = stateAfter;
         stateAfter = null;
         if (next != null) {
+            failures.instanceStopped();
             becomeIdle(next);
         } else if (ended.hasExitedCleanly()) {
             LOG.info("Application {} has exited cleanly.", settings.name());
