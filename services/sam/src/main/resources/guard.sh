@@ -74,6 +74,7 @@ send() {
 
 # The subreaper must know of the stop before the main process exits, or it kills the other processes.
 request_exit() {
+    case $1 in INT | QUIT) [ -z "$reaper" ] || kill -s WINCH "$reaper" ;; esac
     [ -z "$reaper" ] || kill -s URG "$reaper"
     send "$1" "$2"
 }

@@ -1,7 +1,8 @@
 # Runs an application as a child subreaper (prctl(2)), so that every orphan among its descendants becomes a child of
 # this process. When the application's main process exits, kills all descendants, and exits with that status after the
 # last of them. SIGTERM kills the main process. SIGURG announces a stop: the descendants may then outlive the main
-# process until SIGTERM arrives, and the exit status is that of SIGKILL if any of them has to be killed.
+# process until SIGTERM arrives, and the exit status is that of SIGKILL if any of them has to be killed. SIGWINCH says
+# that the stop signal is SIGINT or SIGQUIT, which a shell's background jobs ignore.
 #   reaper.pl NUMBER COMMAND...     NUMBER is that of the system call prctl
 # Standard error gets two lines for the supervisor: the pid of the main process, and later the number of processes that
 # it has left. The script uses no module, so that it starts quickly and needs only the interpreter.
@@ -9,7 +10,7 @@ my $PR_SET_CHILD_SUBREAPER = 36;
 my $WNOHANG = 1;
 
 my $KILLED_STATUS = 137;
-my ($main, $is_terminated, $is_stopping, $was_orphan_killed);
+my ($main, $is_terminated, $is_stopping, $is_interrupted, $was_orphan_killed);
 $SIG{TERM} = sub { $is_terminated = 1; kill 'KILL', $main if $main };
 
 if ($ARGV[0] ne 'wait') {
@@ -40,6 +41,7 @@ if ($ARGV[0] ne 'wait') {
 $main = $ARGV[1];
 kill 'KILL', $main if $is_terminated;
 $SIG{$_} = 'IGNORE' for qw(PIPE HUP INT QUIT USR1 USR2);
+$SIG{WINCH} = sub { $is_interrupted = 1 };
 $SIG{URG} = sub { $is_stopping = 1 };
 syswrite STDERR, "$main\n";
 
@@ -71,15 +73,24 @@ sub has_children {
     return $pid == 0;
 }
 
+sub ignores_interrupts {
+    open my $file, '<', "/proc/$_[0]/status" or return;
+    sysread $file, my $status, 4096 or return;
+    return $status =~ /^SigIgn:\s*\S*[67ef]$/m; # the bits of SIGINT and SIGQUIT
+}
+
 # Waits for the descendants. The stop signal has reached only the main process's group, so each other group gets one.
 sub await_descendants {
     my %is_signalled = ($main_group => 1, getpgrp() => 1);
+    my %is_asked;
     my $delay = 0.001;
     local $SIG{CHLD} = sub { }; # ends the select
     while (!$is_terminated && has_children()) {
         for my $child (children()) {
-            my $group = $child->[1];
+            my ($pid, $group) = @$child;
             kill 'TERM', -$group if $group > 1 && !$is_signalled{$group}++;
+            kill 'TERM', $pid
+                if $is_interrupted && $group == $main_group && ignores_interrupts($pid) && !$is_asked{$pid}++;
         }
         select undef, undef, undef, $delay;
         $delay *= 1.5 if $delay < 0.2;

@@ -104,6 +104,19 @@ class DescendantsTest {
         assertEquals(1, kills().size());
     }
 
+    /** The shell makes a background job ignore SIGINT, so the helper would otherwise get no request to stop. */
+    @Test
+    void helperThatIgnoresTheStopSignalDoesNotDelayTheStop() throws Exception {
+        Path wrapper = Files.writeString(
+                directory.resolve("app.sh"),
+                "sh -c 'echo $$; exec sleep 600' & exec perl -e '$SIG{INT} = sub { exit }; $| = 1; print \"1\\n\"; sleep 600'");
+        node.configure("command: sh " + wrapper, "warn_signal: INT", "stop_timeout: 30000");
+        long helper = Math.max(daemon(1), daemon(2));
+        node.stop();
+        assertFalse(runs(helper));
+        assertEquals(List.of(), kills());
+    }
+
     private List<Problem> kills() {
         return node.problems().stream()
                 .filter(problem -> problem.kind().equals("application_killed"))
