@@ -7,6 +7,7 @@ import carousel.api.sam.Application;
 import carousel.itest.doubles.ManualLoop;
 import carousel.service.sam.internal.application.UnitWatch;
 import carousel.service.sam.internal.config.SamConfiguration;
+import carousel.service.sam.internal.disk.Disk;
 import carousel.service.sam.internal.host.UnitChain;
 import carousel.service.sam.internal.singleton.Availability;
 import carousel.service.sam.internal.singleton.Resources;
@@ -148,7 +149,7 @@ class UnitWatchTest {
                         Map.of("srv.mount", "db.service"),
                         true,
                         List.of(),
-                        List.of(),
+                        List.of(new Disk("srv.mount", "/dev/sdb", false)),
                         Map.of(),
                         Map.of()));
         isArming = true;

@@ -228,8 +228,6 @@ public final class ApplicationKeys {
             throw new IllegalArgumentException("the key mount_without_watchdog requires the key unit");
         } else if (keys.containsKey(SamKeys.DISK_TIMEOUT.name())) {
             throw new IllegalArgumentException("the key disk_timeout requires the key unit");
-        } else if (keys.containsKey(SamKeys.ACCEPT_RISKS.name())) {
-            throw new IllegalArgumentException("the key accept_risks requires the key unit");
         }
         return application;
     }

@@ -45,8 +45,9 @@ final class SamKeys {
     static final Key MOUNT_WITHOUT_WATCHDOG = TABLE.add(Key.flag("mount_without_watchdog", false));
 
     /**
-     * The dangerous set-ups with which a {@code unit} still starts: {@code container_outside_unit},
-     * {@code singleton_on_drbd}, {@code storage_unsupported}, {@code mount_not_moved} or {@code unit_starts_by_itself}.
+     * The dangerous set-ups with which the application still starts: {@code container_outside_unit},
+     * {@code session_outside_unit}, {@code singleton_on_drbd}, {@code storage_unsupported}, {@code mount_not_moved} or
+     * {@code unit_starts_by_itself}.
      */
     static final Key ACCEPT_RISKS = TABLE.add(Key.list("accept_risks"));
 

@@ -21,13 +21,13 @@ import java.util.stream.Stream;
 final class ChainDiscovery {
     static final String PROPERTIES =
             "ActiveState,Type,What,FragmentPath,Requires,Wants,BindsTo,Upholds,RequiredBy,WantedBy,After,"
-                    + "ExecStart,ExecStop,ExecStopPost,MainPID,ControlGroup";
+                    + "PAMName,ExecStartPre,ExecStart,ExecStop,ExecStopPost,MainPID,ControlGroup";
 
     /** These services write to a mount's device, and systemd starts them even if it then skips the mount. */
     private static final Pattern DEVICE_WRITER = Pattern.compile("systemd-(fsck|makefs)@.*\\.service");
 
     /** Units of other types cannot lead to a mount of the application. */
-    private static final Pattern FOLLOWED = Pattern.compile(".*\\.(service|socket|mount|target)");
+    private static final Pattern FOLLOWED = Pattern.compile(".*\\.(service|socket|mount|automount|target)");
 
     private static final Pattern NETWORK_SOURCE = Pattern.compile("//.*|[^/]*:/.*");
     private static final Set<String> CLUSTER_FILE_SYSTEMS = Set.of("ceph", "gfs2", "glusterfs", "ocfs2");
@@ -134,16 +134,33 @@ final class ChainDiscovery {
             }
             if (MountPoints.isMount(unit)) {
                 addMount(unit, properties, listedUnit);
+            } else if (unit.endsWith(".automount")) {
+                examineAutomount(unit, properties);
             } else if (!unit.endsWith(".target") || Systemd.isInactive(properties)) {
                 addDependencies(properties, listedUnit);
             }
         }
     }
 
+    private void examineAutomount(String unit, Map<String, String> properties) throws IOException {
+        String mount = unit.replaceFirst("automount$", "mount");
+        if (!isPartOfBoot(properties)) {
+            Map<String, String> mounted = query.show(List.of(mount)).get(0);
+            if (!CLUSTER_FILE_SYSTEMS.contains(mounted.getOrDefault("Type", ""))
+                    && Disk.of(mount, mounted.getOrDefault("What", ""), false).isPresent()) {
+                hazards.addAutomount(unit);
+            }
+        }
+    }
+
+    private static boolean isPartOfBoot(Map<String, String> properties) {
+        return names(properties, "RequiredBy", "WantedBy").anyMatch(name -> name.endsWith(".target"));
+    }
+
     private void addMount(String unit, Map<String, String> properties, String listedUnit) throws IOException {
         requireUnclaimed(unit);
         // Other software may need a mount of the boot, or a file system that is made for several hosts.
-        boolean isExclusive = names(properties, "RequiredBy", "WantedBy").noneMatch(name -> name.endsWith(".target"))
+        boolean isExclusive = !isPartOfBoot(properties)
                 && !NETWORK_SOURCE.matcher(properties.getOrDefault("What", "")).matches()
                 && !CLUSTER_FILE_SYSTEMS.contains(properties.getOrDefault("Type", ""));
         boolean isOnDemand =

@@ -1,20 +1,81 @@
 package carousel.service.sam.internal.host;
 
+import java.io.File;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Tells from the properties of a service whether its empty cgroup shows that it has stopped. */
+/** Finds what a service holds outside its cgroup, so that an empty cgroup does not show that it has stopped. */
 final class ServiceUnits {
     private static final Pattern CONTAINER_CLIENT = Pattern.compile(
             "(^|[\\s/=])(docker|podman|nerdctl|ctr)(-compose|-remote)?\\s(.*\\s)?(run|start|up|play|attach|wait)(\\s|$)");
     private static final Pattern KEEPS_CGROUP = Pattern.compile("--cgroups[= ](split|disabled)");
+    private static final Pattern LOGIN = Pattern.compile("(^|[\\s/=])(su|runuser)\\s(.*\\s)?(-|-l|--login)\\s");
+    private static final Pattern DEVICE_MOUNT =
+            Pattern.compile("(^|[\\s/=])mount\\s(.*\\s)?(/dev/(?!shm)|(PART)?(UUID|LABEL)=)");
+    private static final Pattern PROGRAM = Pattern.compile("\\{ path=(/\\S+) ;");
+    private static final int MAX_SCRIPT_BYTES = 64 * 1024;
 
     private ServiceUnits() {}
+
+    /** Like {@link #startsOutsideContainer}, but also reads a script, so that a host without an instance sees it. */
+    static boolean mayStartOutsideContainer(Map<String, String> properties) {
+        return commandsAndScripts(properties, "ExecStart").anyMatch(ServiceUnits::isOutsideContainer);
+    }
+
+    /** Returns whether a command, or the script that it runs, creates a container in another cgroup. */
+    static boolean mayStartOutsideContainer(List<String> command) {
+        return Stream.concat(
+                        Stream.of(String.join(" ", command)),
+                        command.stream().limit(2).flatMap(ServiceUnits::script))
+                .anyMatch(ServiceUnits::isOutsideContainer);
+    }
+
+    /** Returns whether processes move to a login session's cgroup, where neither systemd nor the node stops them all. */
+    static boolean leavesForSession(Map<String, String> properties) {
+        boolean isUntracked = "forking".equals(properties.get("Type"))
+                && properties.getOrDefault("ExecStop", "").isEmpty();
+        return !properties.getOrDefault("PAMName", "").isEmpty()
+                || (isUntracked && commandsAndScripts(properties, "ExecStart").anyMatch(LOGIN.asPredicate()));
+    }
+
+    /** Returns whether a command of the start mounts a block device. */
+    static boolean mountsDevice(Map<String, String> properties) {
+        return Stream.of("ExecStartPre", "ExecStart")
+                .flatMap(key -> commandsAndScripts(properties, key))
+                .anyMatch(DEVICE_MOUNT.asPredicate());
+    }
+
+    private static Stream<String> commandsAndScripts(Map<String, String> properties, String key) {
+        return commands(properties, key)
+                .flatMap(command -> Stream.concat(
+                        Stream.of(command),
+                        PROGRAM.matcher(command).results().limit(1).flatMap(program -> script(program.group(1)))));
+    }
+
+    /** Returns the lines of a script without its comments, or nothing for any other file. */
+    private static Stream<String> script(String file) {
+        if (!file.startsWith("/") || !new File(file).isFile()) {
+            return Stream.empty();
+        }
+        try (InputStream in = new FileInputStream(file)) {
+            String text = new String(in.readNBytes(MAX_SCRIPT_BYTES), StandardCharsets.ISO_8859_1);
+            return text.startsWith("#!")
+                    ? text.replace("\\\n", " ")
+                            .lines()
+                            .filter(line -> !line.strip().startsWith("#"))
+                    : Stream.empty();
+        } catch (IOException e) {
+            return Stream.empty(); // the start reports it
+        }
+    }
 
     /** Returns whether the service's start creates a container in another cgroup. */
     static boolean startsOutsideContainer(Map<String, String> properties) {

@@ -47,7 +47,9 @@ public record UnitChain(
 
     /** Returns whether an instance must not start unless the watchdog is armed. */
     public boolean requiresWatchdog(Application application) {
-        return application.isSingleton() && !exclusiveMounts().isEmpty() && !application.allowsMountWithoutWatchdog();
+        // An implied mount without a block device, such as a tmpfs, has nothing that a second host could damage.
+        boolean mayBeShared = !disks.isEmpty() || exclusiveMounts().stream().anyMatch(parts::contains);
+        return application.isSingleton() && mayBeShared && !application.allowsMountWithoutWatchdog();
     }
 
     /** Returns whether killing the processes does not free everything. */

@@ -22,17 +22,26 @@ final class UnitHazards {
 
     private final Map<Risk, String> found = new EnumMap<>(Risk.class);
 
-    /** Returns the first finding for each risk, with its remedy. */
+    /** Returns the first finding for each risk, with its remedy. For a mount on every node, it only names the disk. */
     Map<Risk, String> found() {
         return found;
     }
 
     void examineListed(String unit, Map<String, String> properties) {
-        if (ServiceUnits.startsOutsideContainer(properties) || ServiceUnits.runsOutsideContainer(properties)) {
+        if (ServiceUnits.mayStartOutsideContainer(properties) || ServiceUnits.runsOutsideContainer(properties)) {
             found.putIfAbsent(
                     Risk.CONTAINER_OUTSIDE_UNIT,
                     "the container of " + unit + " runs outside that unit's cgroup, so the node cannot kill it and it"
                             + " could run twice; start it with \"podman run --cgroups=split\"");
+        }
+        if (ServiceUnits.leavesForSession(properties)) {
+            found.putIfAbsent(
+                    Risk.SESSION_OUTSIDE_UNIT,
+                    unit + " opens a login session, whose processes the node cannot stop, so it could run twice; use"
+                            + " User= instead of PAMName= or \"su -\"");
+        }
+        if (ServiceUnits.mountsDevice(properties)) {
+            found.putIfAbsent(Risk.MOUNT_ON_EVERY_NODE, "the disk of " + unit);
         }
         if (Stream.of("Id", "ExecStart", "Requires")
                 .anyMatch(
@@ -70,6 +79,14 @@ final class UnitHazards {
                 Risk.MOUNT_NOT_MOVED,
                 "it needs " + mount + ", which was mounted before and so would not move with it; list a shared disk"
                         + " first in the key unit, or have a local disk mounted at boot");
+    }
+
+    /** Records a block device that is mounted on access, and that the node would therefore never unmount. */
+    void addAutomount(String unit) {
+        found.putIfAbsent(Risk.MOUNT_ON_EVERY_NODE, "the disk of " + unit);
+        found.putIfAbsent(
+                Risk.MOUNT_NOT_MOVED,
+                "it needs " + unit + ", whose disk would not move with it; list the mount unit first in the key unit");
     }
 
     private void addDrbd() {

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Rejects an application whose units could lose data or run twice, unless its settings accept that risk. The methods
+ * Rejects an application that could lose data or run twice, unless its settings accept that risk. The methods
  * change nothing, are thread-safe and block. They return a reason with its remedy, without a final period.
  */
 public final class UnitSafety {
@@ -19,7 +19,17 @@ public final class UnitSafety {
 
     /** Examines an application as a node does before each start. */
     static Optional<String> problem(Application application) throws IOException {
-        return needsExamination(application) ? problem(application, chain(application)) : Optional.empty();
+        return needsExamination(application) ? problem(application, chain(application)) : commandProblem(application);
+    }
+
+    private static Optional<String> commandProblem(Application application) {
+        return application.isSingleton() && ServiceUnits.mayStartOutsideContainer(application.command())
+                ? unlessAccepted(
+                        application,
+                        Risk.CONTAINER_OUTSIDE_UNIT,
+                        "its container runs outside its cgroup, so the node cannot kill it and it could run twice;"
+                                + " start it in a unit with \"podman run --cgroups=split\"")
+                : Optional.empty();
     }
 
     /**
@@ -31,7 +41,7 @@ public final class UnitSafety {
     public static Optional<String> problem(Application application, boolean hasWatchdog, Path runtimeDirectory)
             throws IOException {
         if (!needsExamination(application)) {
-            return Optional.empty();
+            return commandProblem(application);
         }
         UnitChain chain = chain(application);
         if (chain.requiresWatchdog(application) && !hasWatchdog) {
@@ -64,14 +74,17 @@ public final class UnitSafety {
     static Optional<String> problem(Application application, UnitChain chain) {
         if (application.isSingleton()) {
             return chain.hazards().entrySet().stream()
+                    .filter(hazard -> hazard.getKey() != Risk.MOUNT_ON_EVERY_NODE)
                     .sorted(Map.Entry.comparingByKey())
                     .flatMap(hazard -> unlessAccepted(application, hazard.getKey(), hazard.getValue()).stream())
                     .findFirst();
         }
-        List<Disk> disks = chain.disks();
-        return disks.isEmpty() || application.acceptedRisks().contains(Risk.MOUNT_ON_EVERY_NODE)
-                ? Optional.empty()
-                : Optional.of("it lacks the key singleton, so every node would mount " + disks.get(0)
+        return chain.disks().stream()
+                .findFirst()
+                .map(Disk::toString)
+                .or(() -> Optional.ofNullable(chain.hazards().get(Risk.MOUNT_ON_EVERY_NODE)))
+                .filter(_ -> !application.acceptedRisks().contains(Risk.MOUNT_ON_EVERY_NODE))
+                .map(disk -> "it lacks the key singleton, so every node would mount " + disk
                         + ", which destroys a shared disk; set \"singleton: yes\" for a shared disk, or"
                         + " \"singleton: no\" if each node has its own disk");
     }

@@ -51,7 +51,9 @@ class UnitAndLimitKeysTest {
                 parse("unit: a.service", "accept_risks: Container_Outside_Unit, singleton_on_drbd")
                         .acceptedRisks());
         assertThrows(IllegalArgumentException.class, () -> parse("unit: a.service", "accept_risks: all"));
-        assertThrows(IllegalArgumentException.class, () -> parse("command: true", "accept_risks: singleton_on_drbd"));
+        assertEquals(
+                Set.of(Risk.CONTAINER_OUTSIDE_UNIT),
+                parse("command: true", "accept_risks: container_outside_unit").acceptedRisks());
     }
 
     @Test

@@ -10,13 +10,18 @@ import carousel.api.sam.Risk;
 import carousel.service.sam.internal.disk.Disk;
 import carousel.service.sam.internal.disk.MountPoints;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -156,6 +161,55 @@ class ChainDiscoveryTest {
         assertEquals(Optional.empty(), UnitSafety.problem(db.asSingleton(), chain));
         assertTrue(chain.requiresWatchdog(db.asSingleton()));
         assertFalse(chain.requiresWatchdog(db.asSingleton().withMountWithoutWatchdog()));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            PAMName=login | exec server                           | session_outside_unit
+            Type=forking  | su - db -c 'nohup server &'           | session_outside_unit
+            Type=simple   | exec docker run --rm db               | container_outside_unit
+            Type=simple   | exec su - db -c server                |
+            Type=simple   | '# docker run --rm db'                |
+            Type=simple   | exec podman run --cgroups=split db    |
+            """)
+    void findsProcessesThatWouldLeaveTheUnitBeforeAnyStart(
+            String property, String line, @Nullable String risk, @TempDir Path directory) throws IOException {
+        Path script = Files.writeString(directory.resolve("start"), "#!/bin/sh\n" + line + "\n");
+        unit("db.service", property, "ExecStart={ path=" + script + " ; argv[]=start ; code=(null) ; status=0/0 }");
+        assertEquals(
+                Stream.ofNullable(risk).toList(),
+                discover("db.service").hazards().keySet().stream()
+                        .map(Risk::label)
+                        .toList());
+    }
+
+    @Test
+    void rejectsASingletonWhoseCommandStartsAContainer() throws IOException {
+        Application shop = Application.of("shop", List.of("/usr/bin/docker", "run", "--rm", "shop"));
+        assertEquals(Optional.empty(), UnitSafety.problem(shop));
+        assertTrue(UnitSafety.problem(shop.asSingleton()).orElseThrow().endsWith("container_outside_unit"));
+        assertEquals(
+                Optional.empty(),
+                UnitSafety.problem(shop.asSingleton().withAcceptedRisks(Set.of(Risk.CONTAINER_OUTSIDE_UNIT))));
+    }
+
+    @Test
+    void findsADiskBehindAnAutomountOrACommandButNeedsNoWatchdogForATmpfs() throws IOException {
+        Application db = Application.ofUnit("db", "db.service");
+        unit("srv.automount");
+        unit("srv.mount", "What=/dev/sdb");
+        unit("db.service", "Requires=srv.automount");
+        assertTrue(UnitSafety.problem(db, discover("db.service")).orElseThrow().contains("lacks the key singleton"));
+        assertTrue(UnitSafety.problem(db.asSingleton(), discover("db.service"))
+                .orElseThrow()
+                .endsWith("mount_not_moved"));
+        unit(
+                "db.service",
+                "ExecStartPre={ path=/bin/mount ; argv[]=/bin/mount /dev/sdb /srv ; code=(null) ; status=0/0 }");
+        assertTrue(UnitSafety.problem(db, discover("db.service")).orElseThrow().contains("lacks the key singleton"));
+        unit("srv.mount", "What=tmpfs", "Type=tmpfs");
+        unit("db.service", "Requires=srv.mount");
+        assertFalse(discover("db.service").requiresWatchdog(db.asSingleton()));
     }
 
     @Test
