@@ -237,8 +237,12 @@ class BundleUpdatesIT {
 
     private long usedMetaspaceKilobytes() throws IOException, InterruptedException {
         NodeMemory.request(node.pid(), "GC.run");
-        String heap = NodeMemory.request(node.pid(), "GC.heap_info");
-        return Long.parseLong(
-                USED_METASPACE.matcher(heap).results().findFirst().orElseThrow().group(1));
+        String usage = NodeMemory.request(node.pid(), "VM.metaspace");
+        return Long.parseLong(USED_METASPACE
+                .matcher(usage)
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1));
     }
 }

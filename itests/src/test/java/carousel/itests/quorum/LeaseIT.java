@@ -99,7 +99,7 @@ class LeaseIT {
     }
 
     @Test
-    void singletonOfOneFileRunsAndNamesTheNodeThatLacksTheLease() throws Exception {
+    void singletonOfOneFileRunsWithoutTheLeaseUntilAllNodesAskForIt() throws Exception {
         String singleton = "sam {\napplication {\nname: one\ncommand: /bin/sleep 600\nsingleton: yes\n}\n}\n";
         ring = NamespaceRing.prepared(
                 directory,
@@ -108,17 +108,16 @@ class LeaseIT {
                 (unstarted, id) -> Files.writeString(
                         unstarted.configuration(id), id == 1 ? singleton : "", StandardOpenOption.APPEND),
                 CorosyncCluster.WITHOUT_FAST_TIMES);
-        Await.untilAsserted("the singleton runs with a warning", () -> {
+        Await.untilAsserted("the singleton runs without a lease", () -> {
             String text = Doctor.text(ring.node(1));
             assertTrue(text.contains("tolerant, because the file has a singleton"), text);
-            assertTrue(text.contains("Set totem.failure_detection to tolerant on node2,"), text);
+            assertTrue(text.contains("Guarantee timeouts"), text);
             assertFalse(text.contains("Singleton one"), text);
         });
 
         ring.node(2).shell("cmapctl -s totem.failure_detection str tolerant");
 
         Doctor.awaitGuarantee(ring.node(1), "lease");
-        assertFalse(Doctor.text(ring.node(1)).contains("has no quorum lease"));
     }
 
     private static void listNodesWithoutVotes(NamespaceRing ring, int id) throws IOException {

@@ -168,7 +168,8 @@ class SamIT {
         for (int i = 0; i < 3; i++) {
             node.shell("felix:update carousel.service.sam "
                     + NamespaceRing.jar("carousel.service.sam").toUri());
-            assertEquals(before, awaitRunning("stays", "changes", "goes"));
+            // The new supervisor lists an invalid application only after it has read the section.
+            Await.untilAsserted("all applications are listed as before", () -> assertEquals(before, applications()));
         }
         ProcessHandle.of(before.get("stays").processId()).orElseThrow().destroyForcibly();
         Await.until("it is watched as before", () -> applications().get("stays").instance() == 2);

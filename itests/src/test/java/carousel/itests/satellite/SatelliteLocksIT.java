@@ -107,7 +107,8 @@ class SatelliteLocksIT {
     /** Runs the command {@code coordinator} on node 2, while node 3 holds the lock. */
     private void administer(NodeProcess two, NodeProcess three) throws Exception {
         assertContains("State      AVAILABLE\nVoters     2, 3", two.shell("coordinator"));
-        assertContains("\"max_state_bytes\": 67108864", two.shell("coordinator --json"));
+        // The limit is a quarter of the usable heap, which is slightly less than 256 MiB.
+        await(two, "coordinator --json", "(?s).*\"max_state_bytes\": 6\\d{7},.*");
         assertContains(
                 "{\"node_id\": 3, \"voter\": true, \"reachable\": true", two.shell("coordinator members --json"));
         String token = await(two, "coordinator locks", "NAME.*\ninvoices +lock +3 +\\d+ +0")
