@@ -180,8 +180,8 @@ class UnitChainIT {
         assertEquals("", order(spare()));
         shell(owner, "rm /srv/fail-stop; systemctl reset-failed volume");
         awaitOwner("web");
-        assertEquals(previous, owner, "a failed move returns the service");
-        assertEquals(STOPS + STARTS, order(owner));
+        assertEquals(STOPS, order(previous));
+        assertEquals(STARTS, order(owner));
     }
 
     private void stopsInOrderWhenAPartFails() throws Exception {

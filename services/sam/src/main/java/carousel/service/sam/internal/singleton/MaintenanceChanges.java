@@ -230,10 +230,16 @@ final class MaintenanceChanges {
             }
         }
 
-        /** Moves the singleton back after a failed move, unless it has gone on to a third node. Otherwise fails. */
+        /**
+         * Moves the singleton back after a failed move, unless it has gone on to a third node. Otherwise fails. If the
+         * stop has failed, the move stays in effect, because a return would keep the singleton on a host with a fault.
+         */
         private void returnOrFail(String explanation, String consequence) {
             PlacementView view = placement.view();
-            if (originId == 0 || originId == request.nodeId() || !moveFailure.isEmpty()) {
+            if (originId == 0
+                    || originId == request.nodeId()
+                    || !moveFailure.isEmpty()
+                    || view.progress(request.singleton(), originId).phase() == SingletonStatus.Phase.STOPPING) {
                 throw incomplete(explanation + consequence);
             }
             int ownerId = placement.status().reported(request.singleton()).ownerNodeId();
