@@ -286,7 +286,7 @@ class PackageIT {
                         .strip());
         String command = commandLine();
         assertTrue(command.contains("/usr/share/carousel/lib/carousel.launcher-" + version + ".jar"), command);
-        assertTrue(command.contains("-XX:SharedArchiveFile=/usr/share/carousel/classes.jsa"), command);
+        assertTrue(command.contains("-XX:AOTCache=/usr/share/carousel/classes.jsa"), command);
     }
 
     private void assertTheDaemonRuns() throws Exception {
