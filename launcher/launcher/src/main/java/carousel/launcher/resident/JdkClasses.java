@@ -99,10 +99,20 @@ final class JdkClasses {
                 load(name, false);
             }
             Sample sample = new Sample(1, 1, "");
-            var unusedResults = List.of(sample.equals(new Sample(1, 1, "")), sample.hashCode(), sample.toString());
+            var unusedResults = List.of(
+                    sample.equals(new Sample(1, 1, "")), sample.hashCode(), sample.toString(), switchOnType(sample));
         } catch (IOException | RuntimeException | LinkageError e) {
             warn(e);
         }
+    }
+
+    /** The first switch on types loads the classes that generate its code. */
+    private static int switchOnType(Object value) {
+        return switch (value) {
+            case Sample sample -> sample.number();
+            case String text -> text.length();
+            default -> 0;
+        };
     }
 
     /** Makes the JDK read the files that it would otherwise read at a configuration reload. */
