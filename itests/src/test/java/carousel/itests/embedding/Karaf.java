@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Runs an unmodified Apache Karaf and controls it through its console. Carousel's artifacts are in its {@code system}
+ * Runs Apache Karaf and controls it through its console. Carousel's artifacts are in its {@code system}
  * directory, and it has no other repository.
  */
 final class Karaf {
@@ -37,6 +37,7 @@ final class Karaf {
         this.namespacePrefix = namespacePrefix;
         program("tar", "xf", BUILT.resolve("karaf.tar.gz").toString(), "--strip-components=1", "-C", home.toString());
         program("cp", "-r", BUILT.resolve("system").toString(), home.toString());
+        SubjectPatch.addTo(home);
         append(
                 "etc/org.ops4j.pax.url.mvn.cfg",
                 "org.ops4j.pax.url.mvn.offline=true",
@@ -55,7 +56,9 @@ final class Karaf {
     void start() throws IOException, InterruptedException {
         ProcessBuilder builder = inNamespace(file("bin/karaf").toString());
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        builder.environment().put("EXTRA_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
+        // Karaf's script allows a security manager, with which Java 25 does not start.
+        builder.environment()
+                .put("EXTRA_JAVA_OPTS", "-Djava.security.manager=disallow -XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
         process = builder.redirectOutput(TestLogs.add(file("console"))).start();
         Await.until("Karaf prompts", () -> console().contains(PROMPT));
         await("system:start-level", "Level 100");
