@@ -184,24 +184,37 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
 
     @Override
     public DatagramChannel newDatagramChannel(SocketProtocolFamily family) {
-        DatagramChannel channel = epoll ? new EpollDatagramChannel(family) : new NioDatagramChannel(family);
+        // For a conditional expression, the verifier would load the classes of epoll, which may be absent.
+        DatagramChannel channel;
+        if (epoll) {
+            channel = new EpollDatagramChannel(family);
+        } else {
+            channel = new NioDatagramChannel(family);
+        }
         channel.config().setAllocator(allocator);
         return channel;
     }
 
     @Override
     public SocketChannel newSocketChannel(SocketProtocolFamily family) {
-        SocketChannel channel =
-                epoll ? new EpollSocketChannel(family) : new NioSocketChannel(SelectorProvider.provider(), family);
+        SocketChannel channel;
+        if (epoll) {
+            channel = new EpollSocketChannel(family);
+        } else {
+            channel = new NioSocketChannel(SelectorProvider.provider(), family);
+        }
         channel.config().setAllocator(allocator);
         return channel;
     }
 
     @Override
     public ServerSocketChannel newServerSocketChannel(SocketProtocolFamily family) {
-        ServerSocketChannel channel = epoll
-                ? new EpollServerSocketChannel(family)
-                : new NioServerSocketChannel(SelectorProvider.provider(), family);
+        ServerSocketChannel channel;
+        if (epoll) {
+            channel = new EpollServerSocketChannel(family);
+        } else {
+            channel = new NioServerSocketChannel(SelectorProvider.provider(), family);
+        }
         channel.config().setAllocator(allocator);
         return channel;
     }
