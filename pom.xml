@@ -138,7 +138,7 @@
     <jazzer.version>0.30.0</jazzer.version>
     <prometheus.version>1.10.0</prometheus.version>
     <dbus.version>5.2.2</dbus.version>
-    <jline.version>4.7.1</jline.version>
+    <jline.version>3.30.17</jline.version>
     <bouncycastle.lts.version>2.73.14</bouncycastle.lts.version>
     <jmh.version>1.37</jmh.version>
     <jna.version>5.19.1</jna.version>

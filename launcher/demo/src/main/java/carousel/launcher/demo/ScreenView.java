@@ -64,7 +64,7 @@ final class ScreenView implements DemoView {
                 .limit(height)
                 .map(text -> text.columnSubSequence(0, width))
                 .toList();
-        display.resize(Size.of(width, height));
+        display.resize(height, width);
         display.update(fitting, 0);
     }
 

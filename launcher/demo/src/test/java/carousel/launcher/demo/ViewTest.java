@@ -117,7 +117,7 @@ class ViewTest {
     void theScreenHasABlockForEachNode() throws Exception {
         try (DumbTerminal terminal =
                 new DumbTerminal("test", "ansi", new ByteArrayInputStream(new byte[0]), bytes, UTF_8)) {
-            terminal.setSize(Size.of(80, 24));
+            terminal.setSize(new Size(80, 24));
             ScreenView view = new ScreenView(terminal);
             view.event("link 0 is cut");
             DemoNodeState node = new DemoNodeState(
@@ -151,7 +151,7 @@ class ViewTest {
     void clipsToSmallScreen() throws Exception {
         try (DumbTerminal terminal =
                 new DumbTerminal("test", "ansi", new ByteArrayInputStream(new byte[0]), bytes, UTF_8)) {
-            terminal.setSize(Size.of(20, 3));
+            terminal.setSize(new Size(20, 3));
             new ScreenView(terminal).show(List.of(closed("node1", RING, 0, 0)), Comparison.none());
             terminal.flush();
         }
@@ -165,7 +165,7 @@ class ViewTest {
     void usesDefaultSizeIfUnknown() throws Exception {
         try (DumbTerminal terminal =
                 new DumbTerminal("test", "ansi", new ByteArrayInputStream(new byte[0]), bytes, UTF_8)) {
-            terminal.setSize(Size.of(0, 0));
+            terminal.setSize(new Size(0, 0));
             new ScreenView(terminal).show(List.of(closed("node1", RING, 0, 0)), Comparison.none());
             terminal.flush();
         }

@@ -29,7 +29,7 @@ final class TerminalRunner {
     static String variables(Terminal terminal) {
         boolean colours = System.getenv("NO_COLOR") == null
                 && !terminal.getType().toLowerCase(Locale.ROOT).startsWith("dumb");
-        return "terminal_rows=" + terminal.getRows() + "; terminal_columns=" + terminal.getColumns()
+        return "terminal_rows=" + terminal.getHeight() + "; terminal_columns=" + terminal.getWidth()
                 + "; terminal_colours=" + colours + "; ";
     }
 

@@ -37,7 +37,7 @@ class TerminalRunnerTest {
                 .type("ansi")
                 .streams(keys, OutputStream.nullOutputStream())
                 .build();
-        terminal.setSize(Size.of(100, 30));
+        terminal.setSize(new Size(100, 30));
         return terminal;
     }
 
