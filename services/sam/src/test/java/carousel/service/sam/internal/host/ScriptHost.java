@@ -80,10 +80,17 @@ final class ScriptHost {
         write(".fake-host.sh", read(".fake-host.sh") + code + "\n");
     }
 
-    /** Runs a script with arguments, such as {@code unit release ./db 0}, and returns its exit status. */
+    /**
+     * Runs a script with arguments, such as {@code unit release ./db 0}, and returns its exit status. Also waits for the
+     * script's background jobs, unless they have closed their standard output.
+     */
     int run(String commandLine, String... input) throws IOException, InterruptedException {
-        Process process = command(commandLine)
-                .redirectInput(Files.write(path("input"), List.of(input)).toFile())
+        ProcessBuilder builder = command(commandLine);
+        // The JDK closes the pipe when the process exits, but a command substitution reads until all writers have gone.
+        builder.command()
+                .addAll(0, List.of("sh", "-c", "out=$(\"$@\"); status=$?; printf %s \"$out\"; exit $status", "sh"));
+        Process process = builder.redirectInput(
+                        Files.write(path("input"), List.of(input)).toFile())
                 .start();
         output = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
         return process.waitFor();
