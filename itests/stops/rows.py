@@ -10,8 +10,24 @@ UNITS = "/etc/systemd/system"
 ALIASED_UNIT = "aliased.service"
 
 WRAPPER = f"""#!/bin/sh
-{SERVE} {SHARED}/wrapper
+{SERVE} "$@"
 echo "The server has exited with status $?."
+"""
+
+# The server's log gets the line that confirms the save only if the reader is still running.
+PIPELINE = f"""#!/bin/sh
+{SERVE} "$1" --logfile '' | cat >> "$1/redis.log"
+"""
+
+# On Debian, su opens a login session, and thus leaves the application's cgroup.
+SU = f"""#!/bin/sh
+su root -c "{SERVE} $1"
+echo "su has exited with status $?."
+"""
+
+RUNUSER_UNIT = f"""[Service]
+ExecStart=/usr/sbin/runuser -u root -- {SERVE} {SHARED}/runuser
+ExecStop=/bin/kill -TERM $MAINPID
 """
 
 FORKING_UNIT = f"""[Service]
@@ -40,6 +56,11 @@ def notifying_unit(directory: str) -> str:
     return f"[Service]\nType=notify\nExecStart={SERVE} {SHARED}/{directory} --supervised systemd\n"
 
 
+def scripted(name: str, script: str) -> tuple[dict[str, str], str]:
+    """Returns a row's script as its files, and the command that runs it."""
+    return {f"/opt/{name}": script}, f"/bin/sh /opt/{name} {SHARED}/{name}"
+
+
 class Row(NamedTuple):
     """The name is also that of the singleton, its floating address and its directory. A row has a command or a unit."""
 
@@ -51,9 +72,16 @@ class Row(NamedTuple):
     setup: str = ""
 
 
+def simple_unit(name: str, files: Mapping[str, str], command: str, settings: str = "") -> Row:
+    unit = f"{name}.service"
+    return Row(name, {**files, f"{UNITS}/{unit}": f"[Service]\nExecStart={command}\n{settings}"}, unit=unit)
+
+
 ROWS = [
     Row("command", {}, command=f"{SERVE} {SHARED}/command"),
-    Row("wrapper", {"/opt/wrapper": WRAPPER}, command="/opt/wrapper", setup="chmod 755 /opt/wrapper"),
+    Row("wrapper", *scripted("wrapper", WRAPPER)),
+    Row("pipeline", *scripted("pipeline", PIPELINE)),
+    Row("su", *scripted("su", SU)),
     Row("forking", {f"{UNITS}/forking.service": FORKING_UNIT}, unit="forking.service"),
     Row("init-script", {"/etc/init.d/sysv": INIT_SCRIPT}, unit="sysv.service", setup="chmod 755 /etc/init.d/sysv"),
     Row("native", {f"{UNITS}/native.service": notifying_unit("native")}, unit="native.service"),
@@ -67,4 +95,8 @@ ROWS = [
         setup=f"systemctl enable {ALIASED_UNIT}",
     ),
     Row("template", {f"{UNITS}/store@.service": notifying_unit("%i")}, unit="store@template.service"),
+    simple_unit("mixed-unit", *scripted("mixed-unit", WRAPPER), "KillMode=mixed\n"),
+    simple_unit("piped-unit", *scripted("piped-unit", PIPELINE)),
+    simple_unit("su-unit", *scripted("su-unit", SU)),
+    Row("runuser", {f"{UNITS}/runuser.service": RUNUSER_UNIT}, unit="runuser.service"),
 ]

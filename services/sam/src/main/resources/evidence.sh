@@ -64,8 +64,11 @@ find_cgroup() {
 read_state() {
     active='' sub='' job='' result='' unit_cgroup='' type='' remains='' where='' main_code='' kill_mode=''
     stop_outcome=none post_outcome=none has_post='' load_state='' stop_timeout='' is_optional_stop_killed=''
+    main_id=0 kill_signal='' invocation='' main_status='' main_exit_micros=0 stop_micros=0 inactive_micros=0
     properties=$(systemctl show --property=ActiveState,SubState,Job,Result,ControlGroup,Type,RemainAfterExit,Where \
-        --property=ExecMainCode,KillMode,ExecStop,ExecStopPost,LoadState,TimeoutStopUSec -- "$unit") || return
+        --property=ExecMainCode,KillMode,ExecStop,ExecStopPost,LoadState,TimeoutStopUSec \
+        --property=MainPID,KillSignal,InvocationID,ExecMainStatus,ExecMainExitTimestampMonotonic \
+        --property=ActiveExitTimestampMonotonic,InactiveEnterTimestampMonotonic -- "$unit") || return
     while read_property; do
         case $property in
             ActiveState=*) active=${property#*=} ;;
@@ -77,7 +80,14 @@ read_state() {
             RemainAfterExit=*) remains=${property#*=} ;;
             Where=*) where=${property#*=} ;;
             ExecMainCode=*) main_code=${property#*=} ;;
+            ExecMainStatus=*) main_status=${property#*=} ;;
+            ExecMainExitTimestampMonotonic=*) main_exit_micros=${property#*=} ;;
+            ActiveExitTimestampMonotonic=*) stop_micros=${property#*=} ;;
+            InactiveEnterTimestampMonotonic=*) inactive_micros=${property#*=} ;;
             KillMode=*) kill_mode=${property#*=} ;;
+            KillSignal=*) kill_signal=${property#*=} ;;
+            MainPID=*) main_id=${property#*=} ;;
+            InvocationID=*) invocation=${property#*=} ;;
             LoadState=*) load_state=${property#*=} ;;
             TimeoutStopUSec=*) stop_timeout=${property#*=} ;;
             ExecStop=*' ; ignore_errors=yes ; '*' ; code=killed ; '*) is_optional_stop_killed=yes ;;

@@ -76,7 +76,12 @@ send() {
 request_exit() {
     case $1 in INT | QUIT) [ -z "$reaper" ] || kill -s WINCH "$reaper" ;; esac
     [ -z "$reaper" ] || kill -s URG "$reaper"
-    send "$1" "$2"
+    # The warning at the end of a lease must not wait for the disk.
+    if [ -n "$reaper" ] && [ $phase = valid ]; then
+        { perl "${0%/*}/.stop-order.pl" send "$1" "-$2" || send "$1" "$2"; } > /dev/null &
+    else
+        send "$1" "$2"
+    fi
 }
 
 # The successor must find the reservations, because only taking them spares it the wait for the watchdog.

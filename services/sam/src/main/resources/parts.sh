@@ -10,6 +10,8 @@ NOT_RELEASED_STATUS=3
 
 # shellcheck source=services/sam/src/main/resources/evidence.sh
 . "${0%/*}/.evidence.sh"
+# shellcheck source=services/sam/src/main/resources/signals.sh
+. "${0%/*}/.signals.sh"
 
 read_clock() {
     read -r ticks _ < /proc/uptime
@@ -21,9 +23,19 @@ note_kill() {
     is_marked noted || { mark noted; printf '%s %s\n' "$1" "$unit" >> "$record.kills"; }
 }
 
+# systemd keeps the first result, so a failed wrapper or stop command hides a later timeout.
+has_hidden_timeout() {
+    [ "$result" = exit-code ] || [ "$result" = signal ] || return
+    [ "$result:$main_code:$main_status" != exit-code:2:9 ] || return 0
+    read_stop_ticks
+    wait_micros=$((inactive_micros - (main_exit_micros > stop_micros ? main_exit_micros : stop_micros)))
+    [ "$main_exit_micros" != 0 ] && [ "$stop_ticks" != 0 ] && [ $((wait_micros / 10000)) -ge "$stop_ticks" ]
+}
+
 # The result of a unit that was never active, and has not been seen running, is that of a start or of an earlier stop.
 note_timeout() {
-    [ "$result" = timeout ] && [ "$kind" != mount ] && [ "$kind" != reservation ] || return 0
+    [ "$result" = timeout ] || has_hidden_timeout || return 0
+    [ "$kind" != mount ] && [ "$kind" != reservation ] || return 0
     [ "$polls" != 0 ] || is_marked active || return 0
     # A unit such as nginx lets an optional stop command time out, and its main process then exits on SIGTERM.
     if [ "$is_optional_stop_killed:$main_code" = yes:1 ]; then note_kill unit; else note_kill systemd; fi
@@ -104,7 +116,7 @@ request_stop() {
 
 # Sets "stop_ticks" to the unit's TimeoutStopSec, which systemctl prints as "1min 30s" or "infinity".
 read_stop_ticks() {
-    stop_ticks=100
+    stop_ticks=0
     for amount in $stop_timeout; do
         case $amount in
             *[0-9][mu]s) ;;
@@ -122,6 +134,7 @@ stop_remaining_processes() {
     if [ -z "$has_signalled" ]; then
         has_signalled=yes
         read_stop_ticks
+        stop_ticks=$((stop_ticks + 100)) # for the fraction of a second
         [ $((ticks + stop_ticks)) -ge "$kill_at" ] || kill_at=$((ticks + stop_ticks))
         read_processes
         # shellcheck disable=SC2086 # one id a word
@@ -142,6 +155,7 @@ stop_service() {
         kill_unit
     elif [ "$kind:$active" != oneshot:activating ] || [ "$ticks" -ge $((grace_end + 100)) ]; then
         [ "$active" != active ] || mark requested
+        [ "$ticks" -ge "$grace_end" ] || take_over_signals
         request_stop
     fi
 }
@@ -172,6 +186,7 @@ release_part() {
             return 1
         elif [ "$kind" != mount ]; then
             is_cleaning_up # for its mark, which the guard reads
+            send_stop_signals
             if [ "$ticks" -ge "$next_request" ]; then
                 stop_service
                 next_request=$((ticks + 100))
@@ -210,6 +225,7 @@ END
 $parts
 END
     printf '%s\n' "$parts" | while read -r _ unit; do
+        return_signals < /dev/null
         rm -f "${record%/*}/$unit.env"
         clear_marks
     done

@@ -8,6 +8,8 @@
 # it has left. The script uses no module, so that it starts quickly and needs only the interpreter.
 my $PR_SET_CHILD_SUBREAPER = 36;
 my $WNOHANG = 1;
+# The longest interval between two searches for login sessions; see sessions.pl.
+my $MAX_SEARCH_SECONDS = 32;
 
 my $KILLED_STATUS = 137;
 my ($main, $is_terminated, $is_stopping, $is_interrupted, $was_orphan_killed);
@@ -43,13 +45,22 @@ kill 'KILL', $main if $is_terminated;
 $SIG{$_} = 'IGNORE' for qw(PIPE HUP INT QUIT USR1 USR2);
 $SIG{WINCH} = sub { $is_interrupted = 1 };
 $SIG{URG} = sub { $is_stopping = 1 };
+require($0 =~ s/reaper\.pl$/sessions.pl/r);
 syswrite STDERR, "$main\n";
+
+my $search_seconds = 1;
+$SIG{ALRM} = sub {
+    leave_sessions(cgroup_of($$), 0, $$);
+    alarm($search_seconds < $MAX_SEARCH_SECONDS ? $search_seconds *= 2 : $search_seconds);
+};
+alarm $search_seconds;
 
 my $exited;
 do { $exited = waitpid -1, 0 } until $exited == $main || $exited < 0;
 my $status = $? & 127 ? 128 + ($? & 127) : $? >> 8;
 my $main_group = $main;
 undef $main;
+alarm 0;
 
 # Returns the pid and the process group of each child.
 sub children {
@@ -89,8 +100,9 @@ sub await_descendants {
         for my $child (children()) {
             my ($pid, $group) = @$child;
             kill 'TERM', -$group if $group > 1 && !$is_signalled{$group}++;
-            kill 'TERM', $pid
-                if $is_interrupted && $group == $main_group && ignores_interrupts($pid) && !$is_asked{$pid}++;
+            next if !$is_interrupted || $group != $main_group || !ignores_interrupts($pid);
+            # The reader of a pipeline exits after its writer; see stop-order.pl.
+            kill 'TERM', $pid if !-p "/proc/$pid/fd/0" && !$is_asked{$pid}++;
         }
         select undef, undef, undef, $delay;
         $delay *= 1.5 if $delay < 0.2;

@@ -117,6 +117,9 @@ check_part() {
         return
     elif is_inactive || [ "${sub#auto-restart}" != "$sub" ]; then
         end_with "$result" "is $active with the result $result"
+    elif [ "$active:$job" = deactivating: ] && has_taken_over_signals; then
+        # systemd would now give the other processes the time of a planned stop.
+        end_with "$result" "has lost its main process with the result $result"
     elif [ "$sub" = exited ] && [ "$type" != oneshot ]; then
         [ -n "$job" ] || ! has_no_processes ||
             end_with failure "has no processes, and is active only because of RemainAfterExit"
@@ -147,17 +150,23 @@ record_devices() {
 }
 
 watch_parts() {
-    known=''
+    known='' seconds=0
     while :; do
         sleep 1
         require_guard
         [ -z "$reserved_disks" ] || require_reserver
         # One query is enough while nothing changes.
-        states=$(systemctl show --property=ActiveState,SubState,Job -- "$@")
+        states=$(systemctl show --property=ActiveState,SubState,Job,TasksCurrent -- "$@")
+        seconds=$((seconds + 1))
+        # "systemctl stop" gives no notice, so the processes are examined beforehand. Their number does not show every
+        # change, so that also happens at doubling intervals.
+        [ $((seconds & (seconds - 1))) != 0 ] || known=''
         if [ -z "$known" ] || [ "$states" != "$known" ]; then
             is_steady=yes index=0
             for unit; do
                 check_part
+                take_over_signals
+                send_stop_signals
                 index=$((index + 1))
             done
             known=${is_steady:+$states}

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests real applications with a descendant that has neither their session, nor their environment, nor a parent. */
@@ -90,6 +91,42 @@ class DescendantsTest {
         node.await(() -> node.output().contains("ready"));
         node.stop();
         assertEquals(List.of("ready", "saved"), node.output());
+        assertEquals(List.of(), kills());
+    }
+
+    /** The server logs while it saves, which fails if its reader has exited. The last reader needs time after that. */
+    @ParameterizedTest
+    @CsvSource(delimiter = ':', textBlock = """
+            TERM : $server | cat
+            TERM : $server 2>&1 | tee /dev/null | sh -c 'head -n 1; rest=$(cat); sleep 0.5; echo "$rest"'
+            TERM : mkfifo log; cat < log & exec $server > log
+            TERM : mkfifo log; cat log & exec $server > log
+            TERM : exec bash -c "exec > >(cat); trap 'wait; exit' TERM; $server & wait \\$!"
+            TERM : sleep 600 | $server
+            INT  : $server | cat & wait
+            """)
+    void plannedStopEndsAPipelineFromItsFirstProcess(String signal, String pipeline) throws Exception {
+        Path server = Files.writeString(directory.resolve("server.pl"), """
+                $| = 1;
+                $SIG{TERM} = $SIG{INT} = sub { select undef, undef, undef, 0.5; print "saved\\n"; exit };
+                print "ready\\n";
+                sleep 1 while 1;
+                """);
+        Path wrapper = Files.writeString(directory.resolve("app.sh"), "server='perl " + server + "'\n" + pipeline);
+        node.configure("command: sh " + wrapper, "warn_signal: " + signal);
+        node.await(() -> node.output().contains("ready"));
+        node.stop();
+        assertEquals(List.of("ready", "saved"), node.output());
+        assertEquals(List.of(), kills());
+    }
+
+    @Test
+    void processesThatFeedEachOtherDoNotWaitForEachOther() throws Exception {
+        Path wrapper = Files.writeString(
+                directory.resolve("app.sh"), "mkfifo back; cat <> back | { echo ready >&2; exec cat; } > back");
+        node.configure("command: sh " + wrapper, "stop_timeout: 30000");
+        node.await(() -> node.output().contains("ready"));
+        node.stop();
         assertEquals(List.of(), kills());
     }
 

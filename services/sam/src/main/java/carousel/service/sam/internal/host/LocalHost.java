@@ -90,6 +90,9 @@ public final class LocalHost implements ProcessHost {
         unpack("/parts.sh", ".parts.sh");
         unpack("/mounts.sh", ".mounts.sh");
         unpack("/evidence.sh", ".evidence.sh");
+        unpack("/signals.sh", ".signals.sh");
+        unpack("/sessions.pl", ".sessions.pl");
+        unpack("/stop-order.pl", ".stop-order.pl");
         unpack("/disk.sh", DiskScript.FILE);
         unpack("/scsi.sh", ".scsi.sh");
         unpack("/reservation.sh", ReservationScript.FILE);

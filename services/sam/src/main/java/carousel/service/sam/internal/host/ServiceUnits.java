@@ -17,7 +17,7 @@ final class ServiceUnits {
     private static final Pattern CONTAINER_CLIENT = Pattern.compile(
             "(^|[\\s/=])(docker|podman|nerdctl|ctr)(-compose|-remote)?\\s(.*\\s)?(run|start|up|play|attach|wait)(\\s|$)");
     private static final Pattern KEEPS_CGROUP = Pattern.compile("--cgroups[= ](split|disabled)");
-    private static final Pattern LOGIN = Pattern.compile("(^|[\\s/=])(su|runuser)\\s(.*\\s)?(-|-l|--login)\\s");
+    private static final Pattern LOGIN = Pattern.compile("(^|[\\s=]|bin/)(su\\s|runuser\\s(.*\\s)?(-|-l|--login)\\s)");
     private static final Pattern DEVICE_MOUNT =
             Pattern.compile("(^|[\\s/=])mount\\s(.*\\s)?(/dev/(?!shm)|(PART)?(UUID|LABEL)=)");
     private static final Pattern PROGRAM = Pattern.compile("\\{ path=(/\\S+) ;");

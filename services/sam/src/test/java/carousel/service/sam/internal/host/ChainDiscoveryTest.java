@@ -167,6 +167,7 @@ class ChainDiscoveryTest {
     @CsvSource(delimiter = '|', textBlock = """
             PAMName=login | exec server                           | session_outside_unit
             Type=forking  | su - db -c 'nohup server &'           | session_outside_unit
+            Type=forking  | su db -c 'nohup server &'             | session_outside_unit
             Type=simple   | exec docker run --rm db               | container_outside_unit
             Type=simple   | exec su - db -c server                |
             Type=simple   | '# docker run --rm db'                |

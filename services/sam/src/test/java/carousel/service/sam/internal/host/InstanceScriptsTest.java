@@ -57,6 +57,19 @@ class InstanceScriptsTest {
     }
 
     @Test
+    void crashFailsTheInstanceWhileSystemdStillWaitsForTheNodesSignals() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    guarded(host);
+                    host.write("part.signals", "mixed 15\n");
+                    host.write("systemd/part", "ActiveState=deactivating\nKillSignal=18\nResult=signal\n");
+                    assertEquals(64, host.run(RUN));
+                },
+                new Bug("unit", "&& has_taken_over_signals", "&& false"));
+    }
+
+    @Test
     void startsNothingWithoutARecordForTheGuard() throws Exception {
         ScriptHost.verify(
                 directory,

@@ -10,9 +10,13 @@ import carousel.service.sam.internal.stop.UnitKill;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that {@code unit.sh release} succeeds only with the evidence that docs/protocol/singletons.md lists. */
 class ReleaseScriptsTest {
@@ -100,6 +104,25 @@ class ReleaseScriptsTest {
                 new Bug("parts", "[ \"$polls\" != 0 ] || is_marked active", "true"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, 143, 35000000, systemd part", "1, 143, 34000000,", "2, 9, 10000000, systemd part"})
+    void timeoutIsRecordedEvenIfTheUnitHasFailedBeforeIt(
+            int mainCode, int mainStatus, long inactiveMicros, @Nullable String kill) throws Exception {
+        ScriptHost.verify(directory, host -> {
+            started(host, "service", "ActiveState=active\nSubState=running\n");
+            host.write("systemd/part.stopped", FAILED + """
+                    Result=exit-code
+                    TimeoutStopUSec=25s
+                    ExecMainCode=%d
+                    ExecMainStatus=%d
+                    ExecMainExitTimestampMonotonic=10000000
+                    InactiveEnterTimestampMonotonic=%d
+                    """.formatted(mainCode, mainStatus, inactiveMicros));
+            assertEquals(0, host.run("unit release ./db 120000"));
+            assertEquals(kill == null ? "" : kill + "\n", host.read("db.kills"));
+        });
+    }
+
     @Test
     void unitThatStopsInTimeIsNotRecordedAsKilled() throws Exception {
         ScriptHost.verify(
@@ -110,7 +133,7 @@ class ReleaseScriptsTest {
                     assertEquals(0, host.run("unit release ./db 120000"));
                     assertEquals("", host.read("db.kills"));
                 },
-                new Bug("parts", "[ \"$result\" = timeout ] && ", ""));
+                new Bug("parts", "has_hidden_timeout || return 0", "true"));
     }
 
     @Test
@@ -123,6 +146,54 @@ class ReleaseScriptsTest {
                     assertEquals(3, host.run("unit release ./db 120000"));
                 },
                 new Bug("parts", "give_up=$((ticks + WAIT_TICKS))", "true"));
+    }
+
+    @Test
+    void childrenOfAWrapperAreSignalledAfterItsExitInsteadOfKilled() throws Exception {
+        String dropIn = "run/systemd/system/part.d/zz-carousel-stop.conf";
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    String stopping = "ActiveState=deactivating\nControlGroup=/part\nKillSignal=18\nSubState=";
+                    started(
+                            host,
+                            "service",
+                            "ActiveState=active\nControlGroup=/part\nKillMode=mixed\nKillSignal=2\nMainPID=7\n");
+                    host.write("sys/fs/cgroup/part/cgroup.procs", "7\n8\n");
+                    host.write("systemd/part.stopped", stopping + "stop-sigterm\nMainPID=7\n");
+                    host.write("main.exited", stopping + "final-sigterm\nMainPID=0\n");
+                    host.write("all.exited", INACTIVE);
+                    host.define("""
+                            sleep() { wait; echo "$((polls + 10)).08 0.00" > proc/uptime; }
+                            perl() {
+                                [ "$1" != ./.sessions.pl ] || return 0
+                                shift
+                                echo "perl $*" >> calls
+                                case $* in
+                                    'send 2 7') cp %s loaded && mv main.exited systemd/part.stopped ;;
+                                    'send TERM 7 8') mv all.exited systemd/part.stopped ;;
+                                esac
+                                [ "$1" = check ] || cp systemd/part.stopped systemd/part
+                            }""".formatted(dropIn));
+                    assertEquals(0, host.run("unit release ./db 1000"));
+                    assertEquals(
+                            List.of(
+                                    "perl check 2 7 7 8",
+                                    "systemctl daemon-reload",
+                                    "perl send 2 7",
+                                    "perl send TERM 7 8",
+                                    "systemctl daemon-reload"),
+                            host.read("calls")
+                                    .lines()
+                                    .filter(call -> call.matches("perl .*|.*(reload|kill).*"))
+                                    .toList());
+                    assertTrue(host.read("loaded").endsWith("KillMode=control-group\nKillSignal=SIGCONT\n"));
+                    assertFalse(Files.exists(host.path(dropIn)));
+                },
+                new Bug("parts", "|| take_over_signals", "|| true"),
+                new Bug("parts", "return_signals <", "true <"),
+                new Bug("signals", " || [ \"$sub\" = final-sigterm ]", ""),
+                new Bug("signals", "step=main processes=$main_id", "step=main"));
     }
 
     @Test

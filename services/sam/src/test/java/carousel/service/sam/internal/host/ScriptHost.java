@@ -32,7 +32,17 @@ final class ScriptHost {
     ScriptHost(Path directory, @Nullable Bug bug) throws IOException {
         root = Files.createTempDirectory(directory, "host");
         for (String script : List.of(
-                "unit", "parts", "evidence", "mounts", "guard", "disk", "start", "scsi", "reservation", "fake-host")) {
+                "unit",
+                "parts",
+                "evidence",
+                "signals",
+                "mounts",
+                "guard",
+                "disk",
+                "start",
+                "scsi",
+                "reservation",
+                "fake-host")) {
             String text;
             try (InputStream in = ScriptHost.class.getResourceAsStream("/" + script + ".sh")) {
                 text = new String(in.readAllBytes(), UTF_8);

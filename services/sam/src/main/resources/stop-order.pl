@@ -1,0 +1,103 @@
+# Sends a stop signal so that no process of an application ends another one early. Two kinds of process would do that
+# if all got the signal at the same time:
+#   - su and runuser kill their child 2 s after a signal, so their descendants get the signal instead.
+#   - A program dies of SIGPIPE when the reader of its output has gone, so a reader waits until its writers have exited.
+#     It then gets the signal only if it has a handler, because it would otherwise lose the input that it has read.
+#
+#   stop-order.pl send SIGNAL TARGET...       exits when all signals are sent. Status 1: no process has got one
+#   stop-order.pl check SIGNAL MAIN TARGET... status 0: the order matters for these processes; 1: it does not
+# SIGNAL is a name or a number. A TARGET is a pid, or a process group with a minus sign. MAIN is 0, or a process whose
+# exit would make systemd kill the others. Like the subreaper, this script uses no module.
+require($0 =~ s/stop-order\.pl$/sessions.pl/r);
+
+my %SIGNAL_NUMBERS =
+    (HUP => 1, INT => 2, QUIT => 3, ABRT => 6, USR1 => 10, USR2 => 12, ALRM => 14, TERM => 15, WINCH => 28, PWR => 30);
+my $POLL_SECONDS = 0.05;
+
+my ($action, $signal, @targets) = @ARGV;
+$signal = $SIGNAL_NUMBERS{$signal} // $signal;
+my $main = $action eq 'check' ? shift @targets : 0;
+
+# A process that reads its signals with signalfd or sigwait blocks them.
+sub has_handler {
+    return grep { hex($_) >> ($signal - 1) & 1 } read_proc("$_[0]/status") =~ /^Sig(?:Cgt|Blk):\s*\w*(\w{8})$/mg;
+}
+
+sub open_file {
+    return readlink("/proc/$_[0]/fd/$_[1]") // '';
+}
+
+sub writes_to {
+    my ($pid, $file) = @_;
+    return grep { open_file($pid, $_) eq $file } 1, 2;
+}
+
+my $processes = read_processes();
+my %is_target = map { $_ => 1 } @targets;
+my @addressed = grep { $is_target{$_} || $is_target{ -$processes->{$_}{group} } } keys %$processes;
+my @su = grep { is_su($processes->{$_}) } @addressed;
+my %is_recipient = map { $_ => 1 } grep { !is_su($processes->{$_}) } @addressed, with_descendants($processes, @su);
+
+# For each reader of a pipe, the descriptor, the pipe, and the other recipients that write to it.
+my (%writers_of_file, %descriptor, %pipe, %writers);
+for my $pid (keys %is_recipient) {
+    push @{ $writers_of_file{ open_file($pid, $_) } }, $pid for 1, 2;
+}
+for my $pid (keys %is_recipient) {
+    # A reader can open a named pipe itself. An unnamed one on such a descriptor has the output of the reader's child.
+    for my $descriptor (0, grep { open_file($pid, $_) =~ m{^/} } 3 .. 9) {
+        my $file = open_file($pid, $descriptor);
+        next if !$writers_of_file{$file} || writes_to($pid, $file) || !-p "/proc/$pid/fd/$descriptor";
+        ($descriptor{$pid}, $pipe{$pid}, $writers{$pid}) = ($descriptor, $file, $writers_of_file{$file});
+    }
+}
+
+# Processes that only feed each other would wait for ever.
+sub has_source {
+    my ($pid, $seen) = @_;
+    return !$writers{$pid} || grep { !$seen->{$_}++ && has_source($_, $seen) } @{ $writers{$pid} };
+}
+my %is_waiting = map { $_ => 1 } grep { has_source($_, { $_ => 1 }) } keys %writers;
+my $needs_order = @su || %is_waiting;
+
+# A server that handles the signal stops its own workers. Any other main process may exit before its children.
+sub is_wrapper {
+    my $program = readlink "/proc/$main/exe";
+    return !has_handler($main)
+        || $program =~ /(sh|busybox)( \(deleted\))?$/
+        || grep { (readlink("/proc/$_/exe") // $program) ne $program } @addressed;
+}
+
+exit($needs_order || ($main && is_wrapper()) ? 0 : 1) if $action eq 'check';
+
+# A signal to a group also reaches a process that was just being started.
+exit(kill($signal, @targets) ? 0 : 1) if !$needs_order;
+
+# After "exec > >(tee)", a plain "wait" in bash also waits for the reader, which in turn waits for bash.
+sub awaits_only_readers {
+    my ($pid) = @_;
+    my $children = $processes->{$pid} ? $processes->{$pid}{children} : [];
+    return @$children && !grep({ !$is_waiting{$_} } @$children) && read_proc("$pid/wchan") eq 'do_wait';
+}
+
+sub release_readers {
+    for my $pid (keys %is_waiting) {
+        my @writers = grep { writes_to($_, $pipe{$pid}) } @{ $writers{$pid} };
+        next if grep { !awaits_only_readers($_) } @writers;
+        delete $is_waiting{$pid};
+        # The id may belong to another process by now.
+        kill $signal, $pid if open_file($pid, $descriptor{$pid}) eq $pipe{$pid} && (@writers || has_handler($pid));
+    }
+}
+
+# A unit's own ExecStop may have signalled su already, which therefore must not run until its children have exited.
+kill 'STOP', @su;
+kill $signal, grep { !$is_waiting{$_} } keys %is_recipient;
+while (%is_waiting || @su) {
+    select undef, undef, undef, $POLL_SECONDS;
+    $processes = read_processes();
+    release_readers();
+    kill 'CONT', grep { $processes->{$_} && !is_su($processes->{$_}) } @su;
+    @su = grep { $processes->{$_} && is_su($processes->{$_}) } @su;
+}
+exit 0;
