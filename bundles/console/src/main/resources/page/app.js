@@ -43,7 +43,7 @@ function situation() {
     const age = state.view ? ` The data shown is from ${new Date(state.view.epochMillis).toLocaleTimeString()}.` : '';
     return ['bad', 'No connection', state.offline + age];
   }
-  if (state.user === null) return ['idle', 'Not logged in', 'Log in to view the cluster.'];
+  if (state.user === null) return ['idle', 'Not logged in', 'Run "carousel console" on the node to get a login link.'];
   return state.view ? verdict(state.view) : ['idle', 'Connecting…', ''];
 }
 

@@ -138,6 +138,6 @@ export function askForLogin(loggedIn) {
     h('label', {}, 'User name', h('input', { name: 'name', autocomplete: 'username', autocapitalize: 'none', required: true })),
     h('label', {}, 'Password', h('input', { name: 'password', type: 'password', autocomplete: 'current-password', required: true })),
     h('p', { role: 'alert' }),
-    h('p.muted', {}, 'No password? Run ', h('code', {}, 'carousel console login'), ' on the node to get a login link.'),
+    h('p.muted', {}, 'No password? Run ', h('code', {}, 'carousel console'), ' on the node to get a login link.'),
     buttons(button('Cancel', close), h('button.main.good', {}, 'Log in'))));
 }

@@ -105,7 +105,7 @@ class ConsoleAccessIT {
     }
 
     private String operator() throws Exception {
-        return logIn("{\"ticket\": \"" + node.shell("console login").replaceAll(".*=", "") + "\"}");
+        return logIn("{\"ticket\": \"" + node.shell("console").replaceAll(".*=", "") + "\"}");
     }
 
     private static void assertHas(String expected, String text) {
@@ -148,10 +148,29 @@ class ConsoleAccessIT {
     }
 
     @Test
+    void showsNothingWithoutALoginByDefault() throws Exception {
+        url = configure("http.port = 0\n");
+        for (String token : List.of("", "guessed")) {
+            assertHas("401 ", call("api/user", token, ""));
+            assertHas("401 ", call("api/views", token, ""));
+            assertHas("401 ", call("api/details", token, "1"));
+            assertHas("401 ", call("api/incident", token, ""));
+            for (String topic : List.of("PROCESS", "CLIENTS", "GROUPS", "APPLICATIONS", "SATELLITES", "BALANCER")) {
+                assertHas("401 ", query(token, topic));
+            }
+        }
+        String link = node.shell("console");
+        assertHas(url + "#ticket=", link);
+        String ticket = link.replaceAll(".*=", "");
+        assertHas("200 {\"data", query(logIn("{\"ticket\": \"" + ticket + "\"}"), "GROUPS"));
+        assertFalse(node.log().contains(ticket), "no ticket is logged");
+    }
+
+    @Test
     void actionsRequireAnOperatorAndTheSameOrigin() throws Exception {
         node.shell("cmapctl -s logging.debug str on");
         List<String> made = node.shell("console user guest viewer").lines().toList();
-        url = configure("\ufeffhttp.port = 0 \r\n" + made.get(2) + "\r\n");
+        url = configure("\ufeffhttp.port = 0 \r\nanonymous = true\r\n" + made.get(2) + "\r\n");
         String viewer =
                 logIn("{\"name\": \"guest\", \"password\": \"" + made.get(0).replace("Password: ", "") + "\"}");
         String operator = operator();
@@ -223,7 +242,7 @@ class ConsoleAccessIT {
 
     @Test
     void pagesAndConnectionsAreBounded() throws Exception {
-        url = configure("http.port = 0\n");
+        url = configure("anonymous = true\nhttp.port = 0\nhttp.address = 127.0.0.1\nhttp.enabled = true\n");
         List<Socket> sockets = new ArrayList<>();
         try {
             while (sockets.size() < 32) {
@@ -264,7 +283,8 @@ class ConsoleAccessIT {
     @Test
     void commandsPrintJsonAndRejectInvalidArguments() throws Exception {
         url = configure("http.port = 0\nhttp.address = 127.0.0.1\n");
-        assertHas("\"url\": \"" + url + "\"", node.shell("console --json"));
+        assertHas("\"url\": \"" + url + "\"", node.shell("console url --json"));
+        assertHas("\"url\": \"" + url + "#ticket=", node.shell("console --json"));
         assertHas("\"setting\": \"user.ann = viewer:", node.shell("console user ann viewer --json"));
         assertHas("\"nodes\": [\"node1\"]", node.shell("incident --json"));
         for (String line : List.of("console user ann root", "console login a/b", "console other", "incident a b")) {
@@ -289,7 +309,7 @@ class ConsoleAccessIT {
         tls.init(null, trust.getTrustManagers(), null);
         client = HttpClient.newBuilder().sslContext(tls).build();
 
-        String settings = "http.port = 0\nanonymous = false\ntls.keystore = console.p12\ntls.password = ";
+        String settings = "http.port = 0\ntls.keystore = console.p12\ntls.password = ";
         assertHas("password was incorrect", configure(settings + "wrong"));
         url = configure(settings + "changeit");
         assertHas("https://", url);

@@ -114,9 +114,7 @@ class ConsoleIT {
     void viewerSeesAllNodesButNoActions() throws Exception {
         List<String> made =
                 ring.node(2).shell("console user guest viewer").lines().toList();
-        Files.writeString(
-                ring.node(2).deploy().resolveSibling("etc/carousel.console.cfg"),
-                made.get(2) + "\nanonymous = false\n");
+        Files.writeString(ring.node(2).deploy().resolveSibling("etc/carousel.console.cfg"), made.get(2) + "\n");
         page.awaitText("Not logged in");
         assertFalse(page.text().contains("node3"));
         page.press("Log in");

@@ -49,11 +49,12 @@ public final class WebConsole {
     private static final Logger LOG = LoggerFactory.getLogger("CONSOLE");
     private static final long START_TIMEOUT_SECONDS = 60;
     private static final String HELP = """
-            Prints the address of the web console and creates logins for it.
+            Creates logins for the web console, and prints its address.
 
             Usage:
-              console [url]           Print the address of the web console.
-              console login [NAME]    Print a single-use link that logs in as the operator NAME.
+              console                 Print a single-use link that logs in as an operator.
+              console login [NAME]    Print such a link for the operator NAME, who appears in the log.
+              console url             Print only the address of the web console.
               console user NAME ROLE  Generate a password, and its line for etc/carousel.console.cfg.
 
             NAME may contain letters, digits and _.@-. ROLE is viewer or operator.
@@ -62,7 +63,7 @@ public final class WebConsole {
               --json  Print JSON.
 
             Examples:
-              console login
+              console
               console user guest viewer""";
     private static final List<String> ROLES = List.of("viewer", "operator");
 
@@ -147,7 +148,7 @@ public final class WebConsole {
             return newUser(line);
         }
         String url = started().server().url();
-        if (line.subcommand().equals("login")) {
+        if (!line.subcommand().equals("url")) {
             String name = line.operands().isEmpty() ? System.getProperty("user.name") : userName(line);
             url += "#ticket=" + started().logins().ticket(new Logins.User(name + " (shell)", true));
         }

@@ -39,7 +39,7 @@ public record ConsoleSettings(
     /** Whether this node serves the page. */
     private static final Key ENABLED = TABLE.add(Key.flag("http.enabled", true));
 
-    /** The IP address to listen on. Any but loopback requires TLS and a login. */
+    /** The IP address to listen on. Any but loopback requires TLS. */
     private static final Key ADDRESS = TABLE.add(Key.text("http.address", "127.0.0.1"));
 
     /** The port to listen on. 0 selects a free port. */
@@ -51,8 +51,8 @@ public record ConsoleSettings(
     /** The keystore's password. */
     private static final Key PASSWORD = TABLE.add(Key.text("tls.password"));
 
-    /** With {@code false}, viewing also requires a login. */
-    private static final Key ANONYMOUS = TABLE.add(Key.flag("anonymous", false).defaultIs("`true` on loopback"));
+    /** With {@code true}, every user of the machine can view the cluster without a login. Only on loopback. */
+    private static final Key ANONYMOUS = TABLE.add(Key.flag("anonymous", false));
 
     private static final KeyTable USERS = new KeyTable("console", "carousel.console.cfg");
 
@@ -85,7 +85,7 @@ public record ConsoleSettings(
         ValueReader<RuntimeException> reader = ValueReader.ofSettings(values, problem -> {
             throw invalid(problem);
         });
-        boolean anonymous = reader.flag(ANONYMOUS.name(), address.isLoopbackAddress());
+        boolean anonymous = reader.flag(ANONYMOUS);
         if (!address.isLoopbackAddress() && (keystore.isEmpty() || anonymous)) {
             throw invalid("http.address " + address.getHostAddress()
                     + " is reachable from the network, so tls.keystore must be set and anonymous must be false");

@@ -74,7 +74,7 @@ public final class RequestAuthenticator {
                     HttpServletResponse.SC_UNAUTHORIZED,
                     credentials.ticket() != null
                             ? "This login link has expired or was already used."
-                                    + " Run \"carousel console login\" for a new one."
+                                    + " Run \"carousel console\" for a new one."
                             : "Wrong user name or password.");
         }
         LOG.info("Login of {}", describe(user.get(), request));

@@ -27,6 +27,12 @@ class ConsoleSettingsTest {
     }
 
     @Test
+    void viewingRequiresALoginUnlessTheFileAllowsAnonymousUsers() {
+        assertFalse(read(Map.of()).anonymous());
+        assertTrue(read(Map.of("anonymous", "true")).anonymous());
+    }
+
+    @Test
     void nonLoopbackAddressRequiresLogin() {
         assertFalse(
                 read(Map.of("http.address", "0.0.0.0", "tls.keystore", "a.p12")).anonymous());
