@@ -26,6 +26,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -160,6 +161,16 @@ final class MaintenanceService implements Maintenance {
 
     @Override
     public CompletableFuture<SortedMap<String, SingletonStatus>> change(MaintenanceRequest request) {
+        return submit(request, placement -> placement.change(request));
+    }
+
+    /** Checks a change. {@link carousel.api.internal.SupervisorDryRun#change} describes the result. */
+    CompletableFuture<String> dryRun(MaintenanceRequest request) {
+        return submit(request, placement -> placement.dryRun(request));
+    }
+
+    private <T> CompletableFuture<T> submit(
+            MaintenanceRequest request, Function<PlacementService, CompletableFuture<T>> call) {
         // Only this step needs a timeout: the supervisor may be waiting for a disk, but the placement never does.
         return loop.call(() -> supervision.get().singletons().placement())
                 .orTimeout(START_TIMEOUT_SECONDS, TimeUnit.SECONDS)
@@ -169,8 +180,8 @@ final class MaintenanceService implements Maintenance {
                                         CorosyncStatus.LIBRARY,
                                         "The supervisor of this node does not respond, so nothing was changed. Check the node's disk, or run the command on another node.")
                                 : failure))
-                .thenCompose(placement -> checkDestination(request).thenCompose(checked -> placement.change(request)))
-                .whenCompleteAsync((statuses, failure) -> {}, ThreadPools.shared());
+                .thenCompose(placement -> checkDestination(request).thenCompose(checked -> call.apply(placement)))
+                .whenCompleteAsync((result, failure) -> {}, ThreadPools.shared());
     }
 
     /** Refreshes what the placement knows about a move's destination. If that fails, the last report decides. */

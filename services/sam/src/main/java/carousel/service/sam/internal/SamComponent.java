@@ -14,8 +14,10 @@ import carousel.api.internal.ApplicationStops;
 import carousel.api.internal.ClusterAssessment;
 import carousel.api.internal.ClusterStop;
 import carousel.api.internal.ServiceReport;
+import carousel.api.internal.SupervisorDryRun;
 import carousel.api.loop.EventLoop;
 import carousel.api.maintenance.Maintenance;
+import carousel.api.maintenance.MaintenanceRequest;
 import carousel.api.node.Node;
 import carousel.api.os.HostWatchdog;
 import carousel.api.os.SuspendClock;
@@ -188,6 +190,7 @@ public final class SamComponent implements Sam {
                         () -> ifStarted(started -> onLoop(started.singletons()::balancerChanged)),
                         FrameworkUtil.asDictionary(Map.of("carousel.maglev.on-change", true))),
                 bundle.registerService(ApplicationStops.class, watches, null),
+                bundle.registerService(SupervisorDryRun.class, new DryRun(), null),
                 bundle.registerService(
                         ClusterStop.class,
                         new ClusterShutdown(
@@ -611,5 +614,17 @@ public final class SamComponent implements Sam {
     @Override
     public CompletableFuture<Void> takeOver(String name) {
         return loop.call(() -> supervision().singletons().takeOver(name));
+    }
+
+    private final class DryRun implements SupervisorDryRun {
+        @Override
+        public CompletableFuture<String> change(MaintenanceRequest request) {
+            return maintenance.dryRun(request);
+        }
+
+        @Override
+        public CompletableFuture<Void> start(String name, boolean isRestart) {
+            return loop.call(() -> supervisionForStart().singletons().checkStart(name, isRestart));
+        }
     }
 }

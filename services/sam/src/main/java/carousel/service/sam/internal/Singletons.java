@@ -46,6 +46,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -225,9 +226,22 @@ final class Singletons {
 
     /** Starts or restarts any application at an administrator's request. */
     CompletableFuture<Void> start(String name, boolean isRestart) {
+        return ifModesAllowStart(name, isFrozen -> start(name, isRestart, isFrozen));
+    }
+
+    /** Fails as {@link #start} would, and changes nothing. */
+    CompletableFuture<Void> checkStart(String name, boolean isRestart) {
+        return ifModesAllowStart(name, isFrozen -> {
+            supervisor.checkStart(name, isRestart && !isFrozen);
+            return CompletableFuture.completedFuture(null);
+        });
+    }
+
+    /** Calls {@code next} on the event loop, with whether the application is a frozen singleton. */
+    private CompletableFuture<Void> ifModesAllowStart(String name, Function<Boolean, CompletableFuture<Void>> next) {
         Running present = running;
         if (present == null || !maintenance.frozen().contains(name) || !isSingleton(name)) {
-            return start(name, isRestart, false);
+            return next.apply(false);
         }
         return present.service()
                 .reasonNotToStartFrozen(name)
@@ -239,7 +253,7 @@ final class Singletons {
                                         "The singleton " + name + " is frozen, and cannot start on this node. "
                                                 + reason);
                             }
-                            return start(name, isRestart, maintenance.frozen().contains(name));
+                            return next.apply(maintenance.frozen().contains(name));
                         },
                         loop);
     }

@@ -291,9 +291,14 @@ final class Supervisor implements ChildAcceptor {
         if (startDeferred(name)) {
             return;
         }
-        SupervisedApplication application = find(name);
-        check(application.settings());
-        application.start();
+        findStartable(name, false).start();
+    }
+
+    /** Throws what a start or a restart would throw. Only a real start examines the host of a deferred application. */
+    void checkStart(String name, boolean isRestart) {
+        if (!deferred.containsKey(name)) {
+            findStartable(name, isRestart);
+        }
     }
 
     /** Checks the host for a deferred application. Returns whether that has started it with its new settings. */
@@ -320,8 +325,12 @@ final class Supervisor implements ChildAcceptor {
         if (startDeferred(name)) {
             return successors.containsKey(name) ? find(name).stop() : CompletableFuture.completedFuture(null);
         }
+        return findStartable(name, true).restart();
+    }
+
+    private SupervisedApplication findStartable(String name, boolean isRestart) {
         SupervisedApplication application = find(name);
-        if (application.isStandby()) {
+        if (isRestart && application.isStandby()) {
             SingletonStatus singleton = placement.getOrDefault(name, UNPLACED);
             throw new CorosyncException(
                     CorosyncStatus.INVALID_PARAM,
@@ -331,13 +340,12 @@ final class Supervisor implements ChildAcceptor {
                                     : "Restart it on " + nodeNames.describe(singleton.ownerNodeId()) + "."));
         }
         check(application.settings()); // before the stop, so that a missing program does not cause an outage
-        return application.restart();
+        return application;
     }
 
     /** Starts one instance of a frozen singleton. The future completes when a restart's old processes have exited. */
     CompletableFuture<Void> startFrozen(String name, boolean isRestart) {
-        SupervisedApplication application = find(name);
-        check(application.settings());
+        SupervisedApplication application = findStartable(name, false);
         CompletableFuture<Void> stopped = isRestart ? application.stop() : CompletableFuture.completedFuture(null);
         held.remove(name);
         application.start();

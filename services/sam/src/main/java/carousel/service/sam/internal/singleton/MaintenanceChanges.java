@@ -57,10 +57,19 @@ final class MaintenanceChanges {
 
     /** Starts a request. {@link carousel.api.maintenance.Maintenance#change} describes the result. */
     CompletableFuture<SortedMap<String, SingletonStatus>> start(MaintenanceRequest request) {
-        Change change = new Change(request);
+        return start(new Change(request, false));
+    }
+
+    /** Checks a request. {@link carousel.api.internal.SupervisorDryRun#change} describes the result. */
+    CompletableFuture<String> dryRun(MaintenanceRequest request) {
+        return start(new Change(request, true))
+                .thenApply(nothing -> MaintenanceRules.reasonToStayDown(request, placement.view()));
+    }
+
+    private CompletableFuture<SortedMap<String, SingletonStatus>> start(Change change) {
         pending.add(change);
-        change.timeout.start(
-                TimeUnit.MILLISECONDS.toNanos(request.isForced() ? FORCED_JOIN_TIMEOUT_MILLIS : JOIN_TIMEOUT_MILLIS));
+        change.timeout.start(TimeUnit.MILLISECONDS.toNanos(
+                change.request.isForced() ? FORCED_JOIN_TIMEOUT_MILLIS : JOIN_TIMEOUT_MILLIS));
         change.advance(false);
         return change.result;
     }
@@ -82,6 +91,7 @@ final class MaintenanceChanges {
         /** After a failed move, this is the move that returns the singleton. */
         private MaintenanceRequest request;
 
+        private final boolean isDryRun;
         private final Mode mode;
         private final CompletableFuture<SortedMap<String, SingletonStatus>> result = new CompletableFuture<>();
         private final LoopTimer timeout = loop.newTimer(() -> advance(true));
@@ -107,8 +117,9 @@ final class MaintenanceChanges {
         /** The stage of the slowest singleton; null until the change is stored. */
         private @Nullable Stage stage;
 
-        Change(MaintenanceRequest request) {
+        Change(MaintenanceRequest request, boolean isDryRun) {
             this.request = request;
+            this.isDryRun = isDryRun;
             mode = MaintenanceRules.modeOf(request);
         }
 
@@ -149,6 +160,11 @@ final class MaintenanceChanges {
                                 + ". They may run an older release, Corosync, or no bundle carousel.service.sam. Upgrade or repair them");
             }
             MaintenanceRules.check(request, view);
+            if (isDryRun) {
+                end();
+                result.complete(new TreeMap<>());
+                return;
+            }
             affected.addAll(MaintenanceRules.affectedSingletons(request, view));
             if (request.action() == MaintenanceRequest.Action.MOVE && request.nodeId() != 0) {
                 originId = placement.status().reported(request.singleton()).ownerNodeId();
@@ -295,7 +311,7 @@ final class MaintenanceChanges {
         private void end() {
             timeout.cancel();
             pending.remove(this);
-            if (request.action() == MaintenanceRequest.Action.MOVE && request.isForced()) {
+            if (!isDryRun && request.action() == MaintenanceRequest.Action.MOVE && request.isForced()) {
                 placement.setMoveForced(request.singleton(), false);
             }
         }

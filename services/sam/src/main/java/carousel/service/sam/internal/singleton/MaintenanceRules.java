@@ -7,8 +7,10 @@ import carousel.api.maintenance.MaintenanceRequest.Action;
 import carousel.api.sam.SingletonStatus.Phase;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Kind;
 import carousel.service.sam.internal.singleton.MaintenanceModes.Mode;
+import carousel.service.sam.internal.singleton.MaintenanceModes.Setting;
 import carousel.service.sam.internal.singleton.PlacementReport.Entry;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Translates a maintenance request into a change of one mode, and rejects a request that cannot have its effect. */
@@ -86,6 +88,9 @@ final class MaintenanceRules {
     /** Throws a {@link CorosyncException} if the request must be rejected. */
     static void check(MaintenanceRequest request, PlacementView view) {
         checkWitnesses(request, view);
+        if (request.action() == Action.ENABLE) {
+            checkNotAllInStandby(request.singleton(), view);
+        }
         Mode mode = modeOf(request);
         if (valueOf(request) == 0 && view.modes().get(mode).value() != 0) {
             return; // a mode can be turned off after its subject has been removed
@@ -106,6 +111,43 @@ final class MaintenanceRules {
             throw conflict(
                     "The cluster has reached its limit of " + MaintenanceModes.MAX_REQUESTED_MODES
                             + " maintenance modes, which counts those that were turned off. Stop all nodes, and delete sam/.maintenance in their state directories.");
+        }
+    }
+
+    /**
+     * Returns why a singleton would run nowhere after a request that is meant to let it run, or an empty string. Such
+     * a request is still accepted: a singleton that is both disabled and frozen needs two of them.
+     */
+    static String reasonToStayDown(MaintenanceRequest request, PlacementView view) {
+        String name = request.singleton();
+        Map<Integer, Entry> entries = view.entries(name);
+        if ((request.action() != Action.ENABLE && request.action() != Action.UNFREEZE) || entries.isEmpty()) {
+            return "";
+        }
+        Mode mode = modeOf(request);
+        MaintenanceModes modes = view.modes()
+                .merge(MaintenanceModes.of(
+                        mode, new Setting(0, view.modes().get(mode).revision() + 1)));
+        PlacementView after = new PlacementView(view.settings(), view.quorum(), view.members(), view.reports(), modes);
+        for (Map.Entry<Integer, Entry> node : entries.entrySet()) {
+            Entry entry = node.getValue();
+            boolean keepsRunning = entry.isStarted()
+                    && after.reasonToStop(name, node.getKey(), entry.claimToken())
+                            .isEmpty();
+            if (keepsRunning || (entry.isCandidate() && !modes.isStandby(node.getKey()) && !modes.forbidsStart(name))) {
+                return "";
+            }
+        }
+        return modes.forbidsStart(name) ? after.reasonNotToStart(name) : after.reasonForNoCandidate(entries.keySet());
+    }
+
+    private static void checkNotAllInStandby(String name, PlacementView view) {
+        Map<Integer, Entry> entries = view.entries(name);
+        if (!entries.isEmpty()
+                && entries.keySet().stream().allMatch(view.modes()::isStandby)
+                && entries.values().stream().noneMatch(Entry::isStarted)) {
+            throw conflict("The singleton " + name + " cannot start, so nothing was changed. "
+                    + view.reasonForNoCandidate(entries.keySet()));
         }
     }
 

@@ -206,6 +206,11 @@ public final class PlacementService {
         return CompletableFuture.completedFuture(request).thenComposeAsync(changes::start, loop);
     }
 
+    /** Checks a change. {@link carousel.api.internal.SupervisorDryRun#change} describes the result. */
+    public CompletableFuture<String> dryRun(MaintenanceRequest request) {
+        return CompletableFuture.completedFuture(request).thenComposeAsync(changes::dryRun, loop);
+    }
+
     /** Returns the modes, unless this node may have missed a change. */
     public Optional<MaintenanceState> confirmedModes() {
         return Optional.ofNullable(confirmedModes).map(MaintenanceModes::state);

@@ -110,6 +110,46 @@ class MaintenanceTest {
         return outageMillis;
     }
 
+    private CompletableFuture<String> dryRun(Action action, int nodeId) {
+        return cluster.node(1).dryRun(new MaintenanceRequest(action, "web", nodeId, false));
+    }
+
+    @Test
+    void dryRunChangesNothingAndRejectsWhatTheRequestRejects() {
+        assertEquals("", await(dryRun(Action.DISABLE, 0)));
+        assertEquals("", await(dryRun(Action.MOVE, 2)));
+        cluster.advance(SETTLE_MILLIS);
+        assertEquals(MaintenanceState.NONE, stored(1));
+        assertOwners(1);
+        request(1, Action.FREEZE, 0);
+        assertFails("web is frozen", dryRun(Action.STANDBY, 1));
+        assertFails("web is frozen", dryRun(Action.DISABLE, 0));
+        assertEquals("", await(dryRun(Action.UNFREEZE, 0)));
+        settle(1, 2, 2);
+        assertFails("no quorum", dryRun(Action.UNFREEZE, 0));
+    }
+
+    @Test
+    void dryRunNamesTheModeThatWouldKeepTheSingletonDown() {
+        request(1, Action.DISABLE, 0);
+        assertEquals("", await(dryRun(Action.ENABLE, 0)));
+        request(1, Action.FREEZE, 0);
+        assertTrue(await(dryRun(Action.ENABLE, 0)).startsWith("It is frozen."));
+        assertTrue(await(dryRun(Action.UNFREEZE, 0)).startsWith("It is disabled."));
+    }
+
+    @Test
+    void enableIsRejectedWhileAllNodesAreInStandby() {
+        request(1, Action.DISABLE, 0);
+        for (int nodeId = 1; nodeId <= 3; nodeId++) {
+            Futures.ignore(begin(1, Action.STANDBY, nodeId)); // the last one fails, because db then runs nowhere
+            cluster.advance(SETTLE_MILLIS);
+        }
+        assertFails("nothing was changed. All reachable nodes that have it are in standby", dryRun(Action.ENABLE, 0));
+        assertFails("nothing was changed", begin(1, Action.ENABLE, 0));
+        assertEquals(Set.of("web"), stored(1).disabled());
+    }
+
     @Test
     void standbyMovesSingletonsAwayAndItsEndMovesNothingBack() {
         assertEquals(2, web(request(3, Action.STANDBY, 1)).ownerNodeId());

@@ -312,6 +312,10 @@ final class SimulatedCluster {
                     : oracle.watch(request, current::isActive, () -> current.changes.start(request));
         }
 
+        CompletableFuture<String> dryRun(MaintenanceRequest request) {
+            return Objects.requireNonNull(supervisor).changes.dryRun(request);
+        }
+
         private QuorumState state() {
             return quorum.quorate() && !lease.current().covers(quorum.ring(), loop.nanoTime())
                     ? new QuorumState(true, false, quorum.ring(), quorum.members())
