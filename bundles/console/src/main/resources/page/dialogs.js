@@ -1,9 +1,12 @@
 // The dialogs that confirm an action and ask for a login.
-import { ask, call, logIn } from './api.js';
+import { ask, logIn } from './api.js';
 import { h, render } from './dom.js';
 import { badge, button } from './parts.js';
 
 const NOTICE_MILLIS = 6000;
+const POLL_MILLIS = 1000;
+/** Longer than any wait of the node. A broken tunnel can swallow a response without closing the connection. */
+const RESPONSE_MILLIS = 60000;
 const dialog = document.querySelector('dialog');
 const notice = document.querySelector('#notice');
 /** The titles of the actions that the node is still working on, by id. */
@@ -60,18 +63,21 @@ export const propose = (kind, node, subject = '', target = '') => waitFor('Previ
       button(danger ? 'Confirm anyway' : 'Confirm', () => perform(act, forecast), { class: `main ${tone}` })));
 });
 
-const perform = (act, forecast) => waitFor(`${forecast.title}…`, 'The action failed', async () => {
+const perform = (act, forecast) => waitFor(`${forecast.title}…`, 'Result unknown', async () => {
   close();
   try {
-    const body = await (await call('act', { act, forecast })).text();
-    const progress = body ? JSON.parse(body) : { done: true };
-    if (progress.done) reportDone(forecast.title);
-    else awaitInBackground(progress.id, forecast.title, act);
+    const progress = await ask('act', { act, forecast }, AbortSignal.timeout(RESPONSE_MILLIS));
+    if (progress.state === 'DONE') reportDone(forecast.title);
+    else awaitInBackground(progress, forecast.title, act);
   } catch (failure) {
     tell();
-    showFailure('The action failed', failure, act);
+    // Only a rejection shows what has happened. Without a response, or with a proxy's error, the action may have run.
+    if (failure.status < 500) showFailure(`Not completed: ${forecast.title}`, failure, act);
+    else showFailure(`Result unknown: ${forecast.title}`, unknownResult(failure), act);
   }
 });
+
+const unknownResult = failure => new Error(`${failure.message} The action may have run. Check the timeline before you repeat it.`);
 
 /** Offers to force a change that ring members without a supervisor have prevented. */
 function showFailure(title, failure, { kind, node, subject, target }) {
@@ -86,24 +92,29 @@ function reportDone(title) {
 }
 
 /** Waits for an action that can take minutes. The user can run other actions meanwhile. */
-async function awaitInBackground(id, title, act) {
-  pending.set(id, title);
-  tell();
-  try {
-    let progress;
-    do progress = await ask('progress', id);
-    while (!progress.done);
-    pending.delete(id);
-    reportDone(title);
-  } catch (failure) {
-    pending.delete(id);
-    const heading = `${failure.status === 409 ? 'Not completed' : 'Result unknown'}: ${title}`;
+async function awaitInBackground(first, title, act) {
+  function report(heading, failure) {
     if (dialog.open || isWaiting) {
-      tell(badge('bad', `${heading}. ${failure.message}`));
+      tell(badge('bad', `${heading}: ${title}. ${failure.message}`));
     } else {
       tell();
-      showFailure(heading, failure, act);
+      showFailure(`${heading}: ${title}`, failure, act);
     }
+  }
+  pending.set(first.id, title);
+  tell();
+  try {
+    let progress = first;
+    while (progress.state === 'RUNNING') {
+      await new Promise(resolve => setTimeout(resolve, POLL_MILLIS));
+      progress = await ask('progress', progress, AbortSignal.timeout(RESPONSE_MILLIS));
+    }
+    pending.delete(first.id);
+    if (progress.state === 'DONE') reportDone(title);
+    else report('Not completed', progress);
+  } catch (failure) {
+    pending.delete(first.id);
+    report('Result unknown', unknownResult(failure));
   }
 }
 

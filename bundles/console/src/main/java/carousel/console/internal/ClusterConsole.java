@@ -1,5 +1,6 @@
 package carousel.console.internal;
 
+import carousel.console.internal.action.PendingActions.Progress;
 import carousel.api.cmap.Cmap;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cpg.Cpg;
@@ -69,6 +70,9 @@ public final class ClusterConsole {
     private static final int MAX_QUEUED_REQUESTS = 64;
     private static final byte[] EMPTY = {};
 
+    /** A stop or a drain can take minutes. After this time, the page polls for the result. */
+    private static final Duration ACTION_WAIT = Duration.ofSeconds(5);
+
     private static final Logger LOG = LoggerFactory.getLogger("CONSOLE");
 
     private final InstantSource clock = InstantSource.system();
@@ -81,7 +85,7 @@ public final class ClusterConsole {
     private final Set<Integer> invalidReporters = ConcurrentHashMap.newKeySet();
     private final ExecutorService handlerThreads =
             ThreadPools.withQueueLimit(HANDLER_THREADS, "carousel-console-requests", MAX_QUEUED_REQUESTS);
-    private final PendingActions pending = new PendingActions(Duration.ofSeconds(5));
+    private final PendingActions pending = new PendingActions(ACTION_WAIT);
     private final NodeServices services;
     private final ServiceHistory serviceHistory;
     private final ServiceRegistration<ProblemListener> problemListener;
@@ -190,27 +194,36 @@ public final class ClusterConsole {
                 call(action.node(), ConsolePeers.Kind.PREVIEW, JsonBytes.of(action)), Action.Preview.class));
     }
 
-    /** Starts a change of a maintenance mode, and returns its id for {@link #awaitProgress}. */
-    String startMaintenance(Action.Confirmed confirmed, String user) {
-        return pending.add(actions.perform(new Action.Signed(confirmed, user), nameOf(peers.self())));
-    }
-
-    /** Waits a few seconds for an action, and returns its {@link PendingActions.Progress} as JSON. */
-    byte[] awaitProgress(String id) throws InterruptedException {
-        PendingActions.Progress progress = pending.await(id);
-        sharedCalls.clear();
-        return JsonBytes.of(progress);
-    }
-
-    void perform(Action.Confirmed confirmed, String user) {
+    /** Starts an action, waits a few seconds for it, and returns its {@link Progress}. */
+    Progress perform(Action.Confirmed confirmed, String user) {
         Action action = confirmed.action();
         Action.Signed signed = new Action.Signed(confirmed, user);
-        call(action.node(), ConsolePeers.Kind.PERFORM, JsonBytes.of(signed));
+        int nodeId = action.kind().isMaintenance() ? peers.self() : action.node();
+        long beginNanos = System.nanoTime();
+        byte[] response = call(nodeId, ConsolePeers.Kind.PERFORM, JsonBytes.of(signed));
         sharedCalls.clear();
-        if (action.kind() == Action.Kind.STOP_NODE && action.node() != peers.self()) {
-            // The stopped node's own record of the action is lost with its timeline.
+        if (action.kind() == Action.Kind.STOP_NODE && nodeId != peers.self()) {
+            // The stopped node cannot show its own record of the action.
             timeline.add(Timeline.Kind.ACT, false, confirmed.preview().title() + signed.origin(nameOf(peers.self())));
         }
+        if (response.length > 0) {
+            return JsonBytes.readComplete(response, Progress.class);
+        }
+        // Release 0.8.0 sends the same empty response when an action is done and when it has stopped waiting for it.
+        if (System.nanoTime() - beginNanos >= ACTION_WAIT.toNanos()) {
+            throw ConsoleException.resultUnknown(nameOf(nodeId) + " runs a release that does not report a slow action.");
+        }
+        return new Progress(nodeId, "", PendingActions.State.DONE, "");
+    }
+
+    /** Returns the present state of an action that was still running. */
+    Progress progress(Progress known) {
+        Progress progress = JsonBytes.readComplete(
+                call(known.node(), ConsolePeers.Kind.PROGRESS, JsonBytes.of(known)), Progress.class);
+        if (progress.state() != PendingActions.State.RUNNING) {
+            sharedCalls.clear();
+        }
+        return progress;
     }
 
     private String nameOf(int nodeId) {
@@ -273,10 +286,10 @@ public final class ClusterConsole {
                             : queries.respond(JsonBytes.read(body, Topic.class));
                 case PREVIEW -> JsonBytes.of(actions.preview(JsonBytes.read(body, Action.class)));
                 case DIAGNOSTICS -> diagnostics.chunk(nodeId, JsonBytes.read(body, Integer.class));
-                case PERFORM -> {
-                    Futures.ignore(actions.perform(JsonBytes.read(body, Action.Signed.class), nameOf(nodeId)));
-                    yield EMPTY;
-                }
+                case PERFORM ->
+                    JsonBytes.of(pending.add(
+                            peers.self(), actions.perform(JsonBytes.read(body, Action.Signed.class), nameOf(nodeId))));
+                case PROGRESS -> JsonBytes.of(pending.poll(JsonBytes.read(body, Progress.class)));
                 default -> throw new ConsoleException("The message type " + kind + " is not a request.");
             };
         }

@@ -2,6 +2,7 @@ package carousel.console.internal;
 
 import carousel.api.log.Priority;
 import carousel.console.internal.action.Action;
+import carousel.console.internal.action.PendingActions;
 import carousel.console.internal.query.Query;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.JsonBytes;
@@ -99,7 +100,7 @@ final class ConsoleServlet extends HttpServlet {
                 perform(authenticator.requireOperator(request), body(request, Action.Confirmed.class), response);
             case "POST /api/progress" -> {
                 authenticator.requireOperator(request);
-                respond(response, console.awaitProgress(body(request, String.class)));
+                respond(response, JsonBytes.of(console.progress(body(request, PendingActions.Progress.class))));
             }
             case "POST /api/incident" -> {
                 String user = authenticator.requireOperator(request);
@@ -115,18 +116,13 @@ final class ConsoleServlet extends HttpServlet {
         }
     }
 
-    private void perform(String user, Action.Confirmed confirmed, HttpServletResponse response)
-            throws IOException, InterruptedException {
+    private void perform(String user, Action.Confirmed confirmed, HttpServletResponse response) throws IOException {
         LOG.info(
                 Priority.NOTICE,
                 "{} requested an action: {}",
                 user,
                 confirmed.action().describe(console.names()));
-        if (confirmed.action().kind().isMaintenance()) {
-            respond(response, console.awaitProgress(console.startMaintenance(confirmed, user)));
-        } else {
-            console.perform(confirmed, user);
-        }
+        respond(response, JsonBytes.of(console.perform(confirmed, user)));
     }
 
     private void download(HttpServletResponse response) throws IOException {

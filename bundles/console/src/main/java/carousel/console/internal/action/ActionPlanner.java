@@ -1,5 +1,6 @@
 package carousel.console.internal.action;
 
+import java.util.function.Supplier;
 import carousel.api.cfg.Cfg;
 import carousel.api.cfg.ReloadResult;
 import carousel.api.cfg.ShutdownMode;
@@ -52,38 +53,12 @@ public final class ActionPlanner {
     private static final long NEW_LINK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
-     * The preview of an action, and the task that performs it. The task throws a {@link ConsoleException} on failure.
-     *
-     * @param completion completes when the action has taken effect, which can be minutes after the task has returned
+     * The preview of an action, and the task that starts it. The task throws a {@link ConsoleException} on failure. Its
+     * future completes when the action has taken effect, which can take minutes.
      */
-    public record Plan(Action.Preview preview, Runnable task, CompletableFuture<Void> completion) {
-        /** A stop or a drain can take minutes. After this time, the page shows progress, and the timeline a failure. */
-        private static final long RESPONSE_SECONDS = 5;
-
-        Plan(String title, String effect, QuorumStatus.Outcome quorum, Runnable task) {
-            this(new Action.Preview(title, effect, quorum), task, CompletableFuture.completedFuture(null));
-        }
-
-        /** Plans a request that may take longer than a browser should wait. Its task then returns early. */
-        static <S> Plan ofSlowRequest(
-                Action.Preview preview,
-                NodeServices services,
-                Class<S> type,
-                Function<S, CompletableFuture<Void>> request) {
-            CompletableFuture<Void> completion = new CompletableFuture<>();
-            Runnable task = () -> services.query(
-                    type,
-                    service -> request.apply(service)
-                            .whenComplete((nothing, failure) -> {
-                                if (failure == null) {
-                                    completion.complete(null);
-                                } else {
-                                    completion.completeExceptionally(Futures.cause(failure));
-                                }
-                            })
-                            .copy()
-                            .completeOnTimeout(null, RESPONSE_SECONDS, TimeUnit.SECONDS));
-            return new Plan(preview, task, completion);
+    public record Plan(Action.Preview preview, Supplier<CompletableFuture<?>> task) {
+        Plan(String title, String effect, QuorumStatus.Outcome quorum, Supplier<CompletableFuture<?>> task) {
+            this(new Action.Preview(title, effect, quorum), task);
         }
     }
 
@@ -173,12 +148,11 @@ public final class ActionPlanner {
                 "Each node reads its own file. On " + status.nodeName() + ", the reload changes "
                         + (keys.isEmpty() ? "nothing" : named) + ".",
                 changesVotes ? votes.under(change.next().quorum()) : votes.unchanged(),
-                () -> {
-                    ReloadResult result = services.query(Cfg.class, Cfg::reload);
+                () -> services.use(Cfg.class, Cfg::reload).thenAccept(result -> {
                     if (!result.isApplied()) {
                         throw new ConsoleException("The reload was rejected: " + result.problems());
                     }
-                });
+                }));
     }
 
     /** Returns whether quorumtool or last_man_standing has changed the votes. A reload resets them. */
@@ -210,7 +184,7 @@ public final class ActionPlanner {
                 "Set the log level of " + status.nodeName() + " to " + level,
                 "Sets logging.debug to " + debug + " until the next reload or restart.",
                 votes.unchanged(),
-                () -> services.query(
+                () -> services.use(
                         Cmap.class, cmap -> cmap.set(CmapMap.ICMAP, "logging.debug", CmapValue.of(debug))));
     }
 
@@ -235,7 +209,7 @@ public final class ActionPlanner {
                                         + " may briefly leave the ring. "
                                         + withoutThisNode().message())
                         : votes.unchanged(),
-                () -> Blocking.result(services.node().setLinkEnabled(number, false)));
+                () -> services.node().setLinkEnabled(number, false));
     }
 
     /**
@@ -257,7 +231,7 @@ public final class ActionPlanner {
                 "Enable link " + number + " on " + status.nodeName(),
                 "The link comes up when the peers respond to its heartbeats.",
                 votes.unchanged(),
-                () -> Blocking.result(services.node().setLinkEnabled(number, true)));
+                () -> services.node().setLinkEnabled(number, true));
     }
 
     private void requireOtherPath(String what, Predicate<LinkStatus> lost) {
@@ -291,7 +265,7 @@ public final class ActionPlanner {
                 "Clients such as Pacemaker can veto the shutdown. Otherwise the node leaves the ring and exits."
                         + " The console cannot restart it.",
                 QuorumStatus.Outcome.of(assess().impactOf(status.nodeId())),
-                () -> services.query(Cfg.class, cfg -> cfg.tryShutdown(ShutdownMode.REQUEST)));
+                () -> services.use(Cfg.class, cfg -> cfg.tryShutdown(ShutdownMode.REQUEST)));
     }
 
     private Bundle bundle(String id) {
@@ -350,7 +324,7 @@ public final class ActionPlanner {
         return bundle.provides().contains("service quorum");
     }
 
-    private void setActive(Bundle bundle, boolean active) {
+    private CompletableFuture<Void> setActive(Bundle bundle, boolean active) {
         try {
             BundleReplacer replacer = new BundleReplacer(services.context());
             if (active) {
@@ -358,6 +332,7 @@ public final class ActionPlanner {
             } else {
                 replacer.stop(bundle, 0);
             }
+            return CompletableFuture.completedFuture(null);
         } catch (BundleException | IllegalStateException e) {
             throw new ConsoleException(ConsoleException.messageOf(e));
         } catch (InterruptedException e) {

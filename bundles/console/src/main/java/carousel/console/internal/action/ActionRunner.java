@@ -1,5 +1,6 @@
 package carousel.console.internal.action;
 
+import carousel.common.log.Futures;
 import carousel.api.log.Priority;
 import carousel.api.node.NodeNames;
 import carousel.console.internal.support.ConsoleException;
@@ -11,7 +12,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Performs actions on this node one at a time, if their impact preview is still accurate, and records them. */
+/** Starts actions on this node one at a time, if their impact preview is still accurate, and records them. */
 public final class ActionRunner {
     private static final Logger LOG = LoggerFactory.getLogger("CONSOLE");
 
@@ -30,8 +31,11 @@ public final class ActionRunner {
         return planner.apply(action).preview();
     }
 
-    /** Performs a confirmed action that a user requested in the web console of {@code servingNode}. The returned future completes when a change of a maintenance mode has taken effect. Other actions can run meanwhile. */
-    public CompletableFuture<Void> perform(Action.Signed signed, String servingNode) {
+    /**
+     * Starts a confirmed action that a user requested in the web console of {@code servingNode}. The future completes
+     * when the action has taken effect. Other actions can start meanwhile.
+     */
+    public CompletableFuture<?> perform(Action.Signed signed, String servingNode) {
         if (!running.tryAcquire()) {
             throw new ConsoleException("Another action is running on this node. Try again when it has finished.");
         }
@@ -43,12 +47,11 @@ public final class ActionRunner {
                         "The cluster has changed since the preview, so the action was not run. Request it again.");
             }
             record(false, plan.preview().title() + by); // record first: the action may stop the node
-            plan.task().run();
-            return plan.completion().whenComplete((nothing, failure) -> {
+            return plan.task().get().whenComplete((result, failure) -> {
                 if (failure != null) {
                     record(
                             true,
-                            plan.preview().title() + by + ", did not succeed: " + ConsoleException.messageOf(failure));
+                            plan.preview().title() + by + ", did not succeed: " + ConsoleException.messageOf(Futures.cause(failure)));
                 } else if (signed.confirmed().action().kind().isMaintenance()) {
                     record(false, "Done: " + plan.preview().title());
                 }

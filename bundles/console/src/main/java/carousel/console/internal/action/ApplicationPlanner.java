@@ -64,10 +64,7 @@ final class ApplicationPlanner {
             String verb, String effect, Outcome impact, BiFunction<Sam, String, CompletableFuture<Void>> request) {
         String title =
                 verb + " " + application.name() + " on " + services.status().nodeName();
-        return Plan.ofSlowRequest(
-                new Action.Preview(title, effect, impact),
-                services,
-                Sam.class,
-                sam -> request.apply(sam, application.name()));
+        return new Plan(
+                title, effect, impact, () -> services.use(Sam.class, sam -> request.apply(sam, application.name())));
     }
 }

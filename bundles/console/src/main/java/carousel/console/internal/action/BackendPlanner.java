@@ -7,7 +7,7 @@ import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.NodeServices;
 import carousel.console.internal.view.QuorumStatus.Outcome;
 import java.util.List;
-import java.util.concurrent.Future;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
 /** Plans the actions on one backend of the load balancer. They apply to all nodes. */
@@ -74,11 +74,11 @@ final class BackendPlanner {
     }
 
     private Plan plan(
-            String title, String effect, Outcome impact, BiFunction<LoadBalancer, String, Future<Void>> request) {
+            String title, String effect, Outcome impact, BiFunction<LoadBalancer, String, CompletableFuture<Void>> request) {
         return new Plan(
                 title,
                 effect + " This applies to all nodes, and is not written to corosync.conf.",
                 impact,
-                () -> services.query(LoadBalancer.class, balancer -> request.apply(balancer, selector)));
+                () -> services.use(LoadBalancer.class, balancer -> request.apply(balancer, selector)));
     }
 }

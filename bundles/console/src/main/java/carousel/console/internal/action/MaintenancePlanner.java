@@ -155,16 +155,6 @@ final class MaintenancePlanner {
         Outcome risk = isForced
                 ? new Outcome(true, impact.message() + " Nodes without a current supervisor do not follow the change.")
                 : impact;
-        CompletableFuture<Void> completion = new CompletableFuture<>();
-        return new Plan(
-                new Action.Preview(title + (isForced ? " (forced)" : ""), effect, risk),
-                () -> Futures.ignore(maintenance.apply(request).whenComplete((result, failure) -> {
-                    if (failure == null) {
-                        completion.complete(null);
-                    } else {
-                        completion.completeExceptionally(Futures.cause(failure));
-                    }
-                })),
-                completion);
+        return new Plan(title + (isForced ? " (forced)" : ""), effect, risk, () -> maintenance.apply(request));
     }
 }

@@ -94,9 +94,8 @@ final class SatellitePlanner {
                 .getOrDefault(parent.nodeId(), "node " + Integer.toUnsignedString(parent.nodeId()));
     }
 
-    /** Plans a request. A failure that comes too late for the response is recorded in the timeline. */
     private Plan plan(
             String title, String effect, Outcome impact, Function<Satellites, CompletableFuture<Void>> request) {
-        return Plan.ofSlowRequest(new Action.Preview(title, effect, impact), services, Satellites.class, request);
+        return new Plan(title, effect, impact, () -> services.use(Satellites.class, request));
     }
 }

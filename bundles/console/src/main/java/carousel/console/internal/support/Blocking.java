@@ -20,8 +20,7 @@ public final class Blocking {
                 future,
                 Duration.ofSeconds(timeoutSeconds),
                 cause -> new ConsoleException(ConsoleException.messageOf(cause)),
-                () -> new ConsoleException(responder + " did not respond within " + timeoutSeconds
-                        + " s. The request may still take effect."),
+                () -> new ConsoleException(responder + " did not respond within " + timeoutSeconds + " s."),
                 interrupt -> new ConsoleException("Interrupted."));
     }
 }

@@ -6,6 +6,8 @@ import java.util.Objects;
 public final class ConsoleException extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private static final int CONFLICT = 409;
+    private static final int PRECONDITION_REQUIRED = 428;
+    private static final int GATEWAY_TIMEOUT = 504;
 
     private final int httpStatus;
 
@@ -16,6 +18,16 @@ public final class ConsoleException extends RuntimeException {
     public ConsoleException(int httpStatus, String message) {
         super(message, null, true, false);
         this.httpStatus = httpStatus;
+    }
+
+    /** Returns the failure of a request that may have taken effect. The page shows it as "Result unknown". */
+    public static ConsoleException resultUnknown(String message) {
+        return new ConsoleException(GATEWAY_TIMEOUT, message);
+    }
+
+    /** Returns the rejection of an action that would be accepted if it were forced. The page then offers that. */
+    public static ConsoleException needsForce(String message) {
+        return new ConsoleException(PRECONDITION_REQUIRED, message);
     }
 
     public int httpStatus() {

@@ -14,6 +14,7 @@ import carousel.common.group.RejoiningSession;
 import carousel.common.log.Futures;
 import carousel.console.internal.view.ConsoleReport;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -49,6 +50,8 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
         DETAILS('D'),
         PREVIEW('F'),
         PERFORM('P'),
+        /** Requests the progress of an action. It goes only to a node whose response to PERFORM had a body. */
+        PROGRESS('G'),
         DIAGNOSTICS('E'),
         RESPONSE('a'),
         ERROR('r');
@@ -126,6 +129,8 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
     /**
      * Sends a request to a node's console and waits for the response. A request to this node is handled directly, so it
      * works without a ring.
+     *
+     * @throws ConsoleException with {@link ConsoleException#resultUnknown} if the request was sent and has no response
      */
     public byte[] call(int nodeId, Kind kind, byte[] body) {
         if (nodeId == self()) {
@@ -138,14 +143,17 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
         Response response;
         try (PendingRequests<Integer, Response>.Request call = calls.open(number)) {
             calls.expect(number, Set.of(nodeId));
-            response = Blocking.result(
+            response = Futures.await(
                             send(kind, nodeId, number, body).thenCompose(sent -> call.result()),
-                            TIMEOUT_SECONDS,
-                            "The node")
+                            Duration.ofSeconds(TIMEOUT_SECONDS),
+                            cause -> ConsoleException.resultUnknown(ConsoleException.messageOf(cause)),
+                            () -> ConsoleException.resultUnknown(
+                                    "The node did not respond within " + TIMEOUT_SECONDS + " s."),
+                            interrupt -> ConsoleException.resultUnknown("The console is stopping."))
                     .get(nodeId);
         }
         if (response == null) {
-            throw new ConsoleException("The node left before it responded.");
+            throw ConsoleException.resultUnknown("The node left before it responded.");
         }
         if (response.kind() == Kind.ERROR) {
             throw new ConsoleException(UTF_8.decode(response.body()).toString());
@@ -186,7 +194,7 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
             switch (kind) {
                 case POLL, REPORT -> handler.broadcastReceived(from, kind, body);
                 case RESPONSE, ERROR -> calls.responded(number, from, new Response(kind, ByteBuffer.wrap(body)));
-                case DETAILS, PREVIEW, PERFORM, DIAGNOSTICS ->
+                case DETAILS, PREVIEW, PERFORM, PROGRESS, DIAGNOSTICS ->
                     handlerThreads.execute(() -> respond(from, kind, number, body));
             }
         } catch (RejectedExecutionException e) {

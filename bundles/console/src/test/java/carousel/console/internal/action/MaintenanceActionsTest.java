@@ -1,5 +1,7 @@
 package carousel.console.internal.action;
 
+import carousel.console.internal.action.PendingActions.State;
+import carousel.console.internal.action.PendingActions.Progress;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -43,8 +45,8 @@ class MaintenanceActionsTest {
         return action.kind() == Action.Kind.STANDBY ? planner.standby(impact) : planner.move();
     }
 
-    private String start(Action action, Action.Preview preview) {
-        return pending.add(runner.perform(new Action.Signed(new Action.Confirmed(action, preview), "admin"), "one"));
+    private Progress start(Action action, Action.Preview preview) {
+        return pending.add(1, runner.perform(new Action.Signed(new Action.Confirmed(action, preview), "admin"), "one"));
     }
 
     private static Action standby(int nodeId) {
@@ -72,24 +74,31 @@ class MaintenanceActionsTest {
     }
 
     @Test
-    void slowChangeBlocksNoOtherActionAndRecordsItsResult() throws InterruptedException {
-        String id = start(MOVE, runner.preview(MOVE));
+    void slowChangeBlocksNoOtherActionAndRecordsItsResult() {
+        Progress progress = start(MOVE, runner.preview(MOVE));
         assertEquals(List.of(new MaintenanceRequest(MaintenanceRequest.Action.MOVE, "db", 2, false)), requests);
-        assertFalse(pending.await(id).done());
+        assertEquals(State.RUNNING, pending.poll(progress).state());
         start(MOVE, runner.preview(MOVE));
         change.complete(null);
-        assertTrue(pending.await(id).done());
+        assertEquals(State.DONE, pending.poll(progress).state());
         assertEquals("Done: Move db to two", lastEvent());
     }
 
     @Test
     void lateFailureReachesThePageAndTheTimeline() {
-        String id = start(MOVE, runner.preview(MOVE));
+        Progress progress = start(MOVE, runner.preview(MOVE));
         change.completeExceptionally(new IllegalStateException("It is not healthy."));
-        assertEquals(
-                "It is not healthy.",
-                assertThrows(ConsoleException.class, () -> pending.await(id)).getMessage());
+        assertEquals(new Progress(1, progress.id(), State.FAILED, "It is not healthy."), pending.poll(progress));
         assertEquals("Move db to two, by admin through one, did not succeed: It is not healthy.", lastEvent());
+    }
+
+    @Test
+    void actionThatTheNodeHasForgottenHasAnUnknownResult() {
+        Progress forgotten = new Progress(1, "before the restart", State.RUNNING, "");
+        assertEquals(
+                504,
+                assertThrows(ConsoleException.class, () -> pending.poll(forgotten))
+                        .httpStatus());
     }
 
     @Test

@@ -48,7 +48,7 @@ class ConsolePeersTest {
             try {
                 return new String(console.call(nodeId, ConsolePeers.Kind.DETAILS, new byte[0]), UTF_8);
             } catch (ConsoleException e) {
-                return ConsoleException.messageOf(e);
+                return e.httpStatus() + " " + ConsoleException.messageOf(e);
             }
         });
         new Thread(call).start();
@@ -73,7 +73,7 @@ class ConsolePeersTest {
             group.settle();
             assertEquals(Set.of(), console.nodes());
             assertEquals("1 called 1", call(group, console, 1, () -> {}));
-            assertEquals("The node's console has stopped.", call(group, console, 2, () -> {}));
+            assertEquals("409 The node's console has stopped.", call(group, console, 2, () -> {}));
 
             rejoins.remove().run();
             group.settle();
@@ -108,6 +108,6 @@ class ConsolePeersTest {
             group.settle();
             assertEquals("1 called 2", call(group, console, 2, () -> {}));
         }
-        assertEquals(Set.of("1 called 2", "The node left before it responded."), results);
+        assertEquals(Set.of("1 called 2", "504 The node left before it responded."), results);
     }
 }
