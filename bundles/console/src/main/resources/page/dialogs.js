@@ -4,6 +4,7 @@ import { h, render } from './dom.js';
 import { badge, button } from './parts.js';
 
 const NOTICE_MILLIS = 6000;
+const NEEDS_FORCE = 428;
 const POLL_MILLIS = 1000;
 /** Longer than any wait of the node. A broken tunnel can swallow a response without closing the connection. */
 const RESPONSE_MILLIS = 60000;
@@ -51,7 +52,16 @@ async function waitFor(words, failureTitle, work) {
 /** Shows an action's impact and asks for confirmation. Cancel has the focus, so a second Enter is harmless. */
 export const propose = (kind, node, subject = '', target = '') => waitFor('Previewing the impact…', 'This action is not possible', async () => {
   const act = { kind, node, subject: String(subject), target };
-  const forecast = await ask('forecast', act);
+  let forecast;
+  try {
+    forecast = await ask('forecast', act);
+  } catch (failure) {
+    if (failure.status !== NEEDS_FORCE) throw failure;
+    tell();
+    open('This action needs force', h('p', {}, badge('bad', failure.message)),
+      buttons(button('Close', close), button('Force', () => propose(kind, node, 'force', target))));
+    return;
+  }
   const { danger, sentence } = forecast.quorum;
   const tone = danger ? 'bad' : 'good';
   tell();
@@ -68,23 +78,16 @@ const perform = (act, forecast) => waitFor(`${forecast.title}…`, 'Result unkno
   try {
     const progress = await ask('act', { act, forecast }, AbortSignal.timeout(RESPONSE_MILLIS));
     if (progress.state === 'DONE') reportDone(forecast.title);
-    else awaitInBackground(progress, forecast.title, act);
+    else awaitInBackground(progress, forecast.title);
   } catch (failure) {
     tell();
     // Only a rejection shows what has happened. Without a response, or with a proxy's error, the action may have run.
-    if (failure.status < 500) showFailure(`Not completed: ${forecast.title}`, failure, act);
-    else showFailure(`Result unknown: ${forecast.title}`, unknownResult(failure), act);
+    if (failure.status < 500) refused(`Not completed: ${forecast.title}`, failure);
+    else refused(`Result unknown: ${forecast.title}`, unknownResult(failure));
   }
 });
 
 const unknownResult = failure => new Error(`${failure.message} The action may have run. Check the timeline before you repeat it.`);
-
-/** Offers to force a change that ring members without a supervisor have prevented. */
-function showFailure(title, failure, { kind, node, subject, target }) {
-  const mayForce = !subject && failure.message.includes('use --force');
-  open(title, h('p', {}, badge('bad', failure.message)),
-    buttons(button('Close', close), mayForce && button('Force', () => propose(kind, node, 'force', target))));
-}
 
 function reportDone(title) {
   tell(badge('good', `Done: ${title}`));
@@ -92,13 +95,13 @@ function reportDone(title) {
 }
 
 /** Waits for an action that can take minutes. The user can run other actions meanwhile. */
-async function awaitInBackground(first, title, act) {
+async function awaitInBackground(first, title) {
   function report(heading, failure) {
     if (dialog.open || isWaiting) {
       tell(badge('bad', `${heading}: ${title}. ${failure.message}`));
     } else {
       tell();
-      showFailure(`${heading}: ${title}`, failure, act);
+      refused(`${heading}: ${title}`, failure);
     }
   }
   pending.set(first.id, title);

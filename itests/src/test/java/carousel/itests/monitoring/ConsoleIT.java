@@ -279,8 +279,6 @@ class ConsoleIT {
         ring.node(3).shell("sam start shop");
         Await.untilAsserted("node3 runs the singleton", () -> ring.node(3).shell("cluster move shop node3 --force"));
         page.press("Freeze shop");
-        page.awaitText("neither restarted nor moved");
-        page.press("Confirm");
         page.awaitText("their supervisors do not respond: node1");
         perform("Force", "do not follow the change", "Freeze shop (forced)");
         force("STANDBY", 4, "", "It keeps its vote.", "Put node4 in standby");
@@ -294,6 +292,7 @@ class ConsoleIT {
         force("UNFREEZE_SINGLETON", 2, "shop", "restarts and moves", "Unfreeze shop");
         page.press("Move shop");
         page.press("Continue");
+        page.press("Force");
         page.awaitText("It stops on node3 and is unavailable until it has started on node2.");
         page.inspect("move-singleton");
         page.press("Cancel");
@@ -313,7 +312,7 @@ class ConsoleIT {
         page.awaitText("shop Singleton \u2713 node");
     }
 
-    /** Runs a forced action without the attempt before it, which would wait 10 s for the Corosync daemon. */
+    /** Runs a forced action without the preview before it, which would wait 10 s for the Corosync daemon. */
     private static void force(String kind, int node, String target, String preview, String title)
             throws InterruptedException {
         page.run(

@@ -1,5 +1,6 @@
 package carousel.console.internal.action;
 
+import carousel.api.internal.SupervisorDryRun;
 import java.util.function.Supplier;
 import carousel.api.cfg.Cfg;
 import carousel.api.cfg.ReloadResult;
@@ -119,12 +120,10 @@ public final class ActionPlanner {
                 singletons.put(application.name(), singleton.ownerNodeId());
             }
         }
-        Set<Integer> witnesses = configuration.witnessIds();
-        Set<Integer> servers = new HashSet<>(status.ring().members());
-        servers.removeAll(witnesses);
         return new MaintenancePlanner(
                 action,
-                new MaintenancePlanner.Cluster(NodeNames.of(status), servers, witnesses, singletons),
+                new MaintenancePlanner.Cluster(NodeNames.of(status), singletons),
+                request -> services.use(SupervisorDryRun.class, dryRun -> dryRun.change(request)),
                 request -> services.use(Maintenance.class, maintenance -> maintenance.change(request)));
     }
 

@@ -1,13 +1,19 @@
 package carousel.console.internal.action;
 
+import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.ServiceId;
+import carousel.api.internal.StopImpact;
+import carousel.api.internal.SupervisorDryRun;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.Sam;
 import carousel.console.internal.action.ActionPlanner.Plan;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.NodeServices;
 import carousel.console.internal.view.QuorumStatus.Outcome;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /** Plans the actions on one supervised application of this node. */
 final class ApplicationPlanner {
@@ -23,6 +29,7 @@ final class ApplicationPlanner {
     }
 
     Plan start() {
+        checkStart(false);
         return plan(
                 "Start",
                 application.singleton() == null
@@ -36,27 +43,50 @@ final class ApplicationPlanner {
         return plan(
                 "Stop",
                 "The application stays stopped on this node until you start it or the node restarts.",
-                interruption(
-                        application.singleton() == null
-                                ? "The running process is terminated."
-                                : "The singleton moves to another node. If none is ready, it runs nowhere."),
+                interruption(() ->
+                        application.singleton() == null ? "The running process is terminated." : fateOfSingleton()),
                 Sam::stop);
     }
 
     Plan restart() {
+        checkStart(true);
         return plan(
                 "Restart",
                 "The node stops the application, waits for it to exit and starts it again.",
-                interruption("The application is unavailable until it has started."),
+                interruption(() -> "The application is unavailable until it has started."),
                 Sam::restart);
     }
 
+    private void checkStart(boolean isRestart) {
+        services.query(SupervisorDryRun.class, dryRun -> dryRun.start(application.name(), isRestart));
+    }
+
+    /** Uses the prediction for a node that provides no service any more, while the votes stay as they are. */
+    private String fateOfSingleton() {
+        ClusterAssessment assessment = services.query(ClusterAssessment.Source.class, ClusterAssessment.Source::assess);
+        StopImpact impact = assessment
+                .prediction()
+                .of(
+                        ClusterAssessment.Operation.REMOVAL,
+                        Set.of(services.status().nodeId()));
+        ServiceId singleton = new ServiceId(ServiceId.Kind.SINGLETON, application.name());
+        if (impact.moved().contains(singleton)) {
+            return "The singleton moves to another node.";
+        }
+        if (impact.answer() == StopImpact.Answer.UNKNOWN) {
+            return "The singleton may then run nowhere. " + impact.message();
+        }
+        return assessment.report().maintenance().frozen().contains(application.name())
+                ? "The singleton then runs nowhere, because it is frozen."
+                : "The singleton then runs nowhere, because no other node can take it over.";
+    }
+
     /** Warns unless the application is at rest. One in a crash loop must get the same preview in each of its states. */
-    private Outcome interruption(String warning) {
+    private Outcome interruption(Supplier<String> warning) {
         return switch (application.state()) {
             case STOPPED, FAILED, STANDBY, WAITING_FOR_QUORUM ->
                 new Outcome(false, "The application is not running on this node.");
-            default -> new Outcome(true, warning);
+            default -> new Outcome(true, warning.get());
         };
     }
 

@@ -4,39 +4,45 @@ import carousel.api.internal.ServiceId;
 import carousel.api.internal.StopImpact;
 import carousel.api.maintenance.MaintenanceRequest;
 import carousel.api.node.NodeNames;
-import carousel.common.log.Futures;
 import carousel.console.internal.action.ActionPlanner.Plan;
+import carousel.console.internal.support.Blocking;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.view.QuorumStatus.Outcome;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Plans the changes of the maintenance modes. The maintenance service decides whether a change is allowed. */
+/** Plans the changes of the maintenance modes. The supervisor's dry run decides whether a change is possible. */
 final class MaintenancePlanner {
     private static final Outcome HARMLESS = new Outcome(false, "No running service is interrupted.");
+
+    /** Longer than the supervisor's own timeouts, which have better messages. */
+    private static final long DRY_RUN_SECONDS = 50;
 
     /**
      * The state of the cluster that a preview depends on.
      *
-     * @param servers the ring members that are not witnesses
-     * @param singletonOwners the owner of each singleton, or 0
+     * @param singletonOwners the owner of each singleton that this node has, or 0
      */
-    record Cluster(
-            NodeNames names, Set<Integer> servers, Set<Integer> witnesses, Map<String, Integer> singletonOwners) {}
+    record Cluster(NodeNames names, Map<String, Integer> singletonOwners) {}
 
     private final Action action;
     private final Cluster cluster;
+    private final Function<MaintenanceRequest, CompletableFuture<String>> dryRun;
     private final Function<MaintenanceRequest, CompletableFuture<?>> maintenance;
     private final String singleton;
     private final String node;
     private final boolean isForced;
 
-    MaintenancePlanner(Action action, Cluster cluster, Function<MaintenanceRequest, CompletableFuture<?>> maintenance) {
+    MaintenancePlanner(
+            Action action,
+            Cluster cluster,
+            Function<MaintenanceRequest, CompletableFuture<String>> dryRun,
+            Function<MaintenanceRequest, CompletableFuture<?>> maintenance) {
         this.action = action;
         this.cluster = cluster;
+        this.dryRun = dryRun;
         this.maintenance = maintenance;
         singleton = action.target();
         node = cluster.names().name(action.node());
@@ -47,7 +53,6 @@ final class MaintenancePlanner {
     }
 
     Plan standby(StopImpact prediction) {
-        requireServer();
         Outcome impact;
         if (!prediction.isSafe()) {
             impact = Outcome.of(prediction);
@@ -57,12 +62,16 @@ final class MaintenancePlanner {
             String moved = prediction.moved().stream().map(ServiceId::toString).collect(Collectors.joining(", "));
             impact = new Outcome(true, "Unavailable until another node takes over: " + moved + ".");
         }
-        return plan(
+        Plan plan = plan(
                 "Put " + node + " in standby",
                 "The node gives up its singletons and floating addresses, and its backends are drained. It keeps its"
-                        + " vote." + (isForced ? " Frozen singletons are not protected." : ""),
+                        + " vote." + (isForced ? " A frozen singleton stays on the node." : ""),
                 impact,
                 new MaintenanceRequest(MaintenanceRequest.Action.STANDBY, "", action.node(), isForced));
+        if (!prediction.isSafe() && !isForced) { // as "carousel cluster standby" does
+            throw ConsoleException.needsForce(prediction.message());
+        }
+        return plan;
     }
 
     Plan unstandby() {
@@ -74,7 +83,6 @@ final class MaintenancePlanner {
     }
 
     Plan move() {
-        requireServer();
         return plan(
                 "Move " + singleton + " to " + node,
                 "The singleton runs on " + node + " with its floating addresses, and prefers that node from now on.",
@@ -122,25 +130,14 @@ final class MaintenancePlanner {
                 request(MaintenanceRequest.Action.UNFREEZE));
     }
 
-    private void requireServer() {
-        if (!cluster.names().byId().containsKey(action.node())
-                && !cluster.servers().contains(action.node())) {
-            throw new ConsoleException("There is no node with the id " + Integer.toUnsignedString(action.node()) + ".");
-        }
-        if (cluster.witnesses().contains(action.node())) {
-            throw new ConsoleException(node + " is a witness, which runs no services.");
-        }
-    }
-
     private int owner() {
-        Integer owner = cluster.singletonOwners().get(singleton);
-        if (owner == null) {
-            throw new ConsoleException("This node has no singleton \"" + singleton + "\".");
-        }
-        return owner;
+        return cluster.singletonOwners().getOrDefault(singleton, 0);
     }
 
     private Outcome interruption(String duration) {
+        if (!cluster.singletonOwners().containsKey(singleton)) {
+            return new Outcome(true, "If it runs, it stops and is unavailable " + duration + ".");
+        }
         return owner() == 0
                 ? HARMLESS
                 : new Outcome(
@@ -152,9 +149,32 @@ final class MaintenancePlanner {
     }
 
     private Plan plan(String title, String effect, Outcome impact, MaintenanceRequest request) {
+        String reasonToStayDown = check(request);
+        Outcome known = reasonToStayDown.isEmpty()
+                ? impact
+                : new Outcome(true, "The change is stored, but the singleton then runs nowhere. " + reasonToStayDown);
         Outcome risk = isForced
-                ? new Outcome(true, impact.message() + " Nodes without a current supervisor do not follow the change.")
-                : impact;
+                ? new Outcome(true, known.message() + " Nodes without a current supervisor do not follow the change.")
+                : known;
         return new Plan(title + (isForced ? " (forced)" : ""), effect, risk, () -> maintenance.apply(request));
+    }
+
+    /** Returns the result of the dry run. If that fails, a forced dry run shows whether force would help. */
+    private String check(MaintenanceRequest request) {
+        try {
+            return Blocking.result(dryRun.apply(request), DRY_RUN_SECONDS, "The supervisor");
+        } catch (ConsoleException rejection) {
+            if (!request.isForced() && isAcceptedWithForce(request)) {
+                throw ConsoleException.needsForce(ConsoleException.messageOf(rejection));
+            }
+            throw rejection;
+        }
+    }
+
+    private boolean isAcceptedWithForce(MaintenanceRequest request) {
+        MaintenanceRequest forced =
+                new MaintenanceRequest(request.action(), request.singleton(), request.nodeId(), true);
+        return Blocking.result(
+                dryRun.apply(forced).handle((result, failure) -> failure == null), DRY_RUN_SECONDS, "The supervisor");
     }
 }

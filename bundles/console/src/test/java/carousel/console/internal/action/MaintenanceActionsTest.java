@@ -1,5 +1,6 @@
 package carousel.console.internal.action;
 
+import java.util.function.Function;
 import carousel.console.internal.action.PendingActions.State;
 import carousel.console.internal.action.PendingActions.Progress;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -33,11 +34,13 @@ class MaintenanceActionsTest {
     private final ActionRunner runner = new ActionRunner(this::plan, () -> NAMES, timeline);
     private StopImpact impact = new StopImpact(true, List.of(), List.of(), "");
     private int owner = 1;
+    private Function<MaintenanceRequest, CompletableFuture<String>> dryRun = _ -> CompletableFuture.completedFuture("");
 
     private ActionPlanner.Plan plan(Action action) {
         MaintenancePlanner planner = new MaintenancePlanner(
                 action,
-                new MaintenancePlanner.Cluster(NAMES, Set.of(1, 2), Set.of(3), Map.of("db", owner)),
+                new MaintenancePlanner.Cluster(NAMES, Map.of("db", owner)),
+                request -> dryRun.apply(request),
                 request -> {
                     requests.add(request);
                     return change;
@@ -58,7 +61,7 @@ class MaintenanceActionsTest {
     }
 
     @Test
-    void previewOfAStandbyNamesTheServicesAndDoesNotCountOnAWitness() {
+    void previewOfAStandbyNamesTheServicesAndNeedsForceToLoseOne() {
         assertFalse(runner.preview(standby(2)).quorum().danger());
         ServiceId db = new ServiceId(ServiceId.Kind.SINGLETON, "db");
         impact =
@@ -67,10 +70,29 @@ class MaintenanceActionsTest {
                 "Unavailable until another node takes over: singleton db, floating address web.",
                 runner.preview(standby(1)).quorum().message());
         impact = new StopImpact(false, List.of(db), List.of(), "The cluster would lose singleton db.");
-        assertTrue(runner.preview(standby(1)).quorum().danger());
-        assertEquals(impact.message(), runner.preview(standby(1)).quorum().message());
-        assertThrows(ConsoleException.class, () -> runner.preview(standby(3)));
-        assertThrows(ConsoleException.class, () -> runner.preview(standby(0)));
+        assertEquals("428 " + impact.message(), rejection(standby(1)));
+        assertTrue(runner.preview(new Action(Action.Kind.STANDBY, 1, "force"))
+                .quorum()
+                .message()
+                .startsWith(impact.message()));
+    }
+
+    private String rejection(Action action) {
+        ConsoleException rejection = assertThrows(ConsoleException.class, () -> runner.preview(action));
+        return rejection.httpStatus() + " " + rejection.getMessage();
+    }
+
+    @Test
+    void previewIsRejectedWithTheSupervisorsReasonAndOffersForceOnlyIfThatHelps() {
+        dryRun = _ -> CompletableFuture.failedFuture(new IllegalStateException("No quorum."));
+        impact = StopImpact.unknown("Unknown.");
+        assertEquals("409 No quorum.", rejection(MOVE));
+        assertEquals("409 No quorum.", rejection(standby(1)));
+        dryRun = request -> request.isForced()
+                ? CompletableFuture.completedFuture("")
+                : CompletableFuture.failedFuture(new IllegalStateException("It lacks a program."));
+        assertEquals("428 It lacks a program.", rejection(MOVE));
+        assertEquals(List.of(), requests);
     }
 
     @Test
