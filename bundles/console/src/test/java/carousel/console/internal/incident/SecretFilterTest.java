@@ -8,6 +8,7 @@ import carousel.console.internal.view.ConsoleReport;
 import carousel.console.internal.view.Timeline;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -59,6 +60,41 @@ class SecretFilterTest {
         assertEquals(
                 "http://********@example.org:80/******* answers; see http://localhost:9665/",
                 clean("carousel.log", "http://ops:p@ss@example.org:80/T/B?x=1 answers; see http://localhost:9665/"));
+    }
+
+    @Test
+    void neverMasksNames() {
+        String configuration = """
+                sam.application.0.command = postgres -U postgres --host db-east1 --peer 10.0.0.12
+                sam.application.0.environment.PGPASSWORD = postgres
+                sam.application.0.environment.POOL = web-pool
+                sam.application.0.name = postgres
+                nodelist.node.0.name = db-east1.example.org
+                maglev.pool.web-pool.backends = 10.0.0.11 10.0.0.12
+                """;
+        clean(NodeDiagnostics.CONFIGURATION, configuration);
+        SecretFilter ofPages = SecretFilter.of(configuration
+                .lines()
+                .map(line -> line.split(" = ", 2))
+                .collect(Collectors.toMap(setting -> setting[0], setting -> setting[1])));
+        String names = "Singleton postgres has no owner. db-east1.example.org checks web-pool/10.0.0.12.";
+        assertEquals(names, ofPages.masked(names));
+        assertEquals(names, clean("carousel.log", names));
+        assertEquals("unknown host ********", ofPages.masked("unknown host db-east1"));
+    }
+
+    @Test
+    void masksAPlainWordOfACommandOnlyInTheOutputOfApplications() {
+        clean(NodeDiagnostics.CONFIGURATION, """
+                sam.application.0.command = /bin/web --mode cluster --login swordfish
+                sam.application.0.environment.ACTION = enable
+                sam.application.0.environment.DB_PASSWORD = letmein
+                """);
+        assertEquals(
+                "Output of web: bad login *********\nRun carousel cluster enable web. Got *******.",
+                clean(
+                        "carousel.log",
+                        "Output of web: bad login swordfish\nRun carousel cluster enable web. Got letmein."));
     }
 
     @Test
