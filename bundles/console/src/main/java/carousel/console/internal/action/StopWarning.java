@@ -40,10 +40,16 @@ final class StopWarning {
             Quorum.class,
             Sam.class);
 
+    private static final Set<String> COMMAND_LINE = Set.of("carousel.shell", "org.apache.felix.gogo.runtime");
+
     private StopWarning() {}
 
-    /** Returns the warning, or nothing if no client and no essential service depends on the bundle. */
+    /** Returns the warning, or nothing if no client, command or essential service depends on the bundle. */
     static Optional<String> of(Bundle stopped, StopImpact impact, NodeServices services) {
+        if (COMMAND_LINE.contains(InstalledBundle.nameOf(stopped))) {
+            return Optional.of("The command line then cannot reach this node, and cannot print a login link there."
+                    + " Only the console or a restart of the node can start the bundle again.");
+        }
         Set<Bundle> essential = ESSENTIAL.stream()
                 .flatMap(service -> impact.bundlesLosing(service).stream())
                 .collect(Collectors.toSet());

@@ -30,6 +30,9 @@ record RequiredBundles(NodeServices services, SortedMap<String, String> keys) {
             "org.apache.felix.fileinstall",
             "carousel.service.notify");
 
+    /** The bundles without which no command reaches the node. */
+    private static final List<String> FOR_COMMANDS = List.of("carousel.shell", "org.apache.felix.gogo.runtime");
+
     /** Returns whether a ring's file lists a satellite, so that some member must be a parent. */
     boolean needsParent() {
         return !section("nodelist.").isEmpty()
@@ -53,6 +56,7 @@ record RequiredBundles(NodeServices services, SortedMap<String, String> keys) {
         List<Problem> problems = new ArrayList<>();
         addStopped(FOR_CLIENTS, CRITICAL, problems);
         addStopped(FOR_OPERATION, WARNING, problems);
+        addStopped(FOR_COMMANDS, WARNING, problems);
         return problems;
     }
 
@@ -64,7 +68,9 @@ record RequiredBundles(NodeServices services, SortedMap<String, String> keys) {
                         "bundle_down",
                         bundle,
                         "The bundle " + bundle + " is not running.",
-                        "Run \"carousel bundle:start " + bundle + "\" there."));
+                        FOR_COMMANDS.contains(bundle)
+                                ? "No command reaches that node. Start the bundle in the console, or restart the node."
+                                : "Run \"carousel bundle:start " + bundle + "\" there."));
             }
         }
     }

@@ -88,6 +88,12 @@ class LocalHealthTest implements NodeServices {
     }
 
     @Test
+    void aStoppedCommandLineIsAProblem() throws InterruptedException {
+        bundles.put("org.apache.felix.gogo.runtime", BundleState.STOPPED);
+        assertEquals(List.of("WARNING bundle_down org.apache.felix.gogo.runtime"), collect());
+    }
+
+    @Test
     void aSourceThatFailsIsAProblemAndHidesNoOther() throws InterruptedException {
         register("throws", () -> {
             throw new IllegalStateException();
