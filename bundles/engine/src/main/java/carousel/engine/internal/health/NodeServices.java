@@ -11,6 +11,8 @@ interface NodeServices {
     enum BundleState {
         ABSENT,
         STOPPED,
+        /** The bundle does not run, but only because the framework is starting or stopping. */
+        PENDING,
         ACTIVE
     }
 

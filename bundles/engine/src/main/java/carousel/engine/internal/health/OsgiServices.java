@@ -1,12 +1,16 @@
 package carousel.engine.internal.health;
 
+import carousel.api.node.Node;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
+import org.osgi.framework.startlevel.BundleStartLevel;
+import org.osgi.framework.startlevel.FrameworkStartLevel;
 
 /** Looks services up for each use. The framework releases a service when its bundle or the engine stops. */
 record OsgiServices(BundleContext context) implements NodeServices {
@@ -35,9 +39,35 @@ record OsgiServices(BundleContext context) implements NodeServices {
         BundleState state = BundleState.ABSENT;
         for (Bundle bundle : context.getBundles()) {
             if (symbolicName.equals(bundle.getSymbolicName()) && state != BundleState.ACTIVE) {
-                state = bundle.getState() == Bundle.ACTIVE ? BundleState.ACTIVE : BundleState.STOPPED;
+                state = stateOf(bundle);
             }
         }
         return state;
+    }
+
+    private BundleState stateOf(Bundle bundle) {
+        if (bundle.getState() == Bundle.ACTIVE) {
+            return BundleState.ACTIVE;
+        }
+        try {
+            BundleStartLevel level = bundle.adapt(BundleStartLevel.class);
+            int reachedLevel = context.getBundle(Constants.SYSTEM_BUNDLE_ID)
+                    .adapt(FrameworkStartLevel.class)
+                    .getStartLevel();
+            // The framework reaches a level before it starts that level's bundles. The node is ready only afterwards.
+            return level != null
+                            && level.isPersistentlyStarted()
+                            && (level.getStartLevel() > reachedLevel
+                                    || (level.getStartLevel() == reachedLevel && !isNodeReady()))
+                    ? BundleState.PENDING
+                    : BundleState.STOPPED;
+        } catch (IllegalArgumentException uninstalled) {
+            return BundleState.ABSENT;
+        }
+    }
+
+    private boolean isNodeReady() {
+        ServiceReference<Node> node = context.getServiceReference(Node.class);
+        return node != null && node.getProperty(Node.READY) instanceof Boolean isReady && isReady;
     }
 }

@@ -99,7 +99,7 @@ record RequiredBundles(NodeServices services, SortedMap<String, String> keys) {
                 switch (state) {
                     case ABSENT -> "Deploy it, or install the distribution full.";
                     case STOPPED -> "Run \"carousel bundle:start " + bundle + "\" there.";
-                    case ACTIVE -> "\"carousel bundle:diag " + bundle + "\" there shows why.";
+                    case PENDING, ACTIVE -> "\"carousel bundle:diag " + bundle + "\" there shows why.";
                 }));
     }
 }
