@@ -1,6 +1,5 @@
 package carousel.console.internal;
 
-import carousel.console.internal.action.PendingActions.Progress;
 import carousel.api.cmap.Cmap;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cpg.Cpg;
@@ -14,6 +13,7 @@ import carousel.console.internal.action.Action;
 import carousel.console.internal.action.ActionPlanner;
 import carousel.console.internal.action.ActionRunner;
 import carousel.console.internal.action.PendingActions;
+import carousel.console.internal.action.PendingActions.Progress;
 import carousel.console.internal.incident.IncidentArchive;
 import carousel.console.internal.incident.NodeDiagnostics;
 import carousel.console.internal.query.NodeQueries;
@@ -24,6 +24,7 @@ import carousel.console.internal.support.ConsolePeers;
 import carousel.console.internal.support.JsonBytes;
 import carousel.console.internal.support.NodeServices;
 import carousel.console.internal.support.SharedCalls;
+import carousel.console.internal.view.ActionHistory;
 import carousel.console.internal.view.ClusterPoller;
 import carousel.console.internal.view.ClusterView;
 import carousel.console.internal.view.ConsoleReport;
@@ -90,6 +91,7 @@ public final class ClusterConsole {
     private final ServiceHistory serviceHistory;
     private final ServiceRegistration<ProblemListener> problemListener;
     private final NodeQueries queries;
+    private final ActionHistory history;
     private final ActionRunner actions;
     private final NodeDiagnostics diagnostics;
     private final ConsolePeers peers;
@@ -103,7 +105,8 @@ public final class ClusterConsole {
         // The version is read now, because an upgrade replaces the file while the old release still runs.
         sampler = new Sampler(timeline, services.readVersion());
         queries = new NodeQueries(services);
-        actions = new ActionRunner(action -> ActionPlanner.of(action, services), this::names, timeline);
+        history = new ActionHistory(timeline, stateDirectory().resolve("console-actions.json"), ThreadPools.shared());
+        actions = new ActionRunner(action -> ActionPlanner.of(action, services), this::names, history);
         diagnostics = new NodeDiagnostics(services, this::localDetails);
         peers = new ConsolePeers(new RequestHandler(), handlerThreads, TimeUnit.MILLISECONDS.toMicros(clock.millis()));
         poller = new ClusterPoller(services, sampler, timeline, peers, feed, () -> queries.secrets()::masked, clock);
@@ -204,14 +207,15 @@ public final class ClusterConsole {
         sharedCalls.clear();
         if (action.kind() == Action.Kind.STOP_NODE && nodeId != peers.self()) {
             // The stopped node cannot show its own record of the action.
-            timeline.add(Timeline.Kind.ACT, false, confirmed.preview().title() + signed.origin(nameOf(peers.self())));
+            Futures.ignore(history.add(false, confirmed.preview().title() + signed.origin(nameOf(peers.self()))));
         }
         if (response.length > 0) {
             return JsonBytes.readComplete(response, Progress.class);
         }
         // Release 0.8.0 sends the same empty response when an action is done and when it has stopped waiting for it.
         if (System.nanoTime() - beginNanos >= ACTION_WAIT.toNanos()) {
-            throw ConsoleException.resultUnknown(nameOf(nodeId) + " runs a release that does not report a slow action.");
+            throw ConsoleException.resultUnknown(
+                    nameOf(nodeId) + " runs a release that does not report a slow action.");
         }
         return new Progress(nodeId, "", PendingActions.State.DONE, "");
     }

@@ -1,12 +1,13 @@
 package carousel.console.internal.action;
 
-import carousel.common.log.Futures;
 import carousel.api.log.Priority;
 import carousel.api.node.NodeNames;
+import carousel.common.log.Futures;
 import carousel.console.internal.support.ConsoleException;
-import carousel.console.internal.view.Timeline;
+import carousel.console.internal.view.ActionHistory;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -15,16 +16,18 @@ import org.slf4j.LoggerFactory;
 /** Starts actions on this node one at a time, if their impact preview is still accurate, and records them. */
 public final class ActionRunner {
     private static final Logger LOG = LoggerFactory.getLogger("CONSOLE");
+    private static final long DISK_WAIT_SECONDS = 2;
 
     private final Function<Action, ActionPlanner.Plan> planner;
     private final Supplier<NodeNames> names;
-    private final Timeline timeline;
+    private final ActionHistory history;
     private final Semaphore running = new Semaphore(1);
 
-    public ActionRunner(Function<Action, ActionPlanner.Plan> planner, Supplier<NodeNames> names, Timeline timeline) {
+    public ActionRunner(
+            Function<Action, ActionPlanner.Plan> planner, Supplier<NodeNames> names, ActionHistory history) {
         this.names = names;
         this.planner = planner;
-        this.timeline = timeline;
+        this.history = history;
     }
 
     public Action.Preview preview(Action action) {
@@ -46,12 +49,17 @@ public final class ActionRunner {
                 throw new ConsoleException(
                         "The cluster has changed since the preview, so the action was not run. Request it again.");
             }
-            record(false, plan.preview().title() + by); // record first: the action may stop the node
+            // Record first, because the action may stop the node. A hung disk must not prevent that stop.
+            LOG.info(Priority.NOTICE, "{}", plan.preview().title() + by);
+            history.add(false, plan.preview().title() + by)
+                    .completeOnTimeout(null, DISK_WAIT_SECONDS, TimeUnit.SECONDS)
+                    .join();
             return plan.task().get().whenComplete((result, failure) -> {
                 if (failure != null) {
                     record(
                             true,
-                            plan.preview().title() + by + ", did not succeed: " + ConsoleException.messageOf(Futures.cause(failure)));
+                            plan.preview().title() + by + ", did not succeed: "
+                                    + ConsoleException.messageOf(Futures.cause(failure)));
                 } else if (signed.confirmed().action().kind().isMaintenance()) {
                     record(false, "Done: " + plan.preview().title());
                 }
@@ -66,6 +74,6 @@ public final class ActionRunner {
 
     private void record(boolean trouble, String text) {
         LOG.info(Priority.NOTICE, "{}", text);
-        timeline.add(Timeline.Kind.ACT, trouble, text);
+        Futures.ignore(history.add(trouble, text));
     }
 }

@@ -11,6 +11,7 @@ import carousel.api.diagnosis.ProblemListener;
 import carousel.api.node.NodeNames;
 import carousel.common.concurrent.SerialExecutor;
 import carousel.common.log.Futures;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +27,11 @@ import org.slf4j.LoggerFactory;
 public final class ServiceHistory implements ProblemListener {
     private static final Logger LOG = LoggerFactory.getLogger("CONSOLE");
     private static final String SINGLETON = "runtime.sam.owner.";
+    private static final String NO_OWNER = "0";
     private static final String FLOATING = "runtime.maglev.served.";
+
+    /** The time in which a node reports the problems that are older than its start. */
+    private static final Duration FIRST_REPORTS = Duration.ofSeconds(15);
 
     private final Timeline timeline;
     private final Supplier<NodeNames> names;
@@ -44,7 +49,7 @@ public final class ServiceHistory implements ProblemListener {
         this.executor = new SerialExecutor(executor, failure -> LOG.debug("Cannot record an owner", failure));
     }
 
-    /** Records the present owners, and then each change until the returned trackers are closed. */
+    /** Records each change of an owner until the returned trackers are closed. */
     public List<CmapTrack> trackOwners(Cmap cmap) {
         return Stream.of(SINGLETON, FLOATING).map(prefix -> track(cmap, prefix)).toList();
     }
@@ -64,8 +69,8 @@ public final class ServiceHistory implements ProblemListener {
 
     void keyFound(String key, CmapValue value) {
         executor.execute(() -> {
-            if (!values.containsKey(key)) {
-                record(key, value.toString());
+            if (!value.toString().equals(NO_OWNER)) {
+                values.putIfAbsent(key, value.toString());
             }
         });
     }
@@ -75,6 +80,13 @@ public final class ServiceHistory implements ProblemListener {
     }
 
     private void record(String key, String value) {
+        if (key.startsWith(SINGLETON) && !values.containsKey(key) && !value.equals(Integer.toUnsignedString(localId))) {
+            // A node that starts knows no owner at first, and then learns of one. Neither is a change in the cluster.
+            if (!value.equals(NO_OWNER)) {
+                values.put(key, value);
+            }
+            return;
+        }
         if (value.equals(values.put(key, value))) {
             return;
         }
@@ -88,7 +100,7 @@ public final class ServiceHistory implements ProblemListener {
             String singleton = "Singleton " + key.substring(SINGLETON.length());
             switch (value) {
                 case "" -> addOwner(false, singleton + " was removed");
-                case "0" -> addOwner(true, singleton + " has no owner");
+                case NO_OWNER -> addOwner(true, singleton + " has no owner");
                 default ->
                     addOwner(false, singleton + " is owned by " + names.get().name(Integer.parseUnsignedInt(value)));
             }
@@ -112,9 +124,10 @@ public final class ServiceHistory implements ProblemListener {
             case CHANGED -> "Changed to " + problem.severity().label();
             case CLEARED -> "Cleared";
         };
+        boolean mayBeOld = change.state() == ProblemChange.State.DETECTED && timeline.isYoungerThan(FIRST_REPORTS);
         timeline.add(
                 Timeline.Category.PROBLEM,
                 problem.isFault() && change.state() != ProblemChange.State.CLEARED,
-                prefix + ": " + problem.message());
+                prefix + (mayBeOld ? ", found at startup: " : ": ") + problem.message());
     }
 }

@@ -8,6 +8,8 @@ import carousel.api.cmap.CmapValue;
 import carousel.api.quorum.QuorumListener;
 import carousel.api.quorum.QuorumState;
 import carousel.common.log.Futures;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -70,24 +72,28 @@ public final class Timeline implements QuorumListener, BundleListener {
     }
 
     private final InstantSource clock;
+    private final Instant start;
     private final Deque<Event> events = new ArrayDeque<>();
     private long revision;
     private boolean quorate;
+    private boolean hasLostQuorum;
 
     public Timeline(InstantSource clock) {
         this.clock = clock;
+        start = clock.instant();
         revision = clock.millis(); // so revisions do not repeat after a restart
     }
 
-    public void add(Kind kind, boolean trouble, String text) {
-        add(new Event(clock.millis(), kind, trouble, text));
+    /** Adds an event that happens now, and returns it. */
+    public Event add(Kind kind, boolean trouble, String text) {
+        return add(new Event(clock.millis(), kind, trouble, text));
     }
 
     void add(Category category, boolean trouble, String text) {
         add(new Event(clock.millis(), Kind.ACT, trouble, text, 0, category));
     }
 
-    synchronized void add(Event event) {
+    synchronized Event add(Event event) {
         if (events.size() == MAX_EVENTS) {
             // One outage can cause hundreds of problems, which must not displace the event that explains it.
             List<Event> ofServices = events.stream()
@@ -98,6 +104,18 @@ public final class Timeline implements QuorumListener, BundleListener {
         events.add(
                 event.withText(event.text().substring(0, Math.min(event.text().length(), MAX_TEXT_CHARACTERS))));
         revision++;
+        return events.getLast();
+    }
+
+    /** Puts events from before the console's start ahead of the others, as far as there is capacity. */
+    synchronized void addEarlier(List<Event> earlier) {
+        earlier.reversed().stream().limit(MAX_EVENTS - events.size()).forEach(events::addFirst);
+        revision++;
+    }
+
+    /** Returns whether the console has started within this time. */
+    boolean isYoungerThan(Duration age) {
+        return clock.instant().isBefore(start.plus(age));
     }
 
     public synchronized List<Event> events() {
@@ -112,7 +130,10 @@ public final class Timeline implements QuorumListener, BundleListener {
     public synchronized void quorumChanged(QuorumState state) {
         if (state.quorate() != quorate) {
             quorate = state.quorate();
-            add(Kind.QUORUM, !quorate, quorate ? "Quorum gained" : "Quorum lost");
+            hasLostQuorum |= !quorate;
+            if (hasLostQuorum) { // A node that starts only joins the quorum, which the cluster may have had all along.
+                add(Kind.QUORUM, !quorate, quorate ? "Quorum gained" : "Quorum lost");
+            }
         }
     }
 

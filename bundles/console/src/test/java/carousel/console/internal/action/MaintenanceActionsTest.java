@@ -1,8 +1,5 @@
 package carousel.console.internal.action;
 
-import java.util.function.Function;
-import carousel.console.internal.action.PendingActions.State;
-import carousel.console.internal.action.PendingActions.Progress;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -12,16 +9,21 @@ import carousel.api.internal.ServiceId;
 import carousel.api.internal.StopImpact;
 import carousel.api.maintenance.MaintenanceRequest;
 import carousel.api.node.NodeNames;
+import carousel.console.internal.action.PendingActions.Progress;
+import carousel.console.internal.action.PendingActions.State;
 import carousel.console.internal.support.ConsoleException;
+import carousel.console.internal.view.ActionHistory;
 import carousel.console.internal.view.Timeline;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class MaintenanceActionsTest {
     private static final NodeNames NAMES = new NodeNames(Map.of(1, "one", 2, "two", 3, "three"));
@@ -31,10 +33,15 @@ class MaintenanceActionsTest {
     private final PendingActions pending = new PendingActions(Duration.ZERO);
     private final List<MaintenanceRequest> requests = new ArrayList<>();
     private final CompletableFuture<Void> change = new CompletableFuture<>();
-    private final ActionRunner runner = new ActionRunner(this::plan, () -> NAMES, timeline);
+    private final ActionRunner runner;
     private StopImpact impact = new StopImpact(true, List.of(), List.of(), "");
     private int owner = 1;
     private Function<MaintenanceRequest, CompletableFuture<String>> dryRun = _ -> CompletableFuture.completedFuture("");
+
+    MaintenanceActionsTest(@TempDir Path directory) {
+        runner = new ActionRunner(
+                this::plan, () -> NAMES, new ActionHistory(timeline, directory.resolve("actions"), Runnable::run));
+    }
 
     private ActionPlanner.Plan plan(Action action) {
         MaintenancePlanner planner = new MaintenancePlanner(
