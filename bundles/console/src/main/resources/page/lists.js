@@ -1,17 +1,16 @@
 // The pages that are lists: groups and bundles.
 import { propose } from './dialogs.js';
 import { h } from './dom.js';
-import { badge, button, choice, faultsFirst, muted, tag } from './parts.js';
-import { query, queryMembers, servingNode, whenLoaded } from './queries.js';
+import { badge, button, card, choice, faultsFirst, muted, tag } from './parts.js';
+import { gaps, query, queryMembers, servingNode, unavailable, whenLoaded } from './queries.js';
 import { searchCard } from './search.js';
-import { change, mayAct, nameOf, state } from './state.js';
+import { mayAct, nameOf, state } from './state.js';
 
 const TONES = { active: 'good', unresolved: 'bad' };
 /** Linux has no larger process id. A node uses such ids for its internal groups and for repeated joins. */
 const MAX_PROCESS_ID = 2 ** 22;
 
 const stateBadge = word => badge(TONES[word] ?? 'idle', word);
-const reporting = view => view.nodes.filter(node => node.report);
 
 export function groups(view) {
   const clients = new Map(queryMembers(view, 'CLIENTS').map(({ node, data }) => [node.id, data]));
@@ -34,13 +33,16 @@ export function groups(view) {
   }));
 }
 
-export function bundles(view) {
-  const nodes = reporting(view);
-  const node = nodes.find(({ id }) => id === state.bundlesOf) ?? servingNode(view);
+/** The URL names the node, so that neither a reload nor a failure puts another node's Stop buttons in its place. */
+export function bundles(view, id) {
+  const node = id ? view.nodes.find(one => String(one.id >>> 0) === id) : servingNode(view);
+  const picker = choice('Node', view.nodes.map(one => [one.id, one.name]), node?.id, chosen => { location.hash = `#bundles/${chosen >>> 0}`; });
+  if (!node) return [picker, card('Unknown node', null, h('p.muted', {}, `The cluster has no node with the id ${id}.`))];
+  if (!node.report) return [picker, card('Bundles', null, gaps([{ node, error: unavailable(node) ?? 'The node is not responding.' }]))];
   const details = state.details.get(node.id);
   const all = [...details.bundles].sort((a, b) => a.library - b.library || a.name.localeCompare(b.name));
   return [
-    choice('Node', nodes.map(({ id, name }) => [id, name]), node.id, bundlesOf => change({ bundlesOf })),
+    picker,
     searchCard({
       title: 'Bundles',
       heads: ['Bundle', 'Provides', 'Version', 'State', mayAct() && 'Action'],
