@@ -16,8 +16,9 @@ final class SequenceChart {
     private static final int MAX_ROWS = 400;
     private static final int MAX_NOTE_CHARACTERS = 70;
     private static final int CHARACTER_WIDTH = 7;
-    private static final int LEFT_MARGIN = 150;
-    private static final int LANE_WIDTH = 260;
+    private static final int MIN_LEFT_MARGIN = 150;
+    private static final int MIN_LANE_WIDTH = 260;
+    private static final int LABEL_GAP = 16;
     private static final int TOP_MARGIN = 112;
     private static final int ROW_HEIGHT = 24;
     private static final String TEXT_COLOUR = "#1c2733";
@@ -25,9 +26,23 @@ final class SequenceChart {
 
     private final StringBuilder svg = new StringBuilder();
     private final List<Integer> lanes;
+    private final int halfLabelWidth;
+    private final int laneWidth;
+    private final int leftMargin;
 
-    private SequenceChart(List<Integer> lanes) {
+    private SequenceChart(List<Integer> lanes, int longestName) {
         this.lanes = lanes;
+        halfLabelWidth = halfWidth(longestName);
+        laneWidth = Math.max(MIN_LANE_WIDTH, 2 * halfLabelWidth + LABEL_GAP);
+        leftMargin = Math.max(MIN_LEFT_MARGIN, halfLabelWidth + LABEL_GAP);
+    }
+
+    private static int halfWidth(int characters) {
+        return characters * CHARACTER_WIDTH / 2 + 14;
+    }
+
+    private static String nameOf(int node, Map<Integer, String> names) {
+        return names.getOrDefault(node, "node " + node);
     }
 
     static String draw(RingChange change, Map<Integer, String> names) {
@@ -36,7 +51,11 @@ final class SequenceChart {
                 .distinct()
                 .sorted()
                 .toList();
-        return new SequenceChart(lanes).picture(change, names);
+        int longestName = lanes.stream()
+                .mapToInt(node -> nameOf(node, names).length())
+                .max()
+                .orElse(0);
+        return new SequenceChart(lanes, longestName).picture(change, names);
     }
 
     private static Set<Integer> destinations(Row row) {
@@ -45,7 +64,7 @@ final class SequenceChart {
 
     private String picture(RingChange change, Map<Integer, String> names) {
         int shown = Math.min(MAX_ROWS, change.rows().size());
-        int width = LEFT_MARGIN + LANE_WIDTH * Math.max(2, lanes.size() - 1) + 110;
+        int width = leftMargin + laneWidth * Math.max(2, lanes.size() - 1) + Math.max(110, halfLabelWidth + LABEL_GAP);
         int bottom = TOP_MARGIN + ROW_HEIGHT * shown;
         add(
                 "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 %1$d %2$d' width='%1$d' height='%2$d'"
@@ -60,8 +79,8 @@ final class SequenceChart {
                 MUTED_COLOUR,
                 "Times are relative to the first join message. Dashed: sent, but not recorded as received.");
         for (int node : lanes) {
-            String name = names.getOrDefault(node, "node " + node);
-            int half = name.length() * CHARACTER_WIDTH / 2 + 14;
+            String name = nameOf(node, names);
+            int half = halfWidth(name.length());
             add("<path d='M%d 84V%d' stroke='#c5ced8' stroke-width='1.5'/>", x(node), bottom);
             add("<rect x='%d' y='60' width='%d' height='24' rx='6' fill='%s'/>", x(node) - half, 2 * half, TEXT_COLOUR);
             text(x(node), 76, "middle", "#fff", name);
@@ -92,7 +111,7 @@ final class SequenceChart {
                 ? row.text().substring(0, MAX_NOTE_CHARACTERS) + "\u2026"
                 : row.text();
         int half = label.length() * (CHARACTER_WIDTH - 1) / 2 + 12;
-        int middle = Math.max(LEFT_MARGIN - 40 + half, Math.min(x(row.node()), pictureWidth - 8 - half));
+        int middle = Math.max(MIN_LEFT_MARGIN - 40 + half, Math.min(x(row.node()), pictureWidth - 8 - half));
         add(
                 "<rect x='%d' y='%d' width='%d' height='18' rx='8' fill='#fff7d6' stroke='#d9b94a'/>",
                 middle - half, y - 12, 2 * half);
@@ -109,7 +128,7 @@ final class SequenceChart {
             add("<path d='M%d %dl%d -4v8z' fill='%s'/>", x(node), y, x(node) > from ? -9 : 9, colour);
         }
         add("<circle cx='%d' cy='%d' r='3' fill='%s'/>", from, y, colour);
-        boolean right = from == LEFT_MARGIN || destinations(row).stream().anyMatch(node -> x(node) > from);
+        boolean right = from == leftMargin || destinations(row).stream().anyMatch(node -> x(node) > from);
         text(
                 from + (right ? 8 : -8),
                 y - 5,
@@ -129,7 +148,7 @@ final class SequenceChart {
     }
 
     private int x(int node) {
-        return LEFT_MARGIN + LANE_WIDTH * lanes.indexOf(node);
+        return leftMargin + laneWidth * lanes.indexOf(node);
     }
 
     private void text(int x, int y, String anchor, String colour, String label) {

@@ -9,6 +9,8 @@ import carousel.console.internal.incident.RingChange.Row;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 class RingChangeTest {
@@ -37,6 +39,21 @@ class RingChangeTest {
                                         new Row(5, 1, Kind.TOKEN, "token", 3, Set.of(), 1),
                                         new Row(10, 1, Kind.JOIN, "join", 0, Set.of(2), 2)))),
                 changes);
+    }
+
+    @Test
+    void longNodeNamesDoNotOverlapInTheChart() {
+        RingChange change = new RingChange(1, List.of(new Row(1, 1, Kind.JOIN, "join", 0, Set.of(2, 3), 1)));
+        String name = "ip-10-0-12-31.eu-central-1.compute.internal";
+        String chart = SequenceChart.draw(change, Map.of(1, name, 2, name, 3, name));
+        Matcher label =
+                Pattern.compile("<rect x='(-?\\d+)' y='60' width='(\\d+)'").matcher(chart);
+        int right = 0;
+        for (int node = 1; node <= 3; node++) {
+            assertTrue(label.find() && Integer.parseInt(label.group(1)) > right, chart);
+            right = Integer.parseInt(label.group(1)) + Integer.parseInt(label.group(2));
+        }
+        assertTrue(right < Integer.parseInt(chart.replaceFirst("(?s).*?viewBox='0 0 (\\d+).*", "$1")), chart);
     }
 
     @Test
