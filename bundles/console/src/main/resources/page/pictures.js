@@ -9,7 +9,8 @@ const LINK_GAP = 7;
 const FEW_NODES = 8;
 const MAX_NAME_CHARACTERS = 14;
 const PENS = 6;
-const GAP_MILLIS = 5000;
+/** While no console is open, a node takes a sample every ten seconds. A longer gap means that it did not run. */
+const GAP_MILLIS = 15000;
 
 export function ring(view) {
   const places = new Map(view.nodes.map((node, index) => {
