@@ -122,7 +122,10 @@ async function awaitInBackground(first, title) {
 }
 
 /** Returns a button that proposes an action. Screen readers also announce what it applies to. */
-export const actionButton = (label, appliesTo, ...action) => button(label, () => propose(...action), { 'aria-label': `${label} ${appliesTo}` });
+export const actionButton = (label, appliesTo, kind, node, subject = '', target = '') => button(label, () => propose(kind, node, subject, target), {
+  'aria-label': `${label} ${appliesTo}`,
+  'data-subject': `${appliesTo.replace(/^of /, '')} ${subject}`,
+});
 
 /** Shows a form with one input or select element, and passes its value to submit(). */
 export function askForValue(title, label, field, submit) {

@@ -22,13 +22,18 @@ export function render(parent, ...children) {
   while (parent.childNodes.length > wanted.length) parent.lastChild.remove();
 }
 
-/** Renders lists whose rows change places. The focus follows its control, so that Enter cannot act on another row. */
+/**
+ * Renders lists whose rows change places. The focus follows its control, so that Enter cannot act on another row. If the
+ * control is gone, as Disable is after its use, the focus goes to the first control with the same data-subject.
+ */
 export function renderKeepingFocus(parent, ...children) {
   const label = parent.contains(document.activeElement) && document.activeElement.ariaLabel;
+  const subject = label && document.activeElement.dataset.subject;
   render(parent, ...children);
   if (!label || document.activeElement.ariaLabel === label) return;
   document.activeElement.blur();
-  parent.querySelector(`[aria-label="${CSS.escape(label)}"]`)?.focus({ preventScroll: true });
+  const find = (attribute, value) => value && parent.querySelector(`[${attribute}="${CSS.escape(value)}"]`);
+  (find('aria-label', label) ?? find('data-subject', subject))?.focus({ preventScroll: true });
 }
 
 function text(old, words) {

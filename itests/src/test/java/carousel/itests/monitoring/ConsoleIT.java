@@ -404,7 +404,7 @@ class ConsoleIT {
         page.awaitText("Faults ! Link 0 between node1 and node3 is disabled on node3.");
         page.awaitText("From to node3 to node");
         // The rows have changed places, which must not leave the focus on another node's button.
-        assertEquals(null, page.run("return document.activeElement.ariaLabel"));
+        assertEquals("Enable link 0 on node3", page.run("return document.activeElement.ariaLabel"));
         page.inspect("link-fault");
         assertRejected("Disable link 1 on node3", "Without link 1, node3 could not communicate with node1.");
         perform("Enable link 0 on node3", "Quorum is not affected", "Enable link 0");
