@@ -12,11 +12,11 @@ export function forgetIncident() {
 
 async function collect() {
   if (state.isCollecting) return;
+  forgetIncident();
   change({ isCollecting: true });
   try {
     const summary = await ask('incident', {});
     const archive = await (await call('incident')).blob();
-    forgetIncident();
     state.incident = {
       ...summary,
       name: `incident-${new Date().toISOString().replace(/[-:]|\.\d+/g, '')}.zip`,
