@@ -38,8 +38,12 @@ export function balancer(view) {
     heads: ['Backend', 'Pool', 'State', 'Health check', 'Weight', 'Share', 'Flows', 'Traffic', mayAct() && 'Actions'],
     rows: faultsFirst(combine(results, 'backends', selector), ([backend]) => backendState(backend)[0]).map(backendRow),
   }].filter(list => list.rows.length);
+  const idle = results.filter(({ data }) => data?.backends.length && !data.services.length);
+  const forwards = results.some(({ data }) => data?.services.length);
   return [
     h('div.optional', {}, problems.length > 0 && card('Problems', null, problems)),
+    h('div.optional', {}, idle.length > 0 && card('Notes', null, h('p.line', {}, badge(forwards ? 'idle' : 'warn',
+      `No packets are forwarded by ${reporters(idle)}. Such a node has no maglev.tunnel.ID key, or no virtual address is configured.`)))),
     lists.map(searchCard),
     !lists.length && !problems.length && card('Load balancer', null, h('p.muted', {}, results.some(isLoading)
       ? 'Loading…'
