@@ -1,5 +1,6 @@
 package carousel.console.internal.action;
 
+import carousel.replacement.prediction.ConnectedClient;
 import carousel.api.internal.SupervisorDryRun;
 import java.util.function.Supplier;
 import carousel.api.cfg.Cfg;
@@ -259,12 +260,28 @@ public final class ActionPlanner {
     }
 
     private Plan stopNode() {
+        QuorumStatus.Outcome impact = QuorumStatus.Outcome.of(assess().impactOf(status.nodeId()));
         return new Plan(
                 "Stop " + status.nodeName(),
                 "Clients such as Pacemaker can veto the shutdown. Otherwise the node leaves the ring and exits."
                         + " The console cannot restart it.",
-                QuorumStatus.Outcome.of(assess().impactOf(status.nodeId())),
+                isPacemakerConnected()
+                        ? new QuorumStatus.Outcome(
+                                true,
+                                "Pacemaker runs on this node, and will veto the stop. Stop Pacemaker first. "
+                                        + impact.message())
+                        : impact,
                 () -> services.use(Cfg.class, cfg -> cfg.tryShutdown(ShutdownMode.REQUEST)));
+    }
+
+    /** The clients vote only on a real request, but Pacemaker's vote is always the same. */
+    private boolean isPacemakerConnected() {
+        return services.has(Cmap.class)
+                && ConnectedClient.of(
+                                services.query(Cmap.class, cmap -> cmap.entries(CmapMap.STATS, "stats.ipcs.")),
+                                serviceId -> true)
+                        .stream()
+                        .anyMatch(client -> client.name().equals("pacemakerd"));
     }
 
     private Bundle bundle(String id) {
