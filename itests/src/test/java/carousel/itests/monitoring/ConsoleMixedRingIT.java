@@ -1,7 +1,6 @@
 package carousel.itests.monitoring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -10,14 +9,12 @@ import carousel.itests.fixture.Await;
 import carousel.itests.fixture.BackgroundRun;
 import carousel.itests.fixture.Browser;
 import carousel.itests.fixture.NamespaceRing;
-import carousel.itests.fixture.ProgramRun;
 import carousel.itests.fixture.Soak;
 import carousel.itests.fixture.TestLogs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -96,7 +93,11 @@ class ConsoleMixedRingIT {
     private static void awaitDownloads(int count) throws InterruptedException {
         Await.untilAsserted(
                 count + " downloads succeed",
-                () -> assertEquals("" + count, ring.cluster().run("exec", "sw", "python3", "-c", CLIENT).strip()));
+                () -> assertEquals(
+                        "" + count,
+                        ring.cluster()
+                                .run("exec", "sw", "python3", "-c", CLIENT)
+                                .strip()));
     }
 
     @Test
@@ -178,5 +179,16 @@ class ConsoleMixedRingIT {
         page.press("End standby of node4");
         page.press("Confirm");
         page.awaitText("Done: End the standby of node4");
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 2)
+    void backendCannotBeChangedWithoutQuorum() throws Exception {
+        ring.kill(3);
+        ring.kill(4);
+        page.awaitText("No quorum");
+        page.press("load balancer");
+        page.press("Drain web/10.77.0.1");
+        page.awaitText("This action is not possible \u2715 Without quorum, the maglev configuration cannot change.");
     }
 }

@@ -1,5 +1,6 @@
 package carousel.console.internal.action;
 
+import carousel.api.internal.BalancerDryRun;
 import carousel.api.maglev.BalancerStatus.PoolMember;
 import carousel.api.maglev.LoadBalancer;
 import carousel.console.internal.action.ActionPlanner.Plan;
@@ -23,6 +24,7 @@ final class BackendPlanner {
     BackendPlanner(NodeServices services, String selector) {
         this.services = services;
         this.selector = selector;
+        services.query(BalancerDryRun.class, BalancerDryRun::checkChange);
         backends = services.query(LoadBalancer.class, LoadBalancer::status).backends();
         backend = backends.stream()
                 .filter(member -> selector.equals(member.pool() + "/" + member.name()))
@@ -74,7 +76,10 @@ final class BackendPlanner {
     }
 
     private Plan plan(
-            String title, String effect, Outcome impact, BiFunction<LoadBalancer, String, CompletableFuture<Void>> request) {
+            String title,
+            String effect,
+            Outcome impact,
+            BiFunction<LoadBalancer, String, CompletableFuture<Void>> request) {
         return new Plan(
                 title,
                 effect + " This applies to all nodes, and is not written to corosync.conf.",

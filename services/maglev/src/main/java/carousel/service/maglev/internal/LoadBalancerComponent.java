@@ -1,5 +1,6 @@
 package carousel.service.maglev.internal;
 
+import carousel.api.internal.BalancerDryRun;
 import carousel.api.internal.ServiceReport;
 import carousel.api.maglev.BalancerStatus;
 import carousel.api.maglev.LoadBalancer;
@@ -22,7 +23,7 @@ import org.osgi.service.component.annotations.Reference;
 
 /** Provides the load balancer's state and backend changes to other bundles, such as the engine and the console. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE)
-public final class LoadBalancerComponent implements LoadBalancer, ServiceReport.Source {
+public final class LoadBalancerComponent implements LoadBalancer, BalancerDryRun, ServiceReport.Source {
     private final Installer installer;
     private final MaglevService service;
 
@@ -99,6 +100,11 @@ public final class LoadBalancerComponent implements LoadBalancer, ServiceReport.
         } catch (IllegalArgumentException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    @Override
+    public CompletableFuture<Void> checkChange() {
+        return service.checkChange();
     }
 
     /** Moves the completion off the event loop. Unlike thenRunAsync, whenCompleteAsync does that for failures too. */

@@ -350,6 +350,18 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
      * @throws IllegalStateException if the configuration cannot change now
      */
     CompletableFuture<String> change(BackendChange change) {
+        StateAgreement current = requireChangeable();
+        BackendChange.Plan plan =
+                change.plan(current.configuration(), current.agreed().keys());
+        CompletableFuture<Void> applied = pendingChanges.await(plan.keys(), current.agreed());
+        if (!applied.isDone()) {
+            current.propose(plan.keys());
+        }
+        return applied.thenApply(ignored -> plan.message());
+    }
+
+    /** Returns the agreement, or throws an {@link IllegalStateException} if no change is possible now. */
+    StateAgreement requireChangeable() {
         StateAgreement current = agreement;
         if (current == null) {
             throw new IllegalStateException(MaglevService.NOT_CONFIGURED);
@@ -360,13 +372,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
         if (!current.isSettled() || !current.isConfigurationValid()) {
             throw new IllegalStateException("The balancers have not agreed on a configuration yet. Try again.");
         }
-        BackendChange.Plan plan =
-                change.plan(current.configuration(), current.agreed().keys());
-        CompletableFuture<Void> applied = pendingChanges.await(plan.keys(), current.agreed());
-        if (!applied.isDone()) {
-            current.propose(plan.keys());
-        }
-        return applied.thenApply(ignored -> plan.message());
+        return current;
     }
 
     private void reportProblem(String message) {

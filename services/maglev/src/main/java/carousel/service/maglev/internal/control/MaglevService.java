@@ -43,6 +43,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -337,8 +338,20 @@ public final class MaglevService extends AbstractClusterService implements Local
      * cannot agree now.
      */
     public CompletableFuture<String> change(BackendChange change) {
+        return onBalancer(found -> found.change(change));
+    }
+
+    /** Fails as any {@link #change} would fail now. Completes on the event loop. */
+    public CompletableFuture<Void> checkChange() {
+        return onBalancer(found -> {
+            found.requireChangeable();
+            return CompletableFuture.completedFuture(null);
+        });
+    }
+
+    private <T> CompletableFuture<T> onBalancer(Function<Balancer, CompletableFuture<T>> request) {
         CompletableFuture<Balancer> running = new CompletableFuture<>();
-        CompletableFuture<String> result = running.thenCompose(found -> found.change(change));
+        CompletableFuture<T> result = running.thenCompose(request);
         Runnable fail = () -> running.completeExceptionally(new IllegalStateException(NOT_CONFIGURED));
         Runnable start = () -> {
             if (balancer == null) {
