@@ -382,6 +382,12 @@ class ConsoleIT {
         String good = Files.readString(ring.configuration(2));
         Files.writeString(ring.configuration(2), good + "}\n");
         assertRejected("Reload", "The corosync.conf of node2 is invalid: parser error");
+        Files.writeString(ring.configuration(2), good.replace("recovery: quit", "recovery: never"));
+        assertRejected("Reload", "The corosync.conf of node2 is invalid: ");
+        Files.writeString(ring.configuration(2), good.replace("totem {", "totem {\nnetmtu: 1400"));
+        page.press("Reload");
+        page.awaitText("The file will not be fully in effect.");
+        page.press("Cancel");
         Files.writeString(ring.configuration(2), good.replace("totem {", "totem {\nmax_messages: 20"));
         perform("Reload", "changes totem.max_messages. \u2713 Quorum is not affected", "Reload");
         page.press("timeline");

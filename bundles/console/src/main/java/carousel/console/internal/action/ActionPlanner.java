@@ -1,10 +1,6 @@
 package carousel.console.internal.action;
 
-import carousel.replacement.prediction.ConnectedClient;
-import carousel.api.internal.SupervisorDryRun;
-import java.util.function.Supplier;
 import carousel.api.cfg.Cfg;
-import carousel.api.cfg.ReloadResult;
 import carousel.api.cfg.ShutdownMode;
 import carousel.api.cmap.Cmap;
 import carousel.api.cmap.CmapMap;
@@ -15,6 +11,7 @@ import carousel.api.config.ConfigurationReader;
 import carousel.api.config.InterfaceConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.SupervisorDryRun;
 import carousel.api.knet.LinkStatus;
 import carousel.api.maintenance.Maintenance;
 import carousel.api.node.NodeNames;
@@ -24,25 +21,27 @@ import carousel.api.sam.Sam;
 import carousel.api.sam.SingletonStatus;
 import carousel.api.totem.FailoverTimes;
 import carousel.api.totem.RingState;
-import carousel.common.log.Futures;
 import carousel.console.internal.support.Blocking;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.NodeServices;
 import carousel.console.internal.view.InstalledBundle;
 import carousel.console.internal.view.QuorumStatus;
 import carousel.replacement.BundleReplacer;
+import carousel.replacement.prediction.ConnectedClient;
+import carousel.replacement.prediction.SectionCheck;
 import carousel.replacement.prediction.StopImpact;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
 
@@ -130,6 +129,11 @@ public final class ActionPlanner {
 
     private Plan reload() {
         ReloadPlan change = services.use(ConfigurationReader.class, this::reread);
+        SectionCheck sections = services.use(
+                ConfigurationReader.class, reader -> SectionCheck.run(services.context(), reader, configuration));
+        if (!sections.mistakes().isEmpty()) {
+            throw invalidFile(String.join(" ", sections.mistakes()));
+        }
         boolean changesVotes = change.quorumChanged() || differsFromFile();
         if (!votes.allowsReload(changesVotes)) {
             throw new ConsoleException("This partition has no quorum, and a reload could change its votes. If the"
@@ -143,14 +147,25 @@ public final class ActionPlanner {
         String named = keys.size() > MAX_NAMED_KEYS
                 ? String.join(", ", keys.subList(0, MAX_NAMED_KEYS)) + " and more"
                 : String.join(", ", keys);
+        QuorumStatus.Outcome quorum = changesVotes ? votes.under(change.next().quorum()) : votes.unchanged();
+        String omissions = Stream.concat(
+                        sections.rejections().stream(),
+                        change.notices().stream().map(notice -> notice + ". Restart the node."))
+                .collect(Collectors.joining(" "));
         return new Plan(
                 "Reload corosync.conf on all nodes",
                 "Each node reads its own file. On " + status.nodeName() + ", the reload changes "
                         + (keys.isEmpty() ? "nothing" : named) + ".",
-                changesVotes ? votes.under(change.next().quorum()) : votes.unchanged(),
+                omissions.isEmpty()
+                        ? quorum
+                        : new QuorumStatus.Outcome(
+                                true, "The file will not be fully in effect. " + omissions + " " + quorum.message()),
                 () -> services.use(Cfg.class, Cfg::reload).thenAccept(result -> {
                     if (!result.isApplied()) {
                         throw new ConsoleException("The reload was rejected: " + result.problems());
+                    }
+                    if (!omissions.isEmpty()) {
+                        throw new ConsoleException("The file was reloaded, but is not fully in effect. " + omissions);
                     }
                 }));
     }
@@ -169,8 +184,12 @@ public final class ActionPlanner {
         try {
             return reader.reread(configuration, services.context().getProperty("carousel.node"));
         } catch (ConfigurationException e) {
-            throw new ConsoleException("The corosync.conf of " + status.nodeName() + " is invalid: " + e.getMessage());
+            throw invalidFile(ConsoleException.messageOf(e));
         }
+    }
+
+    private ConsoleException invalidFile(String reason) {
+        return new ConsoleException("The corosync.conf of " + status.nodeName() + " is invalid: " + reason);
     }
 
     private Plan logLevel(String level) {
@@ -184,8 +203,7 @@ public final class ActionPlanner {
                 "Set the log level of " + status.nodeName() + " to " + level,
                 "Sets logging.debug to " + debug + " until the next reload or restart.",
                 votes.unchanged(),
-                () -> services.use(
-                        Cmap.class, cmap -> cmap.set(CmapMap.ICMAP, "logging.debug", CmapValue.of(debug))));
+                () -> services.use(Cmap.class, cmap -> cmap.set(CmapMap.ICMAP, "logging.debug", CmapValue.of(debug))));
     }
 
     private int link(String number) {
