@@ -24,12 +24,16 @@ export async function logIn(credentials) {
 
 /** Returns the current user, or null if a login is required. */
 export async function whoAmI() {
+  const token = sessionStorage.getItem('token');
   try {
     return await ask('user', undefined, AbortSignal.timeout(SILENCE_MILLIS));
   } catch (failure) {
     if (failure.status !== 401) throw failure;
-    if (!sessionStorage.getItem('token')) return null;
-    sessionStorage.removeItem('token');
+    // A login link may have replaced the token meanwhile, as after a restart of the node.
+    if (sessionStorage.getItem('token') === token) {
+      if (!token) return null;
+      sessionStorage.removeItem('token');
+    }
     return whoAmI();
   }
 }

@@ -168,6 +168,19 @@ class ConsolePreviewsIT {
     }
 
     @Test
+    void rejectionOfAnExpiredSessionKeepsANewerLogin() {
+        assertEquals(true, page.run("""
+                return import('./api.js').then(async ({whoAmI}) => {
+                  const valid = sessionStorage.getItem('token');
+                  sessionStorage.setItem('token', 'expired');
+                  const user = whoAmI();
+                  sessionStorage.setItem('token', valid);
+                  return (await user)?.operator;
+                })
+                """));
+    }
+
+    @Test
     void phoneReachesTheLinkMatrixAndFitsTheMoveDialog() throws Exception {
         runOn(1);
         page.emulateDisplay(PHONE_PIXELS, "light");
