@@ -2,14 +2,17 @@ package carousel.cluster.internal;
 
 import carousel.api.cfg.Cfg;
 import carousel.api.config.AddressText;
+import carousel.api.config.ChangeEffect;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationReader;
 import carousel.api.config.InterfaceConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.internal.NodeReferences;
+import carousel.api.internal.RingEncryption;
 import carousel.api.node.NodeNames;
 import carousel.cluster.internal.net.LocalAddresses;
+import carousel.cluster.internal.protocol.Findings;
 import carousel.cluster.internal.protocol.NodeRuntime.Validation;
 import carousel.cluster.internal.store.Bytes;
 import carousel.cluster.internal.store.ClusterException;
@@ -90,7 +93,11 @@ record CandidateCheck(NodeServices services, NodeStore store) {
             throw new ClusterException(String.join("\n", mistakes) + "\nUse --force to make the change anyway.");
         }
         warnings.addAll(mistakes);
-        return new Validation(warnings, review.findings());
+        List<ChangeEffect> effects = new ArrayList<>(review.findings().effects());
+        if (RingEncryption.isOn(plan.running()) && !RingEncryption.isOn(plan.next())) {
+            effects.add(ChangeEffect.disruptive("The ring becomes unencrypted."));
+        }
+        return new Validation(warnings, new Findings(effects, review.findings().rejections()));
     }
 
     /** Drops the unknown nodes that the running file has too. Their messages list the nodes, so a join changes them. */

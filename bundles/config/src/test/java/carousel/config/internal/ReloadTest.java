@@ -401,6 +401,45 @@ class ReloadTest {
         assertEquals(List.of(), change.notices());
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            crypto_cipher: aes256;crypto_hash: sha256 | token: 4000
+            crypto_cipher: aes256;crypto_hash: sha256 | crypto_hash: sha256
+            crypto_cipher: aes256;crypto_hash: sha256 | crypto_hash: none
+            crypto_cipher: aes256;crypto_hash: sha256 | crypto_chiper: aes256;crypto_hash: sha256
+            secauth: on                               | secauth: off
+            corosync_release: 3.1.11                  | token: 4000
+            """)
+    void turnsEncryptionOffOnlyIfTheFileSaysSo(String before, String after) throws Exception {
+        Files.write(fixture.authkey(), ReaderFixture.key(200));
+        String encrypted = totem(before.replace(';', '\n')) + TWO_LINKS;
+        String lines = after.replace(';', '\n');
+
+        String errors = errors(encrypted, totem(lines) + TWO_LINKS).toString();
+        assertTrue(errors.contains("The ring is encrypted, but the new file has no totem.crypto_cipher"), errors);
+        assertTrue(change(encrypted, totem(lines, "crypto_cipher: none") + TWO_LINKS)
+                .cryptoChanged());
+    }
+
+    @Test
+    void ringOfTlsLinksGetsNoUnencryptedLinkByOmission() throws Exception {
+        Files.write(fixture.authkey(), ReaderFixture.key(200));
+        CorosyncConfigurationReader reader = fixture.reader();
+        reader.offerTransport("tls");
+        String tls = "interface {\nlinknumber: 0\nknet_transport: tls\n}";
+        String oneLink = nodelist(node(HOST, 1, "ring0_addr: 10.0.0.1"), node("b", 2, "ring0_addr: 10.0.0.2"));
+        Files.writeString(fixture.file(), (totem(tls) + oneLink).replace(HOST, "here"));
+        ClusterConfiguration running = reader.read(fixture.file(), null);
+
+        Files.writeString(fixture.file(), (totem(tls) + TWO_LINKS).replace(HOST, "here"));
+        String errors = fixture.messages(assertThrows(ConfigurationException.class, () -> reader.reread(running, null)))
+                .toString();
+        assertTrue(errors.contains("The ring is encrypted"), errors);
+
+        Files.writeString(fixture.file(), (totem("crypto_cipher: none", tls) + TWO_LINKS).replace(HOST, "here"));
+        assertFalse(reader.reread(running, null).isEmpty());
+    }
+
     /** The cluster key is not in the map, but a change must still be detected. */
     @Test
     void detectsChangedKeyFile() throws Exception {

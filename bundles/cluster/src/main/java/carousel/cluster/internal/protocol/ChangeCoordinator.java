@@ -289,7 +289,8 @@ public final class ChangeCoordinator {
                 current.sequence() == last.sequence() + 2 && NodeStore.isSameFile(current.text(), last.text());
         if (isRolledBack && hasSameNodes && !last.origin().user().equals(AUTOMATIC)) {
             try {
-                Edit undo = base -> Edits.unchangedSince(current, base).with(start.text());
+                Edit undo = base -> Edits.withExplicitCipher(
+                        Edits.unchangedSince(current, base).with(start.text()));
                 Revision restored = change(Change.of(undo, ChangeOptions.NONE, AUTOMATIC, UNDO), line -> {}, line -> {})
                         .next();
                 return new ClusterException(message + "\nThe earlier steps were rolled back too, up to config_version "
@@ -457,8 +458,8 @@ public final class ChangeCoordinator {
         Revision failed = failure.revision();
         String obstacle = "Another change was applied in the meantime.";
         try {
-            Revision restored =
-                    successor(failed, previous).with(Origin.now(failed.name(local.nodeId()), AUTOMATIC, UNDO));
+            Revision restored = successor(failed, Edits.withExplicitCipher(previous))
+                    .with(Origin.now(failed.name(local.nodeId()), AUTOMATIC, UNDO));
             MemberReplies status = agreement.send(
                     MemberRequest.Kind.STATUS, failed, failure.byNode().keySet());
             // The failed reload may have cost the ring its quorum, so only the votes of the responding nodes count.

@@ -321,6 +321,18 @@ public final class Edits {
     }
 
     /**
+     * Adds {@code crypto_cipher: none} to a file that certainly has no cipher. Without that line, a node that a failed
+     * change has made encrypt would reject the return to this file.
+     */
+    static Revision withExplicitCipher(Revision revision) {
+        ConfigText text = revision.text();
+        boolean mayHaveCipher = text.value("totem", "crypto_cipher").isPresent()
+                || text.value("totem", "secauth").orElse("off").equals("on")
+                || text.value("totem", "corosync_release").isPresent();
+        return mayHaveCipher ? revision : revision.with(text.with("totem", "crypto_cipher", "none"));
+    }
+
+    /**
      * Replaces the configuration.
      *
      * @param keyFile the local node's {@code totem.keyfile}, or an empty string

@@ -18,6 +18,7 @@ import carousel.cluster.internal.store.Revision;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -92,6 +93,17 @@ class ChangeCoordinatorTest {
         assertEquals(
                 before.text().withVersion(before.text().version() + 2),
                 cluster.healAndCheck().text());
+    }
+
+    /** The nodes that have begun to encrypt would reject a file that only omits the cipher. */
+    @Test
+    void rollbackOfFailedEncryptionTurnsItOffExplicitly() throws ClusterException {
+        first.change(base -> base.with(base.text().without("totem", "crypto_cipher")));
+        cluster.node(2).host.unloadableSetting = "totem.crypto_cipher: aes256";
+
+        Failures.expect("was rolled back", () -> first.change(base -> base.with(before.text())));
+
+        assertEquals(Optional.of("none"), cluster.healAndCheck().text().value("totem", "crypto_cipher"));
     }
 
     @Test

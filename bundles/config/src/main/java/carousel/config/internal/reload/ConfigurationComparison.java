@@ -9,6 +9,7 @@ import carousel.api.config.NodeConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.config.ReloadPlan.KeyChange;
 import carousel.api.config.ReloadPlan.LinkChange;
+import carousel.api.internal.RingEncryption;
 import carousel.api.node.NodeNames;
 import carousel.config.internal.check.ConfigurationMap;
 import carousel.config.internal.grammar.Problems;
@@ -100,6 +101,13 @@ public final class ConfigurationComparison {
         }
         if (running.key().isPresent() && !next.key().isPresent() && next.hasTlsLink()) {
             problems.plain("Links over tls need the cluster key: " + next.key().problem());
+        }
+        // A satellite ignores the cipher, because its connection always uses TLS.
+        if (RingEncryption.isOn(running)
+                && RingEncryption.isOffByOmission(next)
+                && !SatelliteSection.isSharedFile(next.keys())) {
+            problems.plain("The ring is encrypted, but the new file has no totem.crypto_cipher. To keep encryption, "
+                    + RingEncryption.REMEDY + ". To turn it off, set \"crypto_cipher: none\".");
         }
         boolean interfaceChanged = false;
         for (int link : running.interfaces().keySet()) {

@@ -1,0 +1,62 @@
+package carousel.itests.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.itests.fixture.Essential;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A managed node loses its encryption only on request, and its commands know when it has none. */
+@Essential
+@Tag("long")
+class ClusterEncryptionIT {
+    private static final String NO_CIPHER = "The ring is encrypted, but the new file has no totem.crypto_cipher";
+
+    @TempDir
+    Path directory;
+
+    private ManagedCluster cluster;
+    private String encrypted;
+
+    @BeforeEach
+    void start() throws Exception {
+        cluster = new ManagedCluster(directory);
+        cluster.init();
+        encrypted = Files.readString(cluster.configuration(1)).replaceFirst(" *config_version: .*\n", "");
+    }
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        cluster.close();
+    }
+
+    private String withoutCrypto() {
+        return encrypted.replaceAll(" *crypto_.*\n", "");
+    }
+
+    private String apply(String text) throws Exception {
+        return "apply " + Files.writeString(directory.resolve("new.conf"), text);
+    }
+
+    private static void assertContains(String text, String part) {
+        assertTrue(text.contains(part), text);
+    }
+
+    @Test
+    void staysEncryptedUnlessTheFileSaysOtherwise() throws Exception {
+        String before = cluster.sharedText(1);
+        cluster.assertFails(1, apply(withoutCrypto()) + " --force", NO_CIPHER);
+        assertEquals(before, cluster.sharedText(1));
+
+        assertContains(cluster.run(1, apply(encrypted.replace("aes256", "none"))), "The ring becomes unencrypted.");
+        cluster.run(1, apply(withoutCrypto()));
+        cluster.run(1, apply(encrypted));
+        cluster.assertFails(1, "rollback", NO_CIPHER);
+    }
+}
