@@ -59,4 +59,21 @@ class ClusterEncryptionIT {
         cluster.run(1, apply(encrypted));
         cluster.assertFails(1, "rollback", NO_CIPHER);
     }
+
+    @Test
+    void unencryptedRingDoesNotPassAsProtected() throws Exception {
+        cluster.node(1).stop();
+        Path file = cluster.configuration(1);
+        Files.delete(file.resolveSibling("carousel-cluster/state"));
+        Files.writeString(file, withoutCrypto());
+        cluster.node(1).restart();
+        cluster.node(1).awaitMembers(1);
+        cluster.assertFails(1, "adopt", "The ring is unencrypted");
+
+        Files.writeString(file, encrypted.replace("aes256", "none"));
+        cluster.node(1).shell("carousel:reload");
+        assertContains(cluster.run(1, "adopt"), "Warning: the ring is unencrypted");
+        cluster.assertFails(1, "rotate-key", "The ring is unencrypted");
+        assertContains(cluster.run(1, "rotate-key --force"), "Warning: the ring is unencrypted");
+    }
 }

@@ -7,6 +7,7 @@ import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationReader;
 import carousel.api.crypto.ClusterSecret;
 import carousel.api.internal.Adoption;
+import carousel.api.internal.RingEncryption;
 import carousel.api.quorum.QuorumListener;
 import carousel.api.quorum.QuorumState;
 import carousel.cluster.internal.net.AdmissionReply;
@@ -56,6 +57,9 @@ public final class ClusterComponent implements QuorumListener {
             "\"carousel cluster\" does not manage this node. Create a cluster with \"carousel"
                     + " cluster init\", or take over the existing one with \"carousel cluster adopt\". If the other"
                     + " nodes are managed, add the address and the token that \"carousel cluster token\" prints there.";
+
+    public static final String UNENCRYPTED_WARNING =
+            "Warning: the ring is unencrypted, so anyone on its network can read its messages.";
 
     private static final Logger LOG = LoggerFactory.getLogger("CFG");
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
@@ -134,6 +138,11 @@ public final class ClusterComponent implements QuorumListener {
         return current;
     }
 
+    /** Returns whether this node encrypts all ring traffic. */
+    public boolean isEncrypted() throws ClusterException {
+        return RingEncryption.isOn(services.running());
+    }
+
     /** Rejects a command on a machine that would act with the TLS key and the votes of another member. */
     public void requireOwnState() throws ClusterException {
         ChangeParticipant participant = node().participant();
@@ -171,6 +180,11 @@ public final class ClusterComponent implements QuorumListener {
                 || ListedNode.find(text, nodeId).isEmpty()) {
             throw new ClusterException(
                     "The node does not run with its current files. Run \"corosync-cfgtool -R\" first.");
+        }
+        // With a token, the cluster is already managed, and cannot change its file before this node is.
+        if (token == null && RingEncryption.isOffByOmission(running)) {
+            throw new ClusterException("The ring is unencrypted, although it has a key file. Before you adopt it, "
+                    + RingEncryption.REMEDY + ". To leave it unencrypted, set \"crypto_cipher: none\".");
         }
         NodeIdentity identity = NodeIdentity.generate();
         Revision revision = Revision.first(

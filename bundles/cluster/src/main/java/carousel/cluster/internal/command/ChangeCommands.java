@@ -1,6 +1,8 @@
 package carousel.cluster.internal.command;
 
 import carousel.api.internal.ApplicationStops;
+import carousel.api.internal.RingEncryption;
+import carousel.cluster.internal.ClusterComponent;
 import carousel.cluster.internal.ManagedNode;
 import carousel.cluster.internal.preview.SettingsDiff;
 import carousel.cluster.internal.protocol.Change;
@@ -79,10 +81,7 @@ final class ChangeCommands {
                 int link = (int) line.parseNumber("NUMBER", operands.get(0), 0, ListedNode.MAX_LINKS - 1);
                 yield make(change(base -> Edits.removeLink(base, link)));
             }
-            case "rotate-key" -> {
-                Bytes key = Bytes.random(new SecureRandom(), Revision.KEY_BYTES);
-                yield make(change(base -> Edits.rotateKey(base, key, options.isForced())));
-            }
+            case "rotate-key" -> rotateKey();
             case "edit" -> edit();
             case "rollback" -> rollBack();
             case "apply" -> {
@@ -131,6 +130,19 @@ final class ChangeCommands {
             throw new ClusterException("The change was not confirmed. " + NOTHING_CHANGED);
         }
         return node.change(change.with(Edits.confirmed(preview)), text -> {}, this::print);
+    }
+
+    private ChangeResult rotateKey() throws ClusterException {
+        if (!context.component().isEncrypted()) {
+            if (!options.isForced()) {
+                throw new ClusterException("The ring is unencrypted, so a new key would not keep its messages secret. "
+                        + NOTHING_CHANGED + " First " + RingEncryption.REMEDY
+                        + ". To replace the key anyway, use --force.");
+            }
+            print(ClusterComponent.UNENCRYPTED_WARNING);
+        }
+        Bytes key = Bytes.random(new SecureRandom(), Revision.KEY_BYTES);
+        return make(change(base -> Edits.rotateKey(base, key, options.isForced())));
     }
 
     private ChangeResult rollBack() throws ClusterException, CommandFailure {

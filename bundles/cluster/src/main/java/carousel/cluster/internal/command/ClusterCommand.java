@@ -143,6 +143,9 @@ public final class ClusterCommand {
                 ? component.adopt("", null, ClusterSyntax.port(line), user)
                 : component.adopt(operands.get(0), JoinToken.parse(operands.get(1)), ClusterSyntax.port(line), user);
         output.accept("This node is now managed. Root on any managed node can change its corosync.conf.");
+        if (!component.isEncrypted()) {
+            output.accept(ClusterComponent.UNENCRYPTED_WARNING);
+        }
         if (hasOtherMode) {
             output.accept("Warning: this node keeps its failure detection, but the node that created the token has"
                     + " another default. Set totem.failure_detection when all nodes are managed.");
