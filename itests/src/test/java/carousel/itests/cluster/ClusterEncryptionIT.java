@@ -1,8 +1,10 @@
 package carousel.itests.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.itests.fixture.Doctor;
 import carousel.itests.fixture.Essential;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,8 +57,11 @@ class ClusterEncryptionIT {
         assertEquals(before, cluster.sharedText(1));
 
         assertContains(cluster.run(1, apply(encrypted.replace("aes256", "none"))), "The ring becomes unencrypted.");
+        assertContains(Doctor.text(cluster.node(1)), "Traffic   unencrypted");
+        assertContains(cluster.node(1).shell("doctor --json"), "\"encrypted\": false");
         cluster.run(1, apply(withoutCrypto()));
         cluster.run(1, apply(encrypted));
+        assertFalse(Doctor.text(cluster.node(1)).contains("unencrypted"));
         cluster.assertFails(1, "rollback", NO_CIPHER);
     }
 

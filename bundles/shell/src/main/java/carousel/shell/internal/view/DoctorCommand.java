@@ -70,7 +70,7 @@ public final class DoctorCommand {
         ParentStatus parent = ParentView.of(satellite);
         output.line(
                 options.isJson()
-                        ? ParentView.addTo(DoctorJson.of(report, votes, failover), parent)
+                        ? ParentView.addTo(DoctorJson.of(report, votes, failover, parent != null), parent)
                                 .text()
                         : DoctorText.of(report, votes, failover, parent));
         if (report.problems().stream().anyMatch(Problem::isFault)) {

@@ -5,6 +5,7 @@ import carousel.api.config.FailureDetection;
 import carousel.api.diagnosis.Diagnosis;
 import carousel.api.diagnosis.Finding;
 import carousel.api.diagnosis.HealthReport;
+import carousel.api.internal.RingEncryption;
 import carousel.api.knet.NodeReport;
 import carousel.api.knet.PathReport;
 import carousel.api.knet.PeerReport;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class DoctorJson {
     private DoctorJson() {}
 
-    static JsonObject of(HealthReport health, @Nullable QuorumView quorum, FailoverView failover) {
+    static JsonObject of(HealthReport health, @Nullable QuorumView quorum, FailoverView failover, boolean isSatellite) {
         Diagnosis diagnosis = health.diagnosis();
         JsonObject json = new JsonObject()
                 .withNode("node_id", diagnosis.localNodeId())
@@ -36,7 +37,8 @@ final class DoctorJson {
         ClusterConfiguration configuration = failover.configuration();
         if (configuration != null) {
             json.with("failure_detection", FailureDetection.of(configuration).value())
-                    .with("early_retransmission", failover.hasEarlyRetransmission());
+                    .with("early_retransmission", failover.hasEarlyRetransmission())
+                    .with("encrypted", isSatellite || RingEncryption.isOn(configuration));
         }
         failover.advice().ifPresent(advice -> json.with("failure_detection_advice", advice));
         if (quorum != null) {

@@ -1,8 +1,10 @@
 package carousel.shell.internal.view;
 
+import carousel.api.config.ClusterConfiguration;
 import carousel.api.diagnosis.Diagnosis;
 import carousel.api.diagnosis.HealthReport;
 import carousel.api.internal.ParentStatus;
+import carousel.api.internal.RingEncryption;
 import carousel.api.knet.NodeReport;
 import carousel.api.knet.PathReport;
 import carousel.api.knet.PeerReport;
@@ -43,6 +45,10 @@ final class DoctorText {
         lines.add(line("Members", health.names().list(diagnosis.members())));
         if (quorum != null) {
             lines.add(line("Quorum", quorum.text()));
+        }
+        ClusterConfiguration configuration = failover.configuration();
+        if (parent == null && configuration != null && !RingEncryption.isOn(configuration)) {
+            lines.add(line("Traffic", "unencrypted; " + RingEncryption.REMEDY));
         }
         failover.detection().ifPresent(detection -> lines.add(line("Detection", detection)));
         lines.add(line("Failover", failover.text()));
