@@ -8,6 +8,7 @@ import carousel.itests.fixture.Doctor;
 import carousel.itests.fixture.Essential;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -76,8 +77,10 @@ class ClusterEncryptionIT {
         cluster.assertFails(1, "adopt", "The ring is unencrypted");
 
         Files.writeString(file, encrypted.replace("aes256", "none"));
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
         cluster.node(1).shell("carousel:reload");
         assertContains(cluster.run(1, "adopt"), "Warning: the ring is unencrypted");
+        assertEquals(PosixFilePermissions.fromString("rw-------"), Files.getPosixFilePermissions(file));
         cluster.assertFails(1, "rotate-key", "The ring is unencrypted");
         assertContains(cluster.run(1, "rotate-key --force"), "Warning: the ring is unencrypted");
     }

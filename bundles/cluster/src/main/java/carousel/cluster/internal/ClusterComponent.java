@@ -97,6 +97,11 @@ public final class ClusterComponent implements QuorumListener {
     }
 
     private ManagedNode start(MemberState state) throws ClusterException {
+        try {
+            store.makePrivate(state);
+        } catch (ClusterException e) {
+            LOG.error("Other users may be able to read this node's secrets. {}", e.reason());
+        }
         ManagedNode started = new ManagedNode(store, state, new OsgiNodeRuntime(services, store));
         node = started;
         map.set(MANAGED_KEY, CmapValue.unsigned8(1));

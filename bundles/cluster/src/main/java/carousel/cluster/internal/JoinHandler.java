@@ -40,16 +40,15 @@ record JoinHandler(ManagedNode node, NodeStore store, NodeRuntime host) implemen
             AdmissionRequest request = connection.receive(AdmissionRequest::read, AdmissionRequest.MAX_BYTES);
             node.tokens().check(request.secret());
             authenticated.run();
-            boolean isPrivate = store.isPrivate();
             boolean isAdopted = store.isAdopted();
             if (request.kind().isPreview()) {
                 Revision preview = edit(node.participant().committed(), request, connection.fingerprint());
-                connection.send(new AdmissionReply(preview.withKey(Bytes.EMPTY), isPrivate, isAdopted, ""));
+                connection.send(new AdmissionReply(preview.withKey(Bytes.EMPTY), isAdopted, ""));
                 request = connection.receive(AdmissionRequest::read, AdmissionRequest.MAX_BYTES);
             }
-            connection.send(new AdmissionReply(admit(request, connection.fingerprint()), isPrivate, isAdopted, ""));
+            connection.send(new AdmissionReply(admit(request, connection.fingerprint()), isAdopted, ""));
         } catch (ClusterException e) {
-            connection.send(new AdmissionReply(null, false, false, e.reason()));
+            connection.send(new AdmissionReply(null, false, e.reason()));
             throw new IOException(e.reason(), e); // The listener logs a rejected token, with a rate limit.
         }
     }

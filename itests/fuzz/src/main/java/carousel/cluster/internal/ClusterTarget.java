@@ -116,7 +116,7 @@ public final class ClusterTarget {
                         new MemberReply(
                                 MemberReply.Result.OK, "warning", new MemberReply.Progress(1, 2, 3, 4, 5, true), BASE)),
                 seed(JOIN_REQUEST, JOIN),
-                seed(JOIN_REPLY, new AdmissionReply(BASE, true, true, "")),
+                seed(JOIN_REPLY, new AdmissionReply(BASE, true, "")),
                 seed(FILE, out -> out.write(BASE.text().bytes().array())));
     }
 

@@ -106,7 +106,7 @@ final class HistoryCommands {
     void backup(Backup.@Nullable Modes modes) throws ClusterException {
         Path file = context.file(line.operands().get(0));
         Origin origin = Origin.now(localName, context.caller().user(), "backup");
-        Backup backup = Backup.of(origin, newest, store.isPrivate(), store.isAdopted(), history, modes);
+        Backup backup = Backup.of(origin, newest, store.isAdopted(), history, modes);
         backup.save(file, line.has("--overwrite"));
         List<String> others = Stream.of("secretfile", "extra_secretfile", "certfile", "keyfile", "cafile")
                 .flatMap(key -> newest.text().value("satellites", key).stream())

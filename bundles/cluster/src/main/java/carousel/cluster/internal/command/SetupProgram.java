@@ -222,7 +222,7 @@ public final class SetupProgram {
                         ClusterSyntax.port(line))
                 .with(Origin.now(name, user, "init"));
         checkUsable(revision, name, addresses);
-        List<String> notices = write(revision, nodeId, false, false);
+        List<String> notices = write(revision, nodeId, false);
         Tokens tokens = new Tokens(store, System::currentTimeMillis);
         List<String> commands = new ArrayList<>();
         while (commands.size() < tokenCount) {
@@ -281,7 +281,7 @@ public final class SetupProgram {
             }
             print("Warning: " + e.reason().replace(" Nothing was changed.", ""));
         }
-        List<String> notices = write(revision, node.id(), backup.isPrivate(), backup.isAdopted());
+        List<String> notices = write(revision, node.id(), backup.isAdopted());
         RevisionHistory history = new RevisionHistory(store);
         history.add(RestoredSection.removeFrom(backup.current()));
         for (Revision earlier : backup.earlier()) {
@@ -348,7 +348,7 @@ public final class SetupProgram {
         }
         Revision revision = reply.granted();
         ListedNode node = ListedNode.named(revision.text(), name);
-        List<String> notices = write(revision, node.id(), reply.isPrivate(), reply.isAdopted());
+        List<String> notices = write(revision, node.id(), reply.isAdopted());
         print((replaces ? "Rejoined" : "Joined") + " cluster \""
                 + revision.text().clusterName() + "\" as " + (node.isWitness() ? "witness " : "node ") + node.name()
                 + " (id " + node.id() + ") at "
@@ -429,15 +429,14 @@ public final class SetupProgram {
     /**
      * Writes the files, and returns notices about backups. Once corosync.conf exists, a starting node can do the rest.
      */
-    private List<String> write(Revision revision, int nodeId, boolean isPrivate, boolean isAdopted)
-            throws ClusterException {
+    private List<String> write(Revision revision, int nodeId, boolean isAdopted) throws ClusterException {
         if (startsService) {
             installation.stopService();
         }
         List<String> notices = new ArrayList<>();
         store.disk().delete(store.tokenFile());
         new RevisionHistory(store).clear();
-        // The new files must not inherit the permissions of the old ones.
+        // The new files must not inherit the owners of the old ones.
         for (Path file : List.of(store.stateFile(), store.configuration(), NodeStore.keyFile(keyFile))) {
             store.moveAside(file, ".backup")
                     .ifPresent(backup -> notices.add("Saved the previous " + file + " as " + backup + "."));
@@ -445,13 +444,6 @@ public final class SetupProgram {
         store.setAdopted(isAdopted);
         MemberState state = store.save(
                 MemberState.initial(new MemberState.Local(nodeId, keyFile, new Bytes(identity.encode())), revision));
-        if (isPrivate) {
-            store.disk()
-                    .write(
-                            store.configuration(),
-                            NodeStore.localText(revision.text(), keyFile).bytes(),
-                            NodeStore.PRIVATE);
-        }
         store.install(state, notices::add);
         return notices;
     }

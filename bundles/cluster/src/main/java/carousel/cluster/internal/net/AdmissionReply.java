@@ -13,15 +13,14 @@ import org.jspecify.annotations.Nullable;
  * The response of the join listener.
  *
  * @param revision the configuration with the new member, or null after an error
- * @param isPrivate whether the member's corosync.conf is hidden from other users, so that the copy must be too
  * @param isAdopted whether the member has the marker of an adoption, which the new node then needs too
  */
-public record AdmissionReply(@Nullable Revision revision, boolean isPrivate, boolean isAdopted, String error)
+public record AdmissionReply(@Nullable Revision revision, boolean isAdopted, String error)
         implements ClusterCodec.Writer {
     @Override
     public void write(DataOutputStream out) throws IOException {
         ClusterCodec.writeOptional(out, revision);
-        out.writeBoolean(isPrivate);
+        out.writeBoolean(true); // Makes a node of release 0.8.0 hide its corosync.conf from other users.
         ClusterCodec.writeBytes(out, Bytes.of(error));
         Revision.writeOrigin(out, revision);
         out.writeBoolean(isAdopted);
@@ -29,11 +28,11 @@ public record AdmissionReply(@Nullable Revision revision, boolean isPrivate, boo
 
     public static AdmissionReply read(DataInputStream in) throws IOException {
         Revision revision = ClusterCodec.readOptional(in, Revision::read);
-        boolean isPrivate = in.readBoolean();
+        in.readBoolean();
         String error = ClusterCodec.readText(in);
         revision = Revision.readOrigin(in, revision);
         boolean isAdopted = ClusterCodec.hasExtension(in) && in.readBoolean();
-        return new AdmissionReply(revision, isPrivate, isAdopted, error);
+        return new AdmissionReply(revision, isAdopted, error);
     }
 
     /** Returns the revision, or throws the member's error. */

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * Everything that {@code cluster restore} needs. It has no node's private TLS key, because each machine makes its own.
  *
  * @param current the agreed configuration, with the cluster key
- * @param isPrivate whether corosync.conf is hidden from other users
  * @param isAdopted whether the node had the marker of an adoption
  * @param earlier the history before the current revision, the newest first
  * @param modes null if the node did not know them, or ran release 0.5.0 or earlier
@@ -25,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 public record Backup(
         Origin origin,
         Revision current,
-        boolean isPrivate,
         boolean isAdopted,
         List<Revision> earlier,
         @Nullable Modes modes)
@@ -54,12 +52,11 @@ public record Backup(
     public static Backup of(
             Origin origin,
             Revision current,
-            boolean isPrivate,
             boolean isAdopted,
             RevisionHistory history,
             @Nullable Modes modes) {
         List<Revision> earlier = new ArrayList<>();
-        int bytes = ClusterCodec.encode(new Backup(origin, current, isPrivate, isAdopted, List.of(), modes))
+        int bytes = ClusterCodec.encode(new Backup(origin, current, isAdopted, List.of(), modes))
                 .length();
         for (long sequence = current.sequence() - 1; sequence >= RevisionHistory.oldestSequence(current); sequence--) {
             Optional<Revision> revision = history.read(sequence);
@@ -71,7 +68,7 @@ public record Backup(
                 earlier.add(revision.get());
             }
         }
-        return new Backup(origin, current, isPrivate, isAdopted, List.copyOf(earlier), modes);
+        return new Backup(origin, current, isAdopted, List.copyOf(earlier), modes);
     }
 
     /** Writes a file that only its owner can read. It replaces an earlier backup, but no other file unless told to. */
@@ -114,7 +111,7 @@ public record Backup(
         out.writeUTF(MAGIC);
         origin.write(out);
         write(out, current);
-        out.writeBoolean(isPrivate);
+        out.writeBoolean(true); // Makes release 0.8.0 hide the restored corosync.conf from other users.
         out.writeShort(earlier.size());
         for (Revision revision : earlier) {
             write(out, revision);
@@ -140,12 +137,12 @@ public record Backup(
         }
         Origin origin = Origin.read(in);
         Revision current = readRevision(in);
-        boolean isPrivate = in.readBoolean();
+        in.readBoolean();
         List<Revision> earlier = ClusterCodec.readList(in, Backup::readRevision);
         Modes modes = ClusterCodec.hasExtension(in) ? Modes.read(in) : null;
         boolean hasModes = !ClusterCodec.hasExtension(in) || in.readBoolean();
         boolean isAdopted = ClusterCodec.hasExtension(in) && in.readBoolean();
-        return new Backup(origin, current, isPrivate, isAdopted, earlier, hasModes ? modes : null);
+        return new Backup(origin, current, isAdopted, earlier, hasModes ? modes : null);
     }
 
     private static Revision readRevision(DataInputStream in) throws IOException {

@@ -10,8 +10,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashSet;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The real file system. */
@@ -62,9 +65,21 @@ public final class LocalDisk implements MemberDisk {
             PosixFileAttributes old = Files.readAttributes(file, PosixFileAttributes.class);
             view.setOwner(old.owner());
             view.setGroup(old.group());
-            view.setPermissions(old.permissions());
-        } else {
-            view.setPermissions(PosixFilePermissions.fromString(mode));
+        }
+        view.setPermissions(PosixFilePermissions.fromString(mode));
+    }
+
+    @Override
+    public void makePrivate(Path file) throws ClusterException {
+        try {
+            Set<PosixFilePermission> permissions = new HashSet<>(Files.getPosixFilePermissions(file));
+            if (permissions.retainAll(PosixFilePermissions.fromString("rwx------"))) {
+                Files.setPosixFilePermissions(file, permissions);
+            }
+        } catch (NoSuchFileException e) {
+            // The next installation writes a private file.
+        } catch (IOException e) {
+            throw failure("change the mode of", file, e);
         }
     }
 

@@ -10,11 +10,14 @@ public interface MemberDisk {
     Bytes read(Path file) throws ClusterException;
 
     /**
-     * Replaces a file atomically and durably. An existing file keeps its owner and mode.
+     * Replaces a file atomically and durably. An existing file keeps its owner.
      *
-     * @param mode the permissions of a new file, such as {@code rw-------}
+     * @param mode the file's permissions, such as {@code rw-------}
      */
     void write(Path file, Bytes content, String mode) throws ClusterException;
+
+    /** Takes all permissions of a file from everyone but its owner. Does nothing if it does not exist. */
+    void makePrivate(Path file) throws ClusterException;
 
     /** Deletes a file if it exists. */
     void delete(Path file) throws ClusterException;

@@ -2,9 +2,8 @@ package carousel.cluster.internal.store;
 
 import carousel.api.internal.Adoption;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -86,12 +85,10 @@ public record NodeStore(MemberDisk disk, Path configuration) {
         }
     }
 
-    /** Returns whether corosync.conf is hidden from other users, so that its copies must be too. */
-    public boolean isPrivate() throws ClusterException {
-        try {
-            return !Files.getPosixFilePermissions(configuration).contains(PosixFilePermission.OTHERS_READ);
-        } catch (IOException e) {
-            throw LocalDisk.failure("read", configuration, e);
+    /** Hides the files from other users. An earlier release, another tool or an adopted cluster may have exposed them. */
+    public void makePrivate(MemberState state) throws ClusterException {
+        for (Path file : List.of(configuration, keyFile(state.local().keyFile()), directory(), stateFile())) {
+            disk.makePrivate(file);
         }
     }
 
@@ -159,7 +156,7 @@ public record NodeStore(MemberDisk disk, Path configuration) {
                 state.installed().keyDigest(),
                 "r--------",
                 notices);
-        replace(configuration, text, state.installed().textDigest(), "rw-r--r--", notices);
+        replace(configuration, text, state.installed().textDigest(), PRIVATE, notices);
         MemberState.Installed installed = new MemberState.Installed(
                 revision.sequence(), text.digest(), revision.key().digest());
         return save(new MemberState(state.local(), revision, state.vote(), installed));

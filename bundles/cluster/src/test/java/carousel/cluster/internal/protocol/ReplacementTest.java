@@ -117,7 +117,6 @@ class ReplacementTest {
         Backup.of(
                         Origin.now("n1", "root", "backup"),
                         saved,
-                        true,
                         false,
                         cluster.node(1).participant.history(),
                         null)
@@ -192,7 +191,6 @@ class ReplacementTest {
         Backup backup = Backup.of(
                 Origin.UNKNOWN,
                 cluster.newest(),
-                false,
                 false,
                 cluster.node(1).participant.history(),
                 null);

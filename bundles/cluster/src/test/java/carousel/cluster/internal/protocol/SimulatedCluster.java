@@ -322,6 +322,9 @@ public final class SimulatedCluster {
         }
 
         @Override
+        public void makePrivate(Path file) {}
+
+        @Override
         public void delete(Path file) throws ClusterException {
             diskStep(file);
             files.remove(file);

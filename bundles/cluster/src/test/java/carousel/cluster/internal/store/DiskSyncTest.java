@@ -33,7 +33,7 @@ class DiskSyncTest {
 
     @Test
     void backupIsSynced() throws Exception {
-        Backup backup = new Backup(Origin.UNKNOWN, new SimulatedCluster(1, 1).newest(), false, false, List.of(), null);
+        Backup backup = new Backup(Origin.UNKNOWN, new SimulatedCluster(1, 1).newest(), false, List.of(), null);
 
         assertEquals(
                 List.of(".backup.tmp", "."),

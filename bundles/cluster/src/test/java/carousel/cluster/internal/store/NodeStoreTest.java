@@ -37,12 +37,29 @@ class NodeStoreTest {
     }
 
     @Test
-    void hidesSecretsAndKeepsTheModeOfAnExistingFile() throws Exception {
-        store().disk().write(store().configuration(), Bytes.of("old"), "rw-r-----");
+    void writesPrivateFilesInsteadOfReadableOnes() throws Exception {
+        store().disk().write(store().configuration(), Bytes.of("old"), "rw-r--r--");
+        store().disk().write(directory.resolve("key"), Bytes.of("old"), "rw-r--r--");
         assertEquals(install(), store().load());
-        assertEquals("rw-r-----", mode(store().configuration()));
+        assertEquals("rw-------", mode(store().configuration()));
         assertEquals("rw-------", mode(store().stateFile()));
         assertEquals("r--------", mode(directory.resolve("key")));
+    }
+
+    @Test
+    void hidesExistingFilesFromOtherUsers() throws Exception {
+        MemberState state = install();
+        List<Path> files = List.of(store().configuration(), directory.resolve("key"), store().stateFile());
+        for (Path file : files) {
+            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-r--"));
+        }
+
+        store().makePrivate(state);
+
+        for (Path file : files) {
+            assertEquals("rw-------", mode(file));
+        }
+        assertEquals("rwx------", mode(store().directory()));
     }
 
     @Test
@@ -52,7 +69,7 @@ class NodeStoreTest {
         for (Backup.Modes modes : Arrays.asList(null, new Backup.Modes(List.of("db"), List.of()))) {
             for (boolean isAdopted : List.of(true, false)) {
                 store().setAdopted(isAdopted);
-                new Backup(Origin.UNKNOWN, revision, false, store().isAdopted(), List.of(), modes).save(file, false);
+                new Backup(Origin.UNKNOWN, revision, store().isAdopted(), List.of(), modes).save(file, false);
                 assertEquals(isAdopted, Backup.load(file).isAdopted());
                 assertEquals(modes, Backup.load(file).modes());
             }
@@ -62,7 +79,7 @@ class NodeStoreTest {
     @Test
     void admissionByAnEarlierReleaseIsNoAdoption() throws Exception {
         Revision revision = new SimulatedCluster(1, 1).newest();
-        AdmissionReply reply = new AdmissionReply(revision, false, true, "");
+        AdmissionReply reply = new AdmissionReply(revision, true, "");
         assertEquals(reply, ClusterCodec.decode(ClusterCodec.encode(reply), AdmissionReply::read));
 
         Bytes earlier = ClusterCodec.encode(out -> {

@@ -28,8 +28,7 @@ class RestoredSectionTest {
 
     private RestoredSection saveAndLoad(Backup.@Nullable Modes modes) throws Exception {
         Path file = directory.resolve("backup");
-        new Backup(new Origin(5000, "n1", "root", "backup"), revision(FILE), false, false, List.of(), modes)
-                .save(file, false);
+        new Backup(new Origin(5000, "n1", "root", "backup"), revision(FILE), false, List.of(), modes).save(file, false);
         return new RestoredSection(Backup.load(file));
     }
 
