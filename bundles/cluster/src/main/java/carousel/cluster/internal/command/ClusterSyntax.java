@@ -49,7 +49,7 @@ final class ClusterSyntax {
               cluster rollback [VERSION] [--dry-run] [--overwrite] [--yes] [--json]
                   Restore the settings of VERSION, or undo the last change. The nodes and the key stay.
               cluster backup FILE [--overwrite] [--json]
-                  Write the configuration, its history and the cluster key to a file that only root can read.
+                  Write the configuration and its history, without the cluster key, to a private file.
               cluster restore FILE [NODE=ADDRESSES...] [--keep-key] [--json]
                   Rebuild a lost cluster from a backup, beginning with this machine, and print join commands.
               cluster standby|unstandby [NODE] [--json]
@@ -86,7 +86,7 @@ final class ClusterSyntax {
               --transport NAME          Use this knet_transport for the new link (default: udp).
               --witness                 Join as a node that only votes and relays, and cannot make changes.
               --replace                 Take the place of the stopped node of this name, with its id and address.
-              --keep-key                Restore the backup's key instead of a new one that shuts out old machines.
+              --keep-key                Restore the key in a backup of release 0.8.0 or earlier, instead of a new one.
               --revoke                  Invalidate all tokens of this node instead.
               --wait                    Wait up to 60 s until all running nodes are current, or fail.
               --check                   Report like a Nagios plugin: exit with 0 (OK), 1 (warning),

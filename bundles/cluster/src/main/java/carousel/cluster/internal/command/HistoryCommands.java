@@ -122,8 +122,8 @@ final class HistoryCommands {
                     .text());
             return;
         }
-        context.print("Wrote config_version " + newest.text().version() + ", "
-                + backup.earlier().size() + " earlier versions and the cluster key to " + file + ".");
+        context.print("Wrote config_version " + newest.text().version() + " and "
+                + backup.earlier().size() + " earlier versions to " + file + ".");
         if (modes == null && !RestoredSection.singletons(newest.text()).isEmpty()) {
             context.print("Warning: this node does not know the current maintenance modes, so a restore of this backup"
                     + " disables all singletons.");
@@ -131,7 +131,7 @@ final class HistoryCommands {
         if (!others.isEmpty()) {
             context.print("Save these files of the satellites' parents too: " + String.join(", ", others) + ".");
         }
-        context.print(
-                "Keep it secret, and outside the cluster. \"carousel cluster restore\" rebuilds the cluster from it.");
+        context.print("It has no cluster key, but may have passwords. Keep it secret, and outside the cluster."
+                + " \"carousel cluster restore\" rebuilds the cluster from it.");
     }
 }

@@ -256,7 +256,7 @@ public final class SetupProgram {
         Revision restored = Edits.restore(backup.current(), assignments, name, identity.fingerprint(), port);
         ListedNode node = ListedNode.named(restored.text(), name);
         Restoration restoration = line.has("--keep-key")
-                ? new Restoration(restored, List.of("The cluster keeps its key. Make sure that no old machine starts."))
+                ? Restoration.withSavedKey(restored)
                 : Restoration.withNewKey(restored, Bytes.random(new SecureRandom(), Revision.KEY_BYTES));
         Origin origin = Origin.now(node.name(), user, "restore");
         RestoredSection singletons = new RestoredSection(backup);

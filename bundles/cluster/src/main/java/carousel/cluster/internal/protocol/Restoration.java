@@ -1,16 +1,17 @@
 package carousel.cluster.internal.protocol;
 
 import carousel.cluster.internal.store.Bytes;
+import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.ConfigText;
 import carousel.cluster.internal.store.Revision;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The first revision of a rebuilt cluster, with a key that its old machines do not have. Their TLS keys are already
- * unknown to it, so they cannot fetch the new key.
+ * The first revision of a rebuilt cluster. It does not know the TLS keys of its old machines, so they cannot fetch a new
+ * cluster key.
  *
- * @param notices what the administrator must know or do because of the new key
+ * @param notices what the administrator must know or do because of the key
  */
 public record Restoration(Revision revision, List<String> notices) {
     /** Gives the result of {@link Edits#restore} a new key, and makes the ring use it. */
@@ -35,6 +36,14 @@ public record Restoration(Revision revision, List<String> notices) {
                     + " or certificates (docs/features/satellites.md).");
         }
         return new Restoration(restored.with(text).withKey(key), List.copyOf(notices));
+    }
+
+    /** Keeps the key in the result of {@link Edits#restore}. Only the backups of earlier releases have one. */
+    public static Restoration withSavedKey(Revision restored) throws ClusterException {
+        if (restored.key().length() == 0) {
+            throw new ClusterException("The backup does not contain the cluster key. Restore it without --keep-key.");
+        }
+        return new Restoration(restored, List.of("The cluster keeps its key. Make sure that no old machine starts."));
     }
 
     private static boolean authenticatesPackets(ConfigText text) {

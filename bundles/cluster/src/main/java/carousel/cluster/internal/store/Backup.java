@@ -14,9 +14,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that {@code cluster restore} needs. It has no node's private TLS key, because each machine makes its own.
+ * Everything that {@code cluster restore} needs. It has no keys, because a rebuilt cluster makes its own.
  *
- * @param current the agreed configuration, with the cluster key
+ * @param current the agreed configuration. It has the cluster key only if release 0.8.0 or earlier wrote the backup
  * @param isAdopted whether the node had the marker of an adoption
  * @param earlier the history before the current revision, the newest first
  * @param modes null if the node did not know them, or ran release 0.5.0 or earlier
@@ -26,8 +26,7 @@ public record Backup(
         Revision current,
         boolean isAdopted,
         List<Revision> earlier,
-        @Nullable Modes modes)
-        implements ClusterCodec.Writer {
+        @Nullable Modes modes) implements ClusterCodec.Writer {
     private static final String MAGIC = "Carousel cluster backup";
 
     /** The names of the singletons that must not start. */
@@ -50,11 +49,8 @@ public record Backup(
 
     /** Creates a backup with as much of the history as fits into {@link ClusterCodec#MAX_BYTES}. */
     public static Backup of(
-            Origin origin,
-            Revision current,
-            boolean isAdopted,
-            RevisionHistory history,
-            @Nullable Modes modes) {
+            Origin origin, Revision newest, boolean isAdopted, RevisionHistory history, @Nullable Modes modes) {
+        Revision current = newest.withKey(Bytes.EMPTY);
         List<Revision> earlier = new ArrayList<>();
         int bytes = ClusterCodec.encode(new Backup(origin, current, isAdopted, List.of(), modes))
                 .length();

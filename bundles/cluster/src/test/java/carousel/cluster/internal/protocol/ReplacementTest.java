@@ -1,6 +1,7 @@
 package carousel.cluster.internal.protocol;
 
 import static carousel.cluster.internal.protocol.SimulatedCluster.setToken;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -183,6 +184,36 @@ class ReplacementTest {
                 .notices()
                 .toString()
                 .contains("Copy the new key to each satellite"));
+    }
+
+    @Test
+    void backupOmitsTheKey(@TempDir Path directory) throws Exception {
+        SimulatedCluster cluster = new SimulatedCluster(2, 1);
+        Path file = directory.resolve("backup");
+        Backup.of(
+                        Origin.UNKNOWN,
+                        cluster.newest(),
+                        false,
+                        cluster.node(1).participant.history(),
+                        null)
+                .save(file, false);
+
+        String key = new String(cluster.newest().key().array(), ISO_8859_1);
+        assertFalse(Files.readString(file, ISO_8859_1).contains(key));
+        Revision restored = Edits.restore(Backup.load(file).current(), List.of(), "n1", "founder", 1);
+        Failures.expect("without --keep-key", () -> Restoration.withSavedKey(restored));
+    }
+
+    @Test
+    void earlierBackupRestoresWithItsKeyOrANewOne(@TempDir Path directory) throws Exception {
+        Revision saved = new SimulatedCluster(1, 1).newest();
+        Path file = directory.resolve("backup");
+        new Backup(Origin.UNKNOWN, saved, false, List.of(), null).save(file, false);
+
+        Revision restored = Edits.restore(Backup.load(file).current(), List.of(), "n1", "founder", 1);
+        assertEquals(saved.key(), Restoration.withSavedKey(restored).revision().key());
+        assertEquals(
+                NEW_KEY, Restoration.withNewKey(restored, NEW_KEY).revision().key());
     }
 
     @Test
