@@ -447,9 +447,15 @@ public final class ChangeCoordinator {
                             : "Could not stop " + base.name(id)
                                     + ". If it returns, run \"systemctl disable --now corosync\" there.");
         }
-        if (!change.removed().isEmpty()) {
-            output.accept("A removed machine still knows the cluster key. To replace it, run \"carousel "
-                    + "cluster rotate-key\".");
+        List<Integer> erased = replies.where(reply -> reply.text().equals(ChangeParticipant.KEY_ERASED));
+        List<Integer> keeping = new ArrayList<>(change.removed());
+        keeping.removeAll(erased);
+        if (!erased.isEmpty()) {
+            output.accept("Erased the cluster key on " + base.names(erased) + ".");
+        }
+        if (!keeping.isEmpty()) {
+            output.accept("Warning: the cluster key could not be erased on " + base.names(keeping)
+                    + ". Replace it with \"carousel cluster rotate-key\".");
         }
     }
 

@@ -20,6 +20,9 @@ public final class ChangeParticipant {
     public static final String CONCURRENT_CHANGE =
             "Another change is in progress, such as a join. Try again when it has finished.";
 
+    /** The response to a removal. A node of release 0.8.0 only renames its key file, and responds without it. */
+    static final String KEY_ERASED = "The cluster key is erased.";
+
     private static final Logger LOG = LoggerFactory.getLogger("CFG");
 
     private final NodeStore store;
@@ -137,7 +140,11 @@ public final class ChangeParticipant {
             case PREPARE -> prepare(request);
             case ACCEPT -> accept(request);
             case COMMIT -> warnings.addAll(commit(request.requiredRevision()));
-            case RETIRE -> retire();
+            case RETIRE -> {
+                if (retire()) {
+                    warnings.add(KEY_ERASED);
+                }
+            }
             case ACTIVATE -> activate();
             case STATUS, HISTORY -> {}
         }
@@ -310,26 +317,31 @@ public final class ChangeParticipant {
         return failure;
     }
 
-    /** Stops this node after its removal, and moves its files aside so that it cannot start with them again. */
-    synchronized void retire() throws ClusterException {
+    /**
+     * Stops this node after its removal, moves its configuration aside so that it cannot start again, and erases its key.
+     *
+     * @return whether this call has erased the key. Files that now belong to another cluster stay as they are
+     */
+    synchronized boolean retire() throws ClusterException {
         if (isRetired) {
-            return;
+            return false;
         }
         isRetired = true;
         boolean ownsFiles = !store.isReassigned(state);
         try {
             if (ownsFiles) {
                 LOG.warn(
-                        "This node was removed from the cluster. It renames {} and the key file to "
-                                + "*.removed, and stops",
+                        "This node was removed from the cluster. It renames {} to *.removed, erases the cluster key,"
+                                + " and stops",
                         store.configuration());
                 store.moveAside(store.configuration(), ".removed");
-                store.moveAside(NodeStore.keyFile(state.local().keyFile()), ".removed");
+                store.eraseKey(state);
             }
             store.disk().delete(store.tokenFile());
             store.disk().delete(store.stateFile());
             store.setAdopted(false);
             history.clear();
+            return ownsFiles;
         } finally {
             if (ownsFiles) {
                 host.stop();

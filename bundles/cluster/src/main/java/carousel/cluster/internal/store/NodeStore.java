@@ -1,5 +1,7 @@
 package carousel.cluster.internal.store;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import carousel.api.internal.Adoption;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -185,9 +187,36 @@ public record NodeStore(MemberDisk disk, Path configuration) {
         return Optional.of(backup);
     }
 
+    /** Deletes the key file, and the copies of it and of the state that have the cluster's key. */
+    public void eraseKey(MemberState state) throws ClusterException {
+        Path keyFile = keyFile(state.local().keyFile());
+        Bytes key = state.committed().key();
+        deleteCopies(keyFile, ".backup", key);
+        deleteCopies(keyFile, ".removed", key); // Earlier releases left this file at a removal.
+        deleteCopies(stateFile(), ".backup", key);
+        disk.delete(keyFile);
+    }
+
+    private void deleteCopies(Path file, String suffix, Bytes key) throws ClusterException {
+        for (int number = 1; ; number++) {
+            Path copy = copyOf(file, suffix, number);
+            Bytes content = disk.read(copy);
+            if (content == null) {
+                return;
+            }
+            if (new String(content.array(), ISO_8859_1).contains(new String(key.array(), ISO_8859_1))) {
+                disk.delete(copy);
+            }
+        }
+    }
+
+    private static Path copyOf(Path file, String suffix, int number) {
+        return file.resolveSibling(file.getFileName() + suffix + (number == 1 ? "" : "." + number));
+    }
+
     private Path backUp(Path file, Bytes content, String suffix) throws ClusterException {
         for (int number = 1; ; number++) {
-            Path backup = file.resolveSibling(file.getFileName() + suffix + (number == 1 ? "" : "." + number));
+            Path backup = copyOf(file, suffix, number);
             Bytes existing = disk.read(backup);
             if (existing == null || existing.equals(content)) {
                 disk.write(backup, content, PRIVATE);

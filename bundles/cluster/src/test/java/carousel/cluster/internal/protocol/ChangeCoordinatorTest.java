@@ -22,6 +22,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ChangeCoordinatorTest {
     private static final ChangeOptions FORCE = new ChangeOptions(false, true, false);
@@ -130,15 +132,37 @@ class ChangeCoordinatorTest {
         first.change(remove("n3"));
         first.change(cluster.rotateKey());
         cluster.healAndCheck();
-        assertEquals(
-                Map.of(
-                        Path.of(CONFIGURATION + ".removed"),
-                        before.text().bytes(),
-                        Path.of("/etc/corosync/authkey.removed"),
-                        before.key()),
-                cluster.node(3).files);
+        assertEquals(Map.of(Path.of(CONFIGURATION + ".removed"), before.text().bytes()), cluster.node(3).files);
         cluster.join(first, "n3");
         assertEquals(List.of(1, 2, 4), cluster.newest().nodeIds());
+    }
+
+    @Test
+    void removalErasesTheKeyOfARunningNode() throws ClusterException {
+        first.change(remove("n3"));
+
+        assertFalse(cluster.node(3).files.containsValue(before.key()));
+        assertTrue(cluster.output.contains("Erased the cluster key on n3."), cluster.output::toString);
+        assertFalse(cluster.output.toString().contains("rotate-key"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"down", "read-only", "earlier release"})
+    void removalAdvisesANewKeyUnlessTheNodeConfirmsTheErasure(String obstacle) throws ClusterException {
+        SimulatedCluster.Machine removed = cluster.node(3);
+        switch (obstacle) {
+            case "down" -> removed.isUp = false;
+            case "read-only" -> removed.unwritable = NodeStore.DEFAULT_KEY_FILE::equals;
+            default ->
+                removed.replies =
+                        (request, reply) -> new MemberReply(reply.result(), "", reply.progress(), reply.revision());
+        }
+
+        first.change(remove("n3"));
+
+        String output = cluster.output.toString();
+        assertTrue(output.contains("could not be erased on n3. Replace it with \"carousel cluster rotate-key"), output);
+        assertFalse(output.contains("Erased"), output);
     }
 
     @Test

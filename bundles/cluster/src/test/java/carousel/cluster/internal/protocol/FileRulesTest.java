@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.cluster.internal.protocol.MemberRequest.Kind;
 import carousel.cluster.internal.protocol.SimulatedCluster.Machine;
 import carousel.cluster.internal.store.Bytes;
+import carousel.cluster.internal.store.ClusterCodec;
 import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.Revision;
 import java.nio.file.Path;
@@ -85,8 +86,19 @@ class FileRulesTest {
 
         assertTrue(send(Kind.RETIRE, BASE).isOk());
 
-        assertEquals(
-                Set.of(Path.of(CONFIGURATION + ".removed"), Path.of("/etc/corosync/authkey.removed")),
-                node.files.keySet());
+        assertEquals(Set.of(Path.of(CONFIGURATION + ".removed")), node.files.keySet());
+    }
+
+    @Test
+    void removedNodeErasesItsCopiesOfTheKeyButNoOtherKey() {
+        Path otherKey = Path.of("/etc/corosync/authkey.backup");
+        node.files.put(otherKey, Bytes.of("the key of another cluster"));
+        node.files.put(Path.of("/etc/corosync/authkey.backup.2"), BASE.key());
+        node.files.put(Path.of("/etc/corosync/authkey.removed"), BASE.key());
+        node.files.put(Path.of(node.store.stateFile() + ".backup"), ClusterCodec.encode(node.participant.state()));
+
+        assertTrue(send(Kind.RETIRE, BASE).isOk());
+
+        assertEquals(Set.of(Path.of(CONFIGURATION + ".removed"), otherKey), node.files.keySet());
     }
 }
