@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * Maintains the keys of a running node: its configuration, the ring members and its services (services reference 5.4).
@@ -30,6 +32,10 @@ final class NodeKeys {
     private static final String FAILOVER = "runtime.totem.failover_ms";
     private static final String SERVICES = "internal_configuration.service.";
     private static final int COROSYNC_SERVICES = 8;
+
+    /** The variables of supervised applications hold their passwords, which the clients of cmap must not read. */
+    private static final Predicate<String> IS_SECRET =
+            Pattern.compile("sam\\.(.*\\.)?environment\\..*").asMatchPredicate();
 
     private final Icmap map;
 
@@ -57,6 +63,7 @@ final class NodeKeys {
         joins.clear();
         joined.clear();
         Map<String, CmapValue> values = new TreeMap<>(configuration.map());
+        values.keySet().removeIf(IS_SECRET);
         for (String trigger : List.of(DUMP_STATE, DUMP_FLIGHT_DATA, FORCE_GATHER)) {
             values.put(trigger, CmapValue.of("no"));
         }
@@ -77,7 +84,7 @@ final class NodeKeys {
     void configurationChanged(ReloadPlan change) {
         change.keys().forEach((key, values) -> {
             CmapValue after = values.after();
-            if (after == null) {
+            if (after == null || IS_SECRET.test(key)) {
                 map.delete(key);
                 configurationKeys.remove(key);
             } else {

@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import carousel.api.cmap.CmapValue;
+import carousel.api.config.ReloadPlan;
 import carousel.api.totem.RingId;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,6 +64,26 @@ class NodeKeysTest {
         assertEquals(
                 "0.name=corosync_cmap,0.ver=0,3.name=corosync_quorum,3.ver=0,9.name=carousel_maglev,9.ver=0",
                 values("internal_configuration.service."));
+    }
+
+    @Test
+    void omitsTheEnvironmentOfApplicationsAtAStartAndAReload() {
+        String password = "sam.application.0.environment.PASSWORD";
+        MeasuredNode node = node(Map.of("sam.application.0.name", CmapValue.of("shop"), password, CmapValue.of("old")));
+        NodeKeys keys = new NodeKeys(store);
+        keys.attached(node);
+        assertEquals("name=shop", values("sam.application.0."));
+
+        keys.configurationChanged(new ReloadPlan(
+                node.configuration(),
+                node.configuration(),
+                new TreeMap<>(Map.of(password, new ReloadPlan.KeyChange(CmapValue.of("old"), CmapValue.of("new")))),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                new TreeSet<>()));
+        assertEquals("name=shop", values("sam.application.0."));
     }
 
     @Test
