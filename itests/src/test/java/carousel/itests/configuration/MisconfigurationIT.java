@@ -10,6 +10,7 @@ import carousel.itests.fixture.ProgramRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -114,6 +115,7 @@ class MisconfigurationIT {
     @Test
     void checkRunsTheParserOfEverySectionAndSettingsFile() throws Exception {
         Files.writeString(etc.resolve("carousel.notify.cfg"), "log = maybe\nwebhook.secret = hush${hush}\n");
+        Files.setPosixFilePermissions(etc.resolve("carousel.notify.cfg"), PosixFilePermissions.fromString("rw-------"));
         Files.writeString(etc.resolve("carousel.metrics.cfg"), "http.port = 70000\n");
         Files.writeString(etc.resolve("carousel.console.cfg"), "http.port = http\n");
         Files.writeString(etc.resolve("carousel.administration.cfg"), "key = missing.key\ngroup = web\n");

@@ -18,6 +18,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collections;
 import java.util.List;
@@ -107,7 +108,8 @@ class NotificationsIT {
 
     /** After a settings change, the node's first event reports its quorum. */
     private static void configure(String settings) throws IOException {
-        Files.writeString(directory.resolve("node/etc/carousel.notify.cfg"), settings);
+        Path privateFile = Files.writeString(Files.createTempFile(directory, "notify", null), settings);
+        Files.move(privateFile, directory.resolve("node/etc/carousel.notify.cfg"), StandardCopyOption.ATOMIC_MOVE);
     }
 
     private static void awaitLog(String text) throws InterruptedException {

@@ -106,10 +106,10 @@ class NodeSettingsTest {
     void propertiesFollowTheRulesOfAllSettingsFiles() throws Exception {
         Files.writeString(
                 home.resolve("etc/framework.properties"),
-                "signers = \"${carousel.etc}/s.p12\" \npassword = ${env:NOT_SET_HERE:-a\\\\b}\n");
+                "signers = \"${carousel.etc}/s.p12\" \nescaped = ${env:NOT_SET_HERE:-a\\\\b}\n");
         Map<String, String> properties = settings(null, null).frameworkProperties();
         assertEquals(home + "/etc/s.p12", properties.get("signers"));
-        assertEquals("a\\b", properties.get("password"));
+        assertEquals("a\\b", properties.get("escaped"));
     }
 
     /** Earlier versions installed their defaults into etc, and an upgrade leaves them there. */

@@ -6,10 +6,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.Collection;
 import java.util.InvalidPropertiesFormatException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -47,7 +49,7 @@ public record SettingsFile(Map<String, Object> values, List<String> errors, List
      * Reads a file.
      *
      * @param properties returns the property that a reference names, or null if it is not defined
-     * @throws IOException if the file as a whole cannot be read
+     * @throws IOException if the file as a whole cannot be read, or if it has a password that all users can read
      */
     public static SettingsFile read(Path file, Function<String, @Nullable String> properties) throws IOException {
         byte[] content;
@@ -59,7 +61,18 @@ public record SettingsFile(Map<String, Object> values, List<String> errors, List
         }
         boolean isXml = content.length > 0 && content[0] == '<';
         List<SettingsLine> lines = isXml ? xmlEntries(content) : SettingsLine.split(SettingsEncoding.decode(content));
+        Optional<SettingsLine> secret = SettingsSecrets.first(lines);
+        if (secret.isPresent() && isWorldReadable(file)) {
+            // The scripts of the packages look for the first words. A new mode alone is no change for File Install.
+            throw new IOException("all users can read its password in line "
+                    + secret.get().number() + "; run \"chmod o-r " + file + " && touch " + file + "\"");
+        }
         return new SettingsParser(file.toString(), lines, properties).parse();
+    }
+
+    private static boolean isWorldReadable(Path file) throws IOException {
+        return file.getFileSystem().supportedFileAttributeViews().contains("posix")
+                && Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ);
     }
 
     /**

@@ -12,6 +12,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,12 @@ class SettingsFileTest {
     }
 
     private SettingsFile read(byte[] content) throws IOException {
-        return SettingsFile.read(Files.write(file(), content), PROPERTIES::get);
+        return read(content, "rw-r-----");
+    }
+
+    private SettingsFile read(byte[] content, String mode) throws IOException {
+        Files.setPosixFilePermissions(Files.write(file(), content), PosixFilePermissions.fromString(mode));
+        return SettingsFile.read(file(), PROPERTIES::get);
     }
 
     private SettingsFile read(String text) throws IOException {
@@ -43,6 +49,57 @@ class SettingsFileTest {
 
     private static SettingsFile clean(Map<String, Object> values) {
         return new SettingsFile(values, List.of(), List.of());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "tls.password = hunter2",
+                "dbPassword: \"hunter2\"",
+                "db.pass hunter2",
+                "webhook.secret = ${env:SECRET:-hunter2}",
+                "api_key = ${own}\nown = hunter2",
+                "snmp.community = hunter2",
+                "snmp.authentication = hunter2",
+                "snmp.privacy = hunter2",
+                "url = postgres\\://shop\\:hunter2@db/shop",
+                "url = jdbc:postgresql://db/shop?user=shop&password=hunter2",
+                "webhook = https://hunter2@example.org/",
+                "webhook = https://example.org/hook?token=hunter2",
+                "webhook = https://example.org/services/hunter2hunter2hunter2"
+            })
+    void rejectsAPasswordThatAllUsersCanRead(String line) throws IOException {
+        byte[] content = ("log = no\n" + line).getBytes(StandardCharsets.UTF_8);
+
+        String message = assertThrows(IOException.class, () -> read(content, "rw-r--r--"))
+                .toString();
+
+        assertTrue(message.contains("all users can read its password in line 2; run \"chmod o-r " + file()), message);
+        assertFalse(message.contains("hunter2"), message);
+        assertEquals("no", read(content, "rw-r-----").values().get("log"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "tls.password =",
+                "tls.password = \"${env:PASSWORD}\"",
+                "url = postgres://shop:${env:PASSWORD}@db/shop",
+                "snmp.community = public",
+                "needs.password = false",
+                "org.example.secret = 20",
+                "bypass = everything",
+                "key = administration.key",
+                "password.file = /etc/shop/password",
+                "carousel.signers.password = changeit",
+                "webhook = https://alerts.example.org:8443/hooks/cluster"
+            })
+    void acceptsAReadableFileWithoutAPassword(String line) throws IOException {
+        assertEquals(
+                1,
+                read(line.getBytes(StandardCharsets.UTF_8), "rw-r--r--")
+                        .values()
+                        .size());
     }
 
     @ParameterizedTest
