@@ -85,7 +85,7 @@ class SignedDeploymentIT {
             Files.delete(home.resolve("deploy/unsigned.jar"));
             assertFalse(node.problems().contains("unsigned.jar"), "the problem has ended");
             ProbeBundle.drop(home.resolve("deploy/unsigned.zip"), "1.0.0", markerFile);
-            node.awaitProblem("unsigned.zip is not deployed: it is not signed");
+            Await.until("it is ignored", () -> node.log().contains("unsigned.zip is ignored"));
             Files.delete(home.resolve("deploy/unsigned.zip"));
             Path signed = directory.resolve("signed.jar");
             ProbeBundle.drop(signed, "1.0.1", markerFile);

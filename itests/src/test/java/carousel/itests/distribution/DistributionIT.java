@@ -14,6 +14,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Map;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -82,11 +85,16 @@ class DistributionIT {
 
     @Test
     void refreshTakesALazyBundleForRunning() throws Exception {
-        Path lazy = Files.createDirectories(directory.resolve("lazy/META-INF")).getParent();
-        Files.writeString(
-                lazy.resolve("META-INF/MANIFEST.MF"),
-                "Bundle-ManifestVersion: 2\nBundle-SymbolicName: lazy\nBundle-ActivationPolicy: lazy\n");
-        Files.move(lazy, node.deploy().resolve("lazy"));
+        Manifest manifest = new Manifest();
+        Map.of(
+                        "Manifest-Version", "1.0",
+                        "Bundle-ManifestVersion", "2",
+                        "Bundle-SymbolicName", "lazy",
+                        "Bundle-ActivationPolicy", "lazy")
+                .forEach(manifest.getMainAttributes()::putValue);
+        Path jar = directory.resolve("lazy.jar");
+        new JarOutputStream(Files.newOutputStream(jar), manifest).close();
+        Files.move(jar, node.deploy().resolve("lazy.jar"));
         Await.until("it waits for its first use", () -> node.shell("lb -s lazy").contains("Starting"));
         node.shell("bundle:start -t lazy");
         assertTrue(node.shell("lb -s lazy").contains("Active"));

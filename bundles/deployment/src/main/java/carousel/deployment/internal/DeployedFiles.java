@@ -58,7 +58,7 @@ final class DeployedFiles {
     }
 
     static String location(File file) {
-        return file.toURI().toString().replaceFirst("/$", ""); // A directory has the slash only while it exists.
+        return file.toURI().toString();
     }
 
     /** Installs all files before it starts any, so that their order does not matter. */

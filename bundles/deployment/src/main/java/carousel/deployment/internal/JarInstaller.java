@@ -78,10 +78,9 @@ public final class JarInstaller implements ArtifactInstaller, ProblemSource, Syn
         if (file.getName().matches(".*\\.(cfg|properties|txt|xml)")) {
             return false;
         }
-        // FileInstall would deploy a bundle with any other name too. For a directory, it passes a temporary jar.
-        return file.getName().endsWith(".jar")
-                || context.getBundle(DeployedFiles.location(file)) != null
-                || isBundle(file);
+        // FileInstall itself would deploy a bundle with any other name, so this class takes those too and ignores them.
+        // For a directory, FileInstall passes a temporary jar.
+        return file.getName().endsWith(".jar") || isBundle(file);
     }
 
     private static boolean isBundle(File file) {
@@ -95,11 +94,12 @@ public final class JarInstaller implements ArtifactInstaller, ProblemSource, Syn
 
     @Override
     public void install(File file) throws InterruptedException {
-        if (file.isDirectory() && !new File(file, "META-INF").exists()) {
-            // A Kubernetes volume keeps its files in directories such as "..data".
-            if (!file.getName().startsWith("..")) {
-                LOGGER.info("The directory {} is not deployed: it has no manifest", file);
-            }
+        // Programs such as Ansible write hidden temporary jars, and a Kubernetes volume has directories like "..data".
+        if (file.getName().startsWith(".")) {
+            return;
+        }
+        if (!file.getName().endsWith(".jar") || file.isDirectory()) {
+            LOGGER.info("{} is ignored: only files named *.jar are deployed", file);
             return;
         }
         synchronized (this) {

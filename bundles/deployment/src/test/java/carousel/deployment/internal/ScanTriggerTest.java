@@ -1,8 +1,8 @@
 package carousel.deployment.internal;
 
 import static carousel.deployment.internal.Conditions.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.File;
@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -133,39 +134,27 @@ class ScanTriggerTest {
     }
 
     @Test
-    void failedUpdateOfADirectoryKeepsTheOldVersion() throws Exception {
-        Path manifest = Files.createDirectories(deploy.resolve("a/META-INF")).resolve("MANIFEST.MF");
-        String headers = "Bundle-ManifestVersion: 2\nBundle-SymbolicName: a\nBundle-Version: ";
-        Files.writeString(manifest, headers + "1\n");
-        awaitState("a", 1, Bundle.ACTIVE);
-        Files.writeString(manifest, headers + "2\nBundle-Activator: no.Such\n");
-        awaitProblem("the previous version was restored");
-        awaitState("a", 1, Bundle.ACTIVE);
-        Files.writeString(manifest, "Manifest-Version: 1.0\n");
-        awaitProblem("its manifest has no Bundle-SymbolicName");
-        Files.writeString(manifest, headers + "3\n");
-        awaitState("a", 3, Bundle.ACTIVE);
-        Files.move(deploy.resolve("a"), root.resolve("removed"));
+    void deploysOnlyVisibleFilesNamedJar() throws Exception {
+        for (String name : List.of("a.jar~", "a.jar.bak", "a.jar.dpkg-old", "a.zip", "a", ".tmp-a.jar")) {
+            Files.write(deploy.resolve(name), bundle("ignored" + Math.abs(name.hashCode()), "1"));
+        }
+        for (String name : List.of("unpacked", "unpacked.jar")) {
+            Files.writeString(
+                    Files.createDirectories(deploy.resolve(name + "/META-INF")).resolve("MANIFEST.MF"),
+                    "Bundle-ManifestVersion: 2\nBundle-SymbolicName: " + name + "\n");
+        }
+        Path jar = Files.write(deploy.resolve("z.jar"), bundle("z", "1"));
+        awaitState("z", 1, Bundle.ACTIVE);
+        assertEquals(2, context.getBundles().length);
+
+        Files.move(jar, deploy.resolve("z.jar.disabled"));
         await("the bundle is removed", () -> context.getBundles().length == 1);
     }
 
     @Test
-    void takesBundlesOfAnyNameButNoOtherFiles() throws Exception {
-        assertTrue(installer.canHandle(
-                Files.write(root.resolve("a.old"), bundle("a", "1")).toFile()));
+    void leavesOtherFilesToOtherHandlers() throws Exception {
         assertFalse(installer.canHandle(
                 Files.writeString(root.resolve("README"), "text").toFile()));
-    }
-
-    private void awaitProblem(String text) throws InterruptedException {
-        await(
-                text,
-                () -> installer
-                        .problems()
-                        .toCompletableFuture()
-                        .join()
-                        .toString()
-                        .contains(text));
     }
 
     @Test

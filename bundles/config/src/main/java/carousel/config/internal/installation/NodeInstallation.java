@@ -72,7 +72,8 @@ public final class NodeInstallation {
     }
 
     private static boolean isJar(Path file) {
-        return file.toString().endsWith(".jar");
+        String name = String.valueOf(file.getFileName());
+        return name.endsWith(".jar") && !name.startsWith(".");
     }
 
     private static List<BundleJar> bundles(List<Path> files) {
