@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.jar.JarFile;
+import java.util.jar.Manifest;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
@@ -47,6 +52,9 @@ final class DeployedFiles {
     private final UndeployedJars undeployed;
     private final FileStates states;
 
+    /** The file that has taken over each replaced bundle of the distribution. */
+    private final Map<Bundle, File> replacements = new HashMap<>();
+
     DeployedFiles(
             BundleContext context, UnaryOperator<String> signatures, WorkingJars working, UndeployedJars undeployed) {
         this.context = context;
@@ -66,20 +74,21 @@ final class DeployedFiles {
         working.retain(files);
         Set<File> absent = new TreeSet<>(files);
         absent.removeIf(file -> context.getBundle(location(file)) != null);
-        Set<File> failed = new TreeSet<>();
-        for (File file : new TreeSet<>(files)) {
-            if (working.hasFailed(file)) {
-                reject(file, "it has failed before; touch the file to try it again");
-                failed.add(file);
-            } else if (!install(file)) {
-                failed.add(file);
-            }
-        }
+        // Of two files that exclude each other, the one that has run before wins, and then the higher version.
+        Map<Boolean, List<File>> byHavingRun = files.stream()
+                .sorted(Comparator.comparing(DeployedFiles::version).reversed().thenComparing(File::getPath))
+                .collect(Collectors.partitioningBy(file -> working.copyOf(file).isPresent()));
+        List<File> known = byHavingRun.getOrDefault(true, List.of());
+        Set<File> failed = installAtStart(known);
         failed.retainAll(absent);
         for (File file : failed) {
             installWorkingCopy(file);
         }
-        for (File file : states.files(State::isUnstarted)) {
+        failed.addAll(installAtStart(byHavingRun.getOrDefault(false, List.of())));
+        List<File> unstarted = states.files(State::isUnstarted).stream()
+                .sorted(Comparator.comparing(file -> !known.contains(file)))
+                .toList();
+        for (File file : unstarted) {
             Optional<String> failure = start(file);
             if (failure.isPresent() && absent.contains(file) && !failed.contains(file) && installWorkingCopy(file)) {
                 reject(file, failure.get());
@@ -89,6 +98,30 @@ final class DeployedFiles {
         retryUnresolved();
         // The engine may be waiting for a transport of "carousel deploy" whose library is one of these files.
         startResolvable(location -> location.startsWith("cluster:"));
+    }
+
+    private static Version version(File file) {
+        try (JarFile jar = new JarFile(file, false)) {
+            Manifest manifest = jar.getManifest();
+            return Version.parseVersion(
+                    manifest == null ? null : manifest.getMainAttributes().getValue(Constants.BUNDLE_VERSION));
+        } catch (IOException | IllegalArgumentException e) {
+            return Version.emptyVersion; // The installation reports what is wrong with the file.
+        }
+    }
+
+    /** Installs files in their order, and returns the rejected ones. */
+    private Set<File> installAtStart(List<File> files) throws InterruptedException {
+        Set<File> failed = new TreeSet<>();
+        for (File file : files) {
+            if (working.hasFailed(file)) {
+                reject(file, "it has failed before; touch the file to try it again");
+                failed.add(file);
+            } else if (!install(file)) {
+                failed.add(file);
+            }
+        }
+        return failed;
     }
 
     synchronized void changed(File file) throws InterruptedException {
@@ -104,6 +137,7 @@ final class DeployedFiles {
     synchronized void deleted(File file) throws BundleException, IOException, InterruptedException {
         states.on(Event.DELETED, file);
         undeployed.forget(file);
+        replacements.values().remove(file);
         try {
             Bundle bundle = context.getBundle(location(file));
             Optional<Path> copy = working.copyOf(file);
@@ -186,6 +220,9 @@ final class DeployedFiles {
             } else if (BundleReplacer.isOfDistribution(bundle)) {
                 working.keep(file, jar);
             }
+            if (BundleReplacer.isOfDistribution(bundle)) {
+                replacements.put(bundle, file);
+            }
             undeployed.deployed(file, bundle);
             replacer.refresh(NewWires.to(bundle, context));
             return true;
@@ -256,17 +293,16 @@ final class DeployedFiles {
 
     /**
      * Returns the bundle that a file updates: its own, or the distribution's version unless that is newer. A provider
-     * or a library is installed next to the distribution's instead, as is the bundle that runs this code.
+     * or a library is installed next to the distribution's instead. The bundle that runs this code is never replaced.
      */
     private @Nullable Bundle target(File file, BundleJar jar) {
         Bundle own = context.getBundle(location(file));
-        boolean isLibrary = jar.header("Service-Component").isEmpty()
-                && jar.header(Constants.BUNDLE_ACTIVATOR).isEmpty();
-        if (own != null || isLibrary) {
+        if (own != null || jar.isLibrary()) {
             return own;
         }
         return replacer.named(jar.name()).stream()
                 .filter(bundle -> BundleReplacer.isOfDistribution(bundle) && !BundleReplacer.isProvider(bundle))
+                .filter(bundle -> replacements.getOrDefault(bundle, file).equals(file))
                 .filter(bundle -> !bundle.equals(context.getBundle())
                         && replacer.withUsers(List.of(bundle)).size() == 1)
                 .filter(bundle -> shippedVersion(bundle).compareTo(jar.version()) <= 0)
@@ -313,6 +349,9 @@ final class DeployedFiles {
                     states.on(Event.REVERTED_UNRESOLVED, file);
                 }
                 replacer.revert(Map.of(bundle, jar));
+                if (BundleReplacer.isOfDistribution(bundle)) {
+                    replacements.put(bundle, file);
+                }
             }
             LOGGER.warn("The node uses {} {}, the last version of {} that worked", jar.name(), jar.version(), file);
             return true;

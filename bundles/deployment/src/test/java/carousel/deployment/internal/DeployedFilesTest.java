@@ -46,6 +46,7 @@ class DeployedFilesTest {
     private static final String FAILS = "Bundle-Activator: no.Such";
     private static final String SERVICE = "Service-Component: a.xml";
     private static final String PROVIDER = "carousel.transport.own";
+    private static final String ONE_VERSION = "only one version may run";
     private static final String FAILED_BEFORE = "it has failed before";
 
     @TempDir
@@ -365,6 +366,52 @@ class DeployedFilesTest {
         assertState("a1", "");
     }
 
+    private File writeAs(String fileName, int version) throws IOException {
+        return Files.move(write("a", version, SERVICE).toPath(), directory.resolve(fileName))
+                .toFile();
+    }
+
+    @Test
+    void secondVersionIsRejectedUntilTheFirstIsDeleted() throws Exception {
+        File first = writeAs("z.jar", 1);
+        File second = writeAs("b.jar", 2);
+        files.changed(first);
+        files.changed(second);
+        assertState("a1", ONE_VERSION);
+        restart(first, second);
+        assertState("a1", ONE_VERSION);
+        restart(damage(first), second);
+        assertState("a1", ONE_VERSION);
+        files.deleted(first);
+        assertState("a2", "");
+    }
+
+    @Test
+    void highestOfSeveralNewVersionsRunsAfterAStart() throws Exception {
+        restart(writeAs("a-1.jar", 1), writeAs("a-10.jar", 10), writeAs("a-9.jar", 9));
+        assertState("a10", ONE_VERSION);
+    }
+
+    @Test
+    void onlyOneFileReplacesTheDistributionsVersion() throws Exception {
+        ship("a", SERVICE);
+        File first = writeAs("first.jar", 3);
+        files.changed(first);
+        files.changed(writeAs("second.jar", 2));
+        assertState("a3", ONE_VERSION);
+        files.deleted(first);
+        assertState("a2", "");
+    }
+
+    @Test
+    void updateMustNotTurnABundleIntoASecondVersionOfAnother() throws Exception {
+        deploy("a", 1, SERVICE);
+        File file = deploy("b", 1, SERVICE);
+        Files.write(file.toPath(), Files.readAllBytes(writeAs("other.jar", 2).toPath()));
+        files.changed(file);
+        assertState("a1 b1", ONE_VERSION);
+    }
+
     @Test
     void fragmentHasAWorkingVersionAlthoughItNeverStarts() throws Exception {
         restart(damage(deploy("part", 1, "Fragment-Host: host")));
@@ -388,11 +435,12 @@ class DeployedFilesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, a2", "2, a2", "3, a2 a3"})
-    void distributionsVersionIsReplacedUnlessItIsNewer(int shippedVersion, String bundles) throws Exception {
+    @CsvSource({"1, a2, ''", "2, a2, ''", "3, a3, " + ONE_VERSION})
+    void distributionsVersionIsReplacedUnlessItIsNewer(int shippedVersion, String bundles, String problem)
+            throws Exception {
         ship("a", shippedVersion, SERVICE);
         deploy("a", 2, SERVICE);
-        assertState(bundles, "");
+        assertState(bundles, problem);
     }
 
     @Test
@@ -400,7 +448,7 @@ class DeployedFilesTest {
         ship("a", SERVICE + "\nExport-Package: p");
         ship("engine", "Import-Package: p");
         deploy("a", 2, SERVICE);
-        assertState("a1 a2 engine1", "");
+        assertState("a1 engine1", ONE_VERSION);
     }
 
     @Test

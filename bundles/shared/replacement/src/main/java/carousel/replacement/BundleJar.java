@@ -150,6 +150,11 @@ public final class BundleJar implements AutoCloseable {
         return Objects.requireNonNullElse(headers.getValue(key), "");
     }
 
+    /** Returns whether the bundle runs no code by itself, because it has neither an activator nor components. */
+    public boolean isLibrary() {
+        return header(Constants.BUNDLE_ACTIVATOR).isEmpty() && header(Components.HEADER).isEmpty();
+    }
+
     boolean hasContentOf(BundleJar other) {
         return checksums.equals(other.checksums);
     }

@@ -154,17 +154,39 @@ public final class BundleReplacer {
         }
     }
 
-    /** Installs a jar without starting it. Only a provider may have the version of an installed bundle. */
-    public Bundle install(String location, BundleJar jar) throws BundleException, IOException {
-        boolean isProvider = named(jar.name()).stream().anyMatch(BundleReplacer::isProvider);
-        for (Bundle other : named(jar.name())) {
-            if (!isProvider && other.getVersion().equals(jar.version())) {
+    /**
+     * Throws a {@link BundleException#DUPLICATE_BUNDLE_ERROR} unless a jar may be added to the installed bundles of its
+     * name. A provider may, because it takes over from them. A library may if it has another version.
+     */
+    public void requireNoDuplicate(BundleJar jar) throws BundleException {
+        List<Bundle> others = named(jar.name());
+        if (others.stream().anyMatch(BundleReplacer::isProvider)) {
+            return;
+        }
+        for (Bundle other : others) {
+            String present = "the node already has the bundle " + jar.name() + " " + other.getVersion();
+            if (!jar.isLibrary() || !isLibrary(other)) {
                 throw new BundleException(
-                        "the node already has the bundle " + jar.name() + " " + jar.version()
-                                + ", so it needs another version",
+                        present + " from " + other.getLocation()
+                                + ", and only one version may run; update or remove that bundle instead",
                         BundleException.DUPLICATE_BUNDLE_ERROR);
             }
+            if (other.getVersion().equals(jar.version())) {
+                throw new BundleException(
+                        present + ", so it needs another version", BundleException.DUPLICATE_BUNDLE_ERROR);
+            }
         }
+    }
+
+    private static boolean isLibrary(Bundle bundle) {
+        return bundle.getHeaders().get(Constants.BUNDLE_ACTIVATOR) == null
+                && bundle.getHeaders().get(Components.HEADER) == null;
+    }
+
+    /** Installs a jar without starting it, unless {@link #requireNoDuplicate} rejects it. */
+    public Bundle install(String location, BundleJar jar) throws BundleException, IOException {
+        requireNoDuplicate(jar);
+        boolean isProvider = named(jar.name()).stream().anyMatch(BundleReplacer::isProvider);
         requireSpace(List.of(jar));
         ServiceRegistration<?> isolation = VersionIsolation.open(context, Set.of(jar.name()));
         try (InputStream content = Files.newInputStream(jar.file())) {
@@ -306,6 +328,11 @@ public final class BundleReplacer {
 
     private void replace(Map<Bundle, BundleJar> jars, BundleUpdate.Mode mode)
             throws BundleException, IOException, InterruptedException {
+        for (Map.Entry<Bundle, BundleJar> change : jars.entrySet()) {
+            if (!change.getValue().name().equals(change.getKey().getSymbolicName())) {
+                requireNoDuplicate(change.getValue());
+            }
+        }
         Set<String> names = new HashSet<>();
         jars.forEach((bundle, jar) -> Collections.addAll(names, String.valueOf(bundle.getSymbolicName()), jar.name()));
         ServiceRegistration<?> isolation = VersionIsolation.open(context, names);

@@ -234,9 +234,18 @@ public record BundleLifecycle(Bundles bundles, Services services) {
     }
 
     private Bundle installFrom(String location) throws CommandFailure {
-        try {
+        BundleReplacer replacer = bundles.replacer();
+        try (BundleJar jar = replacer.read(location)) {
+            Bundle present = bundles.context().getBundle(location);
+            if (present == null) {
+                replacer.requireNoDuplicate(jar);
+            } else if (!replacer.hasContent(present, jar)) {
+                // The framework would return the installed bundle without reading the file.
+                throw new BundleException("The bundle " + Bundles.name(present)
+                        + " was installed from there, and has other content. Use \"bundle:update\".");
+            }
             return bundles.context().installBundle(location);
-        } catch (BundleException e) {
+        } catch (BundleException | IOException e) {
             throw new CommandFailure("Cannot install " + Printable.of(location) + ": " + reason(e));
         }
     }
