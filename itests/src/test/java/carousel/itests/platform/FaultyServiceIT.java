@@ -189,16 +189,26 @@ public class FaultyServiceIT {
 
     @Test
     @Category(Essential.class)
-    public void secondServiceWithAUsedIdIsReported() throws Exception {
+    public void secondServiceWithAUsedIdIsRejected() throws Exception {
         EchoBundle owner = new EchoBundle("owner", 51, false);
         EchoBundle rival = new EchoBundle("rival", 51, false);
-        deployWorking(owner, Way.SHELL, ServiceFault.NONE, "1.0.0");
-        dropWithoutWaiting(rival, ServiceFault.NONE);
-        awaitProblem("rival.*51.*owner");
+        deployWorking(owner, Way.CLUSTER, ServiceFault.NONE, "1.0.0");
+        Path jar = rival.write(ServiceFault.NONE, "1.0.0", node.jars());
+        for (Way way : List.of(Way.CLUSTER, Way.SHELL, Way.DIRECTORY)) {
+            String rejection =
+                    way.install(node.state(), rival.symbolicName(), jar).orElse("");
+            assertTrue(way + ": " + rejection, rejection.contains("has the id 51, which the service owner uses"));
+            if (way == Way.SHELL) {
+                assertEquals(Bundle.RESOLVED, node.bundle(rival.symbolicName()).getState());
+                node.remove(way, rival.symbolicName());
+            }
+            assertEquals(List.of(), node.bundles(rival.symbolicName()));
+        }
+        node.shell("bundle:restart " + owner.symbolicName());
         owner.awaitWorking(node.state(), "1.0.0");
 
-        node.remove(Way.SHELL, owner.symbolicName());
-        rival.awaitWorking(node.state(), "1.0.0");
+        node.remove(Way.CLUSTER, owner.symbolicName());
+        deployWorking(rival, Way.DIRECTORY, ServiceFault.NONE, "2.0.0");
         remove(rival, Way.DIRECTORY);
     }
 

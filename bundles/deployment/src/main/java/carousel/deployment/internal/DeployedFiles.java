@@ -364,23 +364,28 @@ final class DeployedFiles {
         }
     }
 
-    /** Starts the bundle of a file, and returns why it has failed. A failed provider gives way to its predecessor. */
+    /**
+     * Starts the bundle of a file, and returns why it has failed. A failed provider gives way to its predecessor, and a
+     * service to the owner of its id.
+     */
     private Optional<String> start(File file) throws InterruptedException {
         Bundle bundle = context.getBundle(location(file));
         if (bundle == null) {
             states.on(Event.START_ENDED, file);
             return Optional.empty();
         }
-        Optional<String> failure = start(bundle);
+        Optional<BundleException> error = start(bundle);
+        Optional<String> failure = error.map(DeployedFiles::reason);
         if (failure.isEmpty() || bundle.getState() == Bundle.ACTIVE) {
             states.on(Event.START_ENDED, file);
         }
         try {
             if (failure.isEmpty()) {
                 keepIfRunning(file, bundle);
-            } else if (bundle.getState() != Bundle.INSTALLED
-                    && replacer.predecessors(bundle).stream().anyMatch(BundleReplacer::isProvider)) {
-                states.on(Event.PROVIDER_FAILED, file);
+            } else if (error.orElseThrow().getType() == BundleException.DUPLICATE_BUNDLE_ERROR
+                    || (bundle.getState() != Bundle.INSTALLED
+                            && replacer.predecessors(bundle).stream().anyMatch(BundleReplacer::isProvider))) {
+                states.on(Event.GAVE_WAY, file);
                 replacer.uninstall(bundle);
                 reject(file, failure.get());
             }
@@ -400,17 +405,20 @@ final class DeployedFiles {
         }
     }
 
-    private Optional<String> start(Bundle bundle) throws InterruptedException {
+    private Optional<BundleException> start(Bundle bundle) throws InterruptedException {
         try {
             replacer.start(
                     bundle,
                     isOn("felix.fileinstall.bundles.startActivationPolicy") ? Bundle.START_ACTIVATION_POLICY : 0);
             return Optional.empty();
         } catch (BundleException e) {
-            String reason = Printable.of(String.valueOf(e.getMessage()));
-            LOGGER.warn("bundle {} {} does not work: {}", bundle.getSymbolicName(), bundle.getVersion(), reason);
-            return Optional.of(reason);
+            LOGGER.warn("bundle {} {} does not work: {}", bundle.getSymbolicName(), bundle.getVersion(), reason(e));
+            return Optional.of(e);
         }
+    }
+
+    private static String reason(BundleException failure) {
+        return Printable.of(String.valueOf(failure.getMessage()));
     }
 
     private boolean isOn(String property) {

@@ -66,8 +66,8 @@ final class FileStates {
         REVERTED_UNRESOLVED(Jar.WAITING, Start.SAME, Marker.SAME),
         /** The bundle has started, or no longer exists. */
         START_ENDED(Jar.SAME, Start.NOT_PENDING, Marker.SAME),
-        /** The bundle is a provider that has failed to start, and gives way to its predecessor. */
-        PROVIDER_FAILED(Jar.SAME, Start.SAME, Marker.SET),
+        /** The bundle is removed in favour of an earlier provider, or of the service that has its service's id. */
+        GAVE_WAY(Jar.SAME, Start.SAME, Marker.SET),
         /** The file was deleted. {@link WorkingJars#forget} clears the marker after the bundle is removed. */
         DELETED(Jar.SETTLED, Start.NOT_PENDING, Marker.SAME);
 

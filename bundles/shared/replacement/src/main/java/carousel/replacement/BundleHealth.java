@@ -118,6 +118,10 @@ final class BundleHealth {
     Optional<String> partFailure(Bundle bundle, BundleParts earlier) throws InterruptedException {
         for (int poll = 0; ; poll++) {
             BundleParts now = parts(bundle);
+            Optional<String> conflict = now.idConflictSince(earlier);
+            if (conflict.isPresent()) {
+                return conflict;
+            }
             Optional<String> failure = now.failureSince(earlier);
             boolean isFinal = failure.isPresent() && now.has(BundlePart.State.FAILED);
             Optional<String> reason = failure.or(() -> now.lossSince(earlier));

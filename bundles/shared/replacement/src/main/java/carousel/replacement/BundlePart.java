@@ -32,6 +32,11 @@ public record BundlePart(Kind kind, String name, State state, String detail, Set
         return state == State.NEEDS_CONFIGURATION || state == State.NEEDS_BUNDLE;
     }
 
+    /** Returns whether this is a cluster service whose id another service uses. */
+    boolean lacksId() {
+        return kind == Kind.SERVICE && state == State.NEEDS_BUNDLE;
+    }
+
     boolean hasFailed() {
         return state == State.FAILED || state == State.ACTIVATING;
     }

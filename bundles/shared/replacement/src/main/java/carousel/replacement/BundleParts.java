@@ -52,6 +52,15 @@ public record BundleParts(List<BundlePart> parts, boolean hasActivator, boolean 
         return needs.isEmpty() ? "runs" : (isWaiting() ? "is waiting: " : "runs, but ") + needs;
     }
 
+    /** Returns which service has the id of another service, unless that was so in the earlier version too. */
+    Optional<String> idConflictSince(BundleParts earlier) {
+        return parts.stream()
+                .filter(BundlePart::lacksId)
+                .filter(part -> earlier.parts.stream().noneMatch(old -> old.isSameAs(part) && old.lacksId()))
+                .map(part -> "its service " + part.name() + " has " + part.detail())
+                .findFirst();
+    }
+
     /** Returns the error of a part, unless that part had failed in the earlier version too. */
     Optional<String> failureSince(BundleParts earlier) {
         return parts.stream()

@@ -202,12 +202,19 @@ public final class BundleReplacer {
 
     /**
      * Starts a bundle, and throws if a component, service or provider fails. The bundle may wait for something.
+     * If one of its services has the id of another service, the bundle is stopped again, and the exception has the type
+     * {@link BundleException#DUPLICATE_BUNDLE_ERROR}. Otherwise it could take the id whenever the owner restarts.
      *
      * @param options those of {@link Bundle#start(int)}
      */
     public void start(Bundle bundle, int options) throws BundleException, InterruptedException {
         boolean wasActive = bundle.getState() == Bundle.ACTIVE;
         activate(bundle, options);
+        Optional<String> conflict = parts(bundle).idConflictSince(BundleParts.NONE);
+        if (conflict.isPresent() && !wasActive) {
+            suspend(bundle);
+            throw new BundleException(conflict.get(), BundleException.DUPLICATE_BUNDLE_ERROR);
+        }
         requireWorking(bundle, BundleParts.NONE);
         if (!wasActive) {
             logStart(bundle);

@@ -47,6 +47,15 @@ class BundlePartsTest {
     }
 
     @Test
+    void workingServiceDoesNotExcuseANewOneWithAUsedId() {
+        BundleParts earlier = parts(service("count", State.WORKING));
+        BundleParts now = parts(service("count", State.WORKING), service("sum", State.NEEDS_BUNDLE));
+
+        assertEquals(Optional.of("its service sum has the id 40"), now.idConflictSince(earlier));
+        assertEquals(Optional.empty(), now.idConflictSince(now));
+    }
+
+    @Test
     void componentMayWaitForARequirementThatItHadBefore() {
         BundlePart before = new BundlePart(Kind.COMPONENT, "watch", State.WORKING, "", Set.of("Node", "Cpg"));
         BundlePart after = new BundlePart(Kind.COMPONENT, "watch", State.NEEDS_BUNDLE, "a node", Set.of("Node"));
