@@ -213,7 +213,7 @@ final class DeployedFiles {
             Bundle bundle = target(file, jar);
             if (bundle == null) {
                 bundle = installNew(file, jar);
-            } else if (isTouched(file, bundle) || !replacer.hasContent(bundle, jar)) {
+            } else if (needsRestart(file, bundle) || !replacer.hasContent(bundle, jar)) {
                 states.on(Event.UPDATE_BEGUN, file);
                 replacer.update(Map.of(bundle, jar), true);
                 updated(file, bundle, jar);
@@ -238,9 +238,11 @@ final class DeployedFiles {
         return false;
     }
 
-    /** A newer file restarts its own bundle, but a mere copy must not restart a part of the node. */
-    private static boolean isTouched(File file, Bundle bundle) {
-        return file.lastModified() > bundle.getLastModified() && !BundleReplacer.isOfDistribution(bundle);
+    /** A file restarts its bundle if it is newer or the bundle has failed, but a copy never restarts a part of the node. */
+    private boolean needsRestart(File file, Bundle bundle) throws InterruptedException {
+        return !BundleReplacer.isOfDistribution(bundle)
+                && (file.lastModified() > bundle.getLastModified()
+                        || replacer.parts(bundle).hasFailure());
     }
 
     private void updated(File file, Bundle bundle, BundleJar jar) {

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 /** Takes over the jars from FileInstall, which would remove a working bundle before it has read the new one. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
-        service = {ArtifactInstaller.class, ArtifactListener.class, ProblemSource.class},
+        service = {ArtifactInstaller.class, ArtifactListener.class, ProblemSource.class, JarInstaller.class},
         // FileInstall asks the listener with the highest ranking first.
         property = "service.ranking:Integer=1001",
         immediate = true)
@@ -47,6 +47,7 @@ public final class JarInstaller implements ArtifactInstaller, ProblemSource, Syn
 
     private final BundleContext context;
     private final UndeployedJars undeployed = new UndeployedJars();
+    private final RewrittenJars rewritten = new RewrittenJars();
     private final DeployedFiles files;
     private final ExecutorService retries = ThreadPools.upTo(1, "carousel-deployment-retry", Duration.ofSeconds(1));
 
@@ -102,6 +103,7 @@ public final class JarInstaller implements ArtifactInstaller, ProblemSource, Syn
             LOGGER.info("{} is ignored: only files named *.jar are deployed", file);
             return;
         }
+        rewritten.reading(file);
         synchronized (this) {
             if (firstScan != null) {
                 firstScan.add(file);
@@ -118,7 +120,25 @@ public final class JarInstaller implements ArtifactInstaller, ProblemSource, Syn
 
     @Override
     public void uninstall(File file) throws BundleException, IOException, InterruptedException {
+        rewritten.forget(file);
         files.deleted(file);
+    }
+
+    /** Deploys the changed jars that FileInstall misses. It reads the disk, but does not wait for a deployment. */
+    void scanForRewrittenJars() {
+        for (File file : rewritten.scan()) {
+            retries.execute(Futures.loggingFailure(LOGGER, "Deploying " + file, () -> redeploy(file)));
+        }
+    }
+
+    private void redeploy(File file) {
+        try {
+            if (file.exists()) {
+                files.changed(file);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     @Override

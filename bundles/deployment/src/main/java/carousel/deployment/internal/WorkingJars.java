@@ -5,6 +5,7 @@ import carousel.common.file.AtomicFiles;
 import carousel.replacement.BundleJar;
 import java.io.File;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.zip.CRC32;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,7 +44,8 @@ final class WorkingJars {
     void beginAttempt(File file) {
         try {
             Files.createDirectories(directory);
-            AtomicFiles.writeDurable(path(file, ATTEMPT), stamp(file).getBytes(StandardCharsets.UTF_8));
+            AtomicFiles.writeDurable(
+                    path(file, ATTEMPT), (stamp(file) + " " + checksum(file)).getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             warn(e);
         }
@@ -49,7 +53,9 @@ final class WorkingJars {
 
     boolean hasFailed(File file) {
         try {
-            return Files.readString(path(file, ATTEMPT)).equals(stamp(file));
+            // The markers of release 0.8.0 have no checksum.
+            String marker = Files.readString(path(file, ATTEMPT));
+            return marker.equals(stamp(file)) || marker.equals(stamp(file) + " " + checksum(file));
         } catch (IOException e) {
             return false;
         }
@@ -101,6 +107,13 @@ final class WorkingJars {
 
     private static String stamp(File file) {
         return file.length() + " " + file.lastModified();
+    }
+
+    private static long checksum(File file) throws IOException {
+        try (CheckedInputStream content = new CheckedInputStream(Files.newInputStream(file.toPath()), new CRC32C())) {
+            content.transferTo(OutputStream.nullOutputStream());
+            return content.getChecksum().getValue();
+        }
     }
 
     private Path path(File file, String extension) {

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -285,6 +286,34 @@ class DeployedFilesTest {
         assertTrue(file.setLastModified(1000));
         restart(file);
         assertState("a1", "it failed to start");
+    }
+
+    @Test
+    void startTriesOtherContentWithTheSizeAndTimeOfAFailedUpdate() throws Exception {
+        deploy("a", 1, "");
+        files.changed(withFixedSizeAndTime(write("a", 2, FAILS)));
+        restart(withFixedSizeAndTime(write("a", 3, "")));
+        assertState("a3", "");
+    }
+
+    private static File withFixedSizeAndTime(File file) throws IOException {
+        Files.write(file.toPath(), Arrays.copyOf(Files.readAllBytes(file.toPath()), 1000));
+        assertTrue(file.setLastModified(1000));
+        return file;
+    }
+
+    @Test
+    void startHonoursAMarkerWithoutAChecksum() throws Exception {
+        deploy("a", 1, "");
+        File file = deploy("a", 2, FAILS);
+        try (Stream<Path> kept = Files.list(directory.resolve("kept"))) {
+            Path marker = kept.filter(path -> path.toString().endsWith(".attempt"))
+                    .findAny()
+                    .orElseThrow();
+            Files.writeString(marker, file.length() + " " + file.lastModified());
+        }
+        restart(file);
+        assertState("a1", FAILED_BEFORE);
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
@@ -65,8 +68,8 @@ class ScanTriggerTest {
         framework.start();
         context = framework.getBundleContext();
         fileInstall.start(context);
-        trigger = new ScanTrigger(context, INTERVAL_MILLIS);
         installer = new JarInstaller(context, null);
+        trigger = new ScanTrigger(context, installer, INTERVAL_MILLIS);
         context.registerService(
                 ArtifactInstaller.class, installer, FrameworkUtil.asDictionary(Map.of("service.ranking", 1001)));
         awaitIdle();
@@ -120,6 +123,20 @@ class ScanTriggerTest {
         awaitState("a", 3, Bundle.ACTIVE);
         Files.delete(jar);
         await("the bundle is removed", () -> context.getBundles().length == 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void deploysAJarWithAnUnchangedSizeAndTime(boolean isRenamed) throws Exception {
+        Path jar = deploy.resolve("a.jar");
+        for (int version = 1; version <= 3; version++) {
+            Path written = isRenamed ? root.resolve("new") : jar;
+            // The padding follows the end of the archive, and gives all versions one size.
+            Files.write(written, Arrays.copyOf(bundle("a", Integer.toString(version)), 1000));
+            Files.setLastModifiedTime(written, FileTime.fromMillis(1000));
+            Files.move(written, jar, StandardCopyOption.ATOMIC_MOVE);
+            awaitState("a", version, Bundle.ACTIVE);
+        }
     }
 
     @Test

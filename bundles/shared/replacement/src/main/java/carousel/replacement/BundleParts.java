@@ -26,6 +26,11 @@ public record BundleParts(List<BundlePart> parts, boolean hasActivator, boolean 
         return parts.stream().anyMatch(part -> part.state() == state);
     }
 
+    /** Returns whether a component or a service has failed. */
+    public boolean hasFailure() {
+        return parts.stream().anyMatch(BundlePart::hasFailed);
+    }
+
     private boolean hasWorking(Kind kind) {
         return of(kind, State.WORKING).findAny().isPresent();
     }
