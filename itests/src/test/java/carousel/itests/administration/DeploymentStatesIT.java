@@ -2,6 +2,7 @@ package carousel.itests.administration;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -86,6 +87,41 @@ class DeploymentStatesIT {
         } finally {
             node.close();
         }
+    }
+
+    @Test
+    void deploymentOfTheSameJarRestartsOnlyAFailedBundle() throws Exception {
+        NodeProcess node = start();
+        try {
+            enableAdministration(node);
+            Path released = OrdersBundle.write(directory.resolve("released.jar"), "1", Map.of());
+            node.shell("deploy " + released);
+            Path marker = node.state().resolve("orders");
+            Files.writeString(marker, "not restarted");
+            node.shell("deploy " + released);
+            assertEquals("not restarted", orders(node));
+
+            // No version can start while a directory has the name of its file.
+            Files.delete(marker);
+            Path obstacle = Files.createFile(Files.createDirectory(marker).resolve("obstacle"));
+            assertContains(failure(node, "deploy " + jar(2, Map.of())), "the previous version fails too");
+            Files.delete(obstacle);
+            Files.delete(marker);
+            node.shell("deploy " + released);
+            assertEquals("1 -", orders(node));
+
+            assertContains(failure(node, "bundle:update orders " + jar(2, Map.of())), "deployed on all nodes");
+            assertContains(failure(node, "bundle:install -s " + jar(2, Map.of())), "only one version may run");
+            node.shell("undeploy orders; bundle:install -s " + jar(2, Map.of()));
+            assertContains(failure(node, "bundle:install -s " + jar(3, Map.of())), "has other content");
+            assertEquals("2 -", orders(node));
+        } finally {
+            node.close();
+        }
+    }
+
+    private static String failure(NodeProcess node, String line) {
+        return assertThrows(IOException.class, () -> node.shell(line)).toString();
     }
 
     @ParameterizedTest

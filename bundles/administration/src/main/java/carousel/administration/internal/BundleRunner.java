@@ -23,6 +23,9 @@ interface BundleRunner {
     /** Works like {@link #run}, but returns to versions that have run before, even if they provide less. */
     Map<String, String> revert(List<Deployed> wanted) throws InterruptedException;
 
+    /** Starts the installed bundle again if it has this jar, and has failed or is stopped. Throws if it fails again. */
+    void revive(Deployed bundle) throws AdministrationException, InterruptedException;
+
     boolean isRunning(Deployed bundle);
 
     /** Returns the state of a running bundle's components and services. */

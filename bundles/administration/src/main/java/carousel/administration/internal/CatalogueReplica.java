@@ -194,6 +194,9 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
         }
         applied = List.of(change);
         renewTrial();
+        if (!change.isRemoved()) {
+            bundles.revive(change);
+        }
         PeerReply others = runBundles();
         renewTrial(); // The time that the old version took to stop does not count against the new one.
         if (bundleProblems.containsKey(change.name()) || !(change.isRemoved() || bundles.isRunning(change))) {

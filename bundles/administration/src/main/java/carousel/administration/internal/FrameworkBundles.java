@@ -6,9 +6,8 @@ import carousel.replacement.BundleParts;
 import carousel.replacement.BundleReplacer;
 import carousel.replacement.prediction.StopImpact;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -17,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.WeakHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
@@ -26,13 +26,11 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.Version;
 import org.osgi.framework.startlevel.BundleStartLevel;
+import org.osgi.framework.wiring.BundleRevision;
 
-/**
- * Installs deployed bundles in the OSGi framework. A file in each bundle's data area has the digest of its jar.
- */
+/** Installs deployed bundles in the OSGi framework. */
 final class FrameworkBundles implements BundleRunner {
-    private static final String SCHEME = "cluster:";
-    private static final String DIGEST_FILE = "carousel.digest";
+    private static final String SCHEME = BundleReplacer.CLUSTER_SCHEME;
 
     private final BundleContext context;
     private final BundleReplacer replacer;
@@ -42,6 +40,9 @@ final class FrameworkBundles implements BundleRunner {
 
     /** Bundles that were active until a dependency was removed. They are restarted when it is back. */
     private final Set<Bundle> missingDependency = new HashSet<>();
+
+    /** The digest of the jar that each revision is known to have. Any update of a bundle creates a new revision. */
+    private final Map<BundleRevision, String> digests = Collections.synchronizedMap(new WeakHashMap<>());
 
     /** @param signatures returns why a jar's signature is rejected, or an empty string if the jar may run */
     FrameworkBundles(BundleContext context, CatalogueStore store, UnaryOperator<String> signatures) {
@@ -100,16 +101,35 @@ final class FrameworkBundles implements BundleRunner {
 
     private boolean isInstalled(Deployed bundle) {
         Optional<Bundle> found = installed(bundle);
-        try {
-            return found.isPresent()
-                    && Files.readString(digestFile(found.get())).equals(bundle.digest());
-        } catch (IOException e) {
+        BundleRevision revision =
+                found.map(one -> one.adapt(BundleRevision.class)).orElse(null);
+        if (revision == null) {
             return false;
         }
+        if (!digests.containsKey(revision) && BundleReplacer.hasContent(found.get(), store.jar(bundle.digest()))) {
+            digests.put(revision, bundle.digest());
+        }
+        return bundle.digest().equals(digests.get(revision));
     }
 
-    private static Path digestFile(Bundle bundle) {
-        return bundle.getDataFile(DIGEST_FILE).toPath();
+    private void recordDigest(Bundle installed, Deployed bundle) {
+        digests.put(installed.adapt(BundleRevision.class), bundle.digest());
+    }
+
+    @Override
+    public synchronized void revive(Deployed bundle) throws AdministrationException, InterruptedException {
+        if (!isInstalled(bundle)) {
+            return;
+        }
+        Bundle present = installed(bundle).orElseThrow();
+        try {
+            if (replacer.parts(present).hasFailure()) {
+                replacer.stop(present, Bundle.STOP_TRANSIENT);
+            }
+            replacer.start(present, 0);
+        } catch (BundleException e) {
+            throw new AdministrationException(String.valueOf(e.getMessage()));
+        }
     }
 
     @Override
@@ -213,7 +233,7 @@ final class FrameworkBundles implements BundleRunner {
         for (Deployed bundle : toInstall) {
             try (BundleJar jar = admit(bundle)) {
                 Bundle added = replacer.install(SCHEME + bundle.name(), jar);
-                Files.writeString(digestFile(added), bundle.digest());
+                recordDigest(added, bundle);
                 installed.add(added);
             } catch (AdministrationException e) {
                 problems.put(bundle.name(), e.reason());
@@ -238,7 +258,7 @@ final class FrameworkBundles implements BundleRunner {
                 replacer.update(jars, true);
             }
             for (Deployed bundle : bundles) {
-                Files.writeString(digestFile(installed(bundle).orElseThrow()), bundle.digest());
+                recordDigest(installed(bundle).orElseThrow(), bundle);
             }
             return Optional.empty();
         } catch (AdministrationException e) {

@@ -99,8 +99,10 @@ record ReplyPrinter(ClusterNodes names, boolean json) {
         }
         return (confirmed.isEmpty() ? "" : "the change was rolled back on " + String.join(", ", confirmed) + ", but ")
                 + String.join(", ", others)
-                + " did not confirm the previous version. A node returns to it by itself within "
-                + CatalogueReplica.TRIAL_TIMEOUT.toSeconds() + " s; check that with \"deploy\".";
+                + " did not confirm the previous version. A disconnected node rolls back by itself within "
+                + CatalogueReplica.TRIAL_TIMEOUT.toSeconds()
+                + " s. Check that with \"deploy\". If the previous version has failed too, fix the cause and deploy it"
+                + " again.";
     }
 
     /** Throws if any node failed. The message is {@code prefix} followed by the names of those nodes. */

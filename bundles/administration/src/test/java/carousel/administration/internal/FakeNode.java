@@ -130,6 +130,9 @@ public final class FakeNode implements BundleRunner, Configurations {
     }
 
     @Override
+    public void revive(Deployed bundle) {}
+
+    @Override
     public BundleParts parts(Deployed bundle) {
         return BundleParts.NONE;
     }

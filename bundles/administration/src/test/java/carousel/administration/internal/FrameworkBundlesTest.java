@@ -1,6 +1,7 @@
 package carousel.administration.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,6 +9,7 @@ import carousel.administration.internal.CatalogueEntry.Deployed;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -89,6 +91,36 @@ class FrameworkBundlesTest {
         Deployed next = jar("library", "Export-Package: b");
         unsigned.add(store.jar(next.digest()).toString());
         assertEquals(Map.of("library", "it is not signed"), bundles.run(List.of(next)));
+        assertTrue(bundles.isRunning(library));
+    }
+
+    @Test
+    void restoresABundleThatWasUpdatedThroughTheFramework() throws Exception {
+        Bundle installed = framework.getBundleContext().getBundle("cluster:library");
+        installed.update(Files.newInputStream(
+                store.jar(jar("library", "Export-Package: b").digest())));
+        assertFalse(bundles.isRunning(library));
+
+        assertEquals(Map.of(), bundles.run(List.of(library)));
+        assertEquals("a", installed.getHeaders().get(Constants.EXPORT_PACKAGE));
+    }
+
+    @Test
+    void recognisesTheBundleThatAFailedUpdateHasRestored() throws Exception {
+        assertEquals(
+                Set.of("library"),
+                bundles.run(List.of(jar("library", "Bundle-Activator: no.Such")))
+                        .keySet());
+        assertTrue(bundles.isRunning(library));
+    }
+
+    @Test
+    void onlyADeploymentStartsAStoppedBundle() throws Exception {
+        framework.getBundleContext().getBundle("cluster:library").stop();
+        bundles.run(List.of(library));
+        assertFalse(bundles.isRunning(library));
+
+        bundles.revive(library);
         assertTrue(bundles.isRunning(library));
     }
 

@@ -97,7 +97,7 @@ final class DeployedFiles {
         }
         retryUnresolved();
         // The engine may be waiting for a transport of "carousel deploy" whose library is one of these files.
-        startResolvable(location -> location.startsWith("cluster:"));
+        startResolvable(location -> location.startsWith(BundleReplacer.CLUSTER_SCHEME));
     }
 
     private static Version version(File file) {
@@ -238,7 +238,7 @@ final class DeployedFiles {
         return false;
     }
 
-    /** A file restarts its bundle if it is newer or the bundle has failed, but a copy never restarts a part of the node. */
+    /** A file restarts its bundle if it is newer or the bundle has failed, unless the bundle is a part of the node. */
     private boolean needsRestart(File file, Bundle bundle) throws InterruptedException {
         return !BundleReplacer.isOfDistribution(bundle)
                 && (file.lastModified() > bundle.getLastModified()

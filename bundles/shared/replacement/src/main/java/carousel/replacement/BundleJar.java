@@ -6,12 +6,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.net.URL;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.jar.Attributes;
@@ -120,6 +123,36 @@ public final class BundleJar implements AutoCloseable {
         }
     }
 
+    static boolean isContentOf(Bundle bundle, Path file) throws IOException {
+        try (JarFile jar = new JarFile(file.toFile(), false)) {
+            List<JarEntry> entries =
+                    jar.stream().filter(entry -> !entry.isDirectory()).toList();
+            for (JarEntry entry : entries) {
+                URL installed = bundle.getEntry(entry.getName());
+                if (installed == null) {
+                    return false;
+                }
+                try (InputStream actual = installed.openStream();
+                        InputStream expected = jar.getInputStream(entry)) {
+                    if (!Arrays.equals(actual.readAllBytes(), expected.readAllBytes())) {
+                        return false;
+                    }
+                }
+            }
+            return entries.size() == countFiles(bundle, "/");
+        }
+    }
+
+    private static int countFiles(Bundle bundle, String parent) {
+        int count = 0;
+        Enumeration<String> paths = bundle.getEntryPaths(parent);
+        while (paths != null && paths.hasMoreElements()) {
+            String path = paths.nextElement();
+            count += path.endsWith("/") ? countFiles(bundle, path) : 1;
+        }
+        return count;
+    }
+
     private static BundleJar create(Path directory, Content content) throws IOException {
         Path file = Files.createTempFile(directory, "bundle", ".jar");
         try {
@@ -152,7 +185,8 @@ public final class BundleJar implements AutoCloseable {
 
     /** Returns whether the bundle runs no code by itself, because it has neither an activator nor components. */
     public boolean isLibrary() {
-        return header(Constants.BUNDLE_ACTIVATOR).isEmpty() && header(Components.HEADER).isEmpty();
+        return header(Constants.BUNDLE_ACTIVATOR).isEmpty()
+                && header(Components.HEADER).isEmpty();
     }
 
     boolean hasContentOf(BundleJar other) {

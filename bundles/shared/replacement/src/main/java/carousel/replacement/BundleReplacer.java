@@ -31,6 +31,9 @@ import org.slf4j.LoggerFactory;
  * its methods block. The message of each exception is a clause that states the reason.
  */
 public final class BundleReplacer {
+    /** The beginning of the location of a bundle that {@code carousel deploy} has installed. */
+    public static final String CLUSTER_SCHEME = "cluster:";
+
     private static final long POLL_MILLIS = 100;
 
     /** The space for the framework's small files, and for what the log writes during a change. */
@@ -131,6 +134,15 @@ public final class BundleReplacer {
     public boolean hasContent(Bundle bundle, BundleJar jar) throws IOException {
         try (BundleJar content = contentOf(bundle)) {
             return content.hasContentOf(jar);
+        }
+    }
+
+    /** Returns whether a bundle has the content of a file that can be read. It needs no disk space. */
+    public static boolean hasContent(Bundle bundle, Path file) {
+        try {
+            return BundleJar.isContentOf(bundle, file);
+        } catch (IOException e) {
+            return false;
         }
     }
 

@@ -95,6 +95,7 @@ public record BundleLifecycle(Bundles bundles, Services services) {
               bundle:update BUNDLE [FILE]
 
             BUNDLE is a symbolic name, NAME/VERSION or an id.
+            A bundle that "deploy" has installed on all nodes can be updated only with "deploy".
 
             Examples:
               bundle:update com.example.orders orders-1.3.0.jar""";
@@ -252,6 +253,10 @@ public record BundleLifecycle(Bundles bundles, Services services) {
 
     private @Nullable Object update(Invocation call) throws Exception {
         Bundle target = bundles.require(call.operand(0));
+        if (target.getLocation().startsWith(BundleReplacer.CLUSTER_SCHEME)) {
+            throw new CommandFailure("Cannot update " + Bundles.name(target)
+                    + " on one node, because it is deployed on all nodes. Use \"deploy\".");
+        }
         String location = call.operands().size() == 1 ? "" : BundleLocations.of(call, call.operand(1));
         return change("update", announcedRestart(call, List.of(target)), (replacer, bundle) -> {
             if (bundle.getBundleId() == 0) {

@@ -58,8 +58,8 @@ public final class BundleProblems implements ProblemSource {
                             "bundle_failed",
                             Bundles.name(bundle),
                             "The deployed bundle " + Bundles.name(bundle) + " has failed to start. " + reasons.get(0),
-                            "Replace or remove it. \"carousel bundle:diag " + Bundles.name(bundle)
-                                    + "\" there shows the details."));
+                            "\"carousel bundle:diag " + Bundles.name(bundle) + "\" there shows the details. Fix the"
+                                    + " cause and deploy the bundle again, or remove it."));
                 } else if (isStopped(bundle)) {
                     problems.add(new Problem(
                             Problem.Severity.WARNING,
