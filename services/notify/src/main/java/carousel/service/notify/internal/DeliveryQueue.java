@@ -9,6 +9,7 @@ import carousel.service.notify.internal.DeliveryException.Kind;
 import carousel.service.notify.internal.NotificationBacklog.Entry;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -290,17 +291,40 @@ final class DeliveryQueue implements AutoCloseable {
         return oldest != null && later != null && later.failures == 0 && mayBeOvertaken(oldest);
     }
 
+    /** Queues the events that the receiver's previous queue has not delivered. Call it before {@link #add}. */
+    synchronized void takeOver(List<Notification> undelivered) {
+        undelivered.forEach(notification -> backlog.add(new Entry(notification, false)));
+        notifyAll();
+    }
+
+    /** Stops like {@link #close}, but returns the backlog. It includes an event whose delivery was interrupted. */
+    List<Notification> handOver() {
+        stop();
+        synchronized (this) {
+            if (overflowCount > 0) {
+                log.warn("Dropped {} events for {} because its backlog was full.", overflowCount, name);
+            }
+            return backlog.notifications();
+        }
+    }
+
     /** Drops the backlog, and waits up to two seconds for the thread to close the receiver. */
     @Override
     public void close() {
         synchronized (this) {
-            isClosed = true;
             if (backlog.size() + overflowCount > 0) {
                 log.warn(
                         "Dropped {} events for {} because notifications are stopping.",
                         backlog.size() + overflowCount,
                         name);
             }
+        }
+        stop();
+    }
+
+    private void stop() {
+        synchronized (this) {
+            isClosed = true;
         }
         thread.interrupt();
         try {

@@ -3,6 +3,7 @@ package carousel.service.notify.internal;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,10 @@ final class NotificationBacklog {
         }
         entries.addLast(entry);
         return isFull;
+    }
+
+    List<Notification> notifications() {
+        return entries.stream().map(entry -> entry.notification).toList();
     }
 
     int size() {

@@ -15,9 +15,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -32,11 +34,12 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends notifications while {@code etc/carousel.notify.cfg} exists, and restarts when the file changes. */
+/** Sends notifications while {@code etc/carousel.notify.cfg} exists. A change of the file keeps the queued events. */
 @Component(
         service = {},
         immediate = true,
@@ -48,15 +51,14 @@ public final class NotifyComponent {
     private static final long IDLE_THREAD_SECONDS = 60;
 
     /**
-     * The last sequence number of each receiver. It is static because OSGi recreates the component when the settings
-     * change.
+     * The last sequence number of each receiver. It is static because OSGi recreates the component when a service
+     * that it needs restarts.
      */
     private static final Map<String, AtomicLong> SEQUENCES = new ConcurrentHashMap<>();
 
     /** @param kind the name of the receiver in the settings */
-    private record Subscription(String kind, DeliveryQueue outbox) {}
+    private record Subscription(String kind, String name, DeliveryQueue outbox) {}
 
-    private final NotifySettings settings;
     private final BundleContext context;
     private final Node node;
     private final Cmap cmap;
@@ -70,7 +72,13 @@ public final class NotifyComponent {
             ThreadPools.upTo(Integer.MAX_VALUE, NotifyComponent::newThread, Duration.ofSeconds(IDLE_THREAD_SECONDS));
 
     // Guarded by this.
+    private NotifySettings settings;
+    private @Nullable LocalNode localNode;
     private final List<Subscription> subscriptions = new ArrayList<>();
+
+    /** The undelivered events by receiver, while the receiver has no queue. */
+    private final Map<String, List<Notification>> undelivered = new HashMap<>();
+
     private @Nullable ClusterWatch watch;
     private @Nullable FaultWatch faultWatch;
     private @Nullable ServiceRegistration<ProblemListener> problemListener;
@@ -84,7 +92,7 @@ public final class NotifyComponent {
             @Reference Node node,
             @Reference Cmap cmap,
             @Reference Quorum quorum) {
-        this.settings = NotifySettings.of(properties);
+        this.settings = read(properties);
         this.context = context;
         this.node = node;
         this.cmap = cmap;
@@ -95,11 +103,42 @@ public final class NotifyComponent {
                         ? context.getDataFile(EngineBoots.FILE_NAME).toPath()
                         : Path.of(state, EngineBoots.FILE_NAME),
                 InstantSource.system());
-        settings.problems().forEach(problem -> LOG.error("etc/carousel.notify.cfg: {}.", problem));
         Futures.logFailureAtDebug(
                 node.configuration().thenAccept(configuration -> executor.execute(() -> begin(configuration))),
                 LOG,
                 "Reading the node's configuration");
+    }
+
+    private static NotifySettings read(Map<String, Object> properties) {
+        NotifySettings settings = NotifySettings.of(properties);
+        settings.problems().forEach(problem -> LOG.error("etc/carousel.notify.cfg: {}.", problem));
+        return settings;
+    }
+
+    /** Replaces the receivers. Each new receiver gets the events that its predecessor has not accepted. */
+    @Modified
+    synchronized void modified(Map<String, Object> properties) {
+        stopWatching();
+        subscriptions.forEach(subscription ->
+                undelivered.put(subscription.name(), subscription.outbox().handOver()));
+        subscriptions.clear();
+        settings = read(properties);
+        if (localNode != null) {
+            startWatching(localNode);
+        }
+        // A mistake in the file can disable a receiver, which then gets its events after the correction.
+        if (settings.problems().isEmpty()) {
+            dropUndelivered("it is no longer a receiver");
+        }
+    }
+
+    private void dropUndelivered(String reason) {
+        undelivered.forEach((name, events) -> {
+            if (!events.isEmpty()) {
+                LOG.warn("Dropped {} events for {} because {}.", events.size(), name, reason);
+            }
+        });
+        undelivered.clear();
     }
 
     private void executeUnlessStopped(Runnable task) {
@@ -120,15 +159,20 @@ public final class NotifyComponent {
         if (isClosed) {
             return;
         }
-        LocalNode local = new LocalNode(hostName(), configuration.local().nodeId());
+        localNode = new LocalNode(hostName(), configuration.local().nodeId());
+        startWatching(localNode);
+    }
+
+    private void startWatching(LocalNode local) {
         subscribeReceivers(local);
+        NotifySettings current = settings;
         List<Subscription> all = List.copyOf(subscriptions);
         HostNameResolver names = new HostNameResolver(
                 settings.looksUpNames() ? HostNameResolver::reverseLookup : UnaryOperator.identity(),
                 executor,
                 HostNameResolver.DEFAULT_TIMEOUT);
         BiConsumer<ClusterEvent, Instant> listener = (event, time) -> all.stream()
-                .filter(subscription -> settings.selects(subscription.kind(), event.type()))
+                .filter(subscription -> current.selects(subscription.kind(), event.type()))
                 .forEach(subscription -> subscription.outbox().add(event, time));
         watch = new ClusterWatch(cmap, quorum, local, names::of, executor, listener);
         if (all.stream().anyMatch(subscription -> settings.selects(subscription.kind(), EventType.FAULT))) {
@@ -173,8 +217,10 @@ public final class NotifyComponent {
     private void subscribe(String kind, String nameSuffix, NotificationReceiver receiver) {
         String name = kind + nameSuffix;
         AtomicLong sequence = SEQUENCES.computeIfAbsent(name, key -> new AtomicLong());
-        subscriptions.add(new Subscription(
-                kind, new DeliveryQueue(name, receiver, sequence::incrementAndGet, DeliveryQueue.Timing.DEFAULT, LOG)));
+        DeliveryQueue outbox =
+                new DeliveryQueue(name, receiver, sequence::incrementAndGet, DeliveryQueue.Timing.DEFAULT, LOG);
+        outbox.takeOver(Objects.requireNonNullElse(undelivered.remove(name), List.of()));
+        subscriptions.add(new Subscription(kind, name, outbox));
     }
 
     /** Returns the result of gethostname(2), as {@code corosync-notifyd} does. */
@@ -189,16 +235,24 @@ public final class NotifyComponent {
     @Deactivate
     synchronized void deactivate() {
         isClosed = true;
+        stopWatching();
+        threads.shutdown();
+        subscriptions.forEach(subscription -> subscription.outbox().close());
+        dropUndelivered("notifications are stopping");
+    }
+
+    private void stopWatching() {
         if (watch != null) {
             watch.close();
+            watch = null;
         }
         if (faultWatch != null) {
             faultWatch.close();
+            faultWatch = null;
         }
         if (problemListener != null) {
             problemListener.unregister();
+            problemListener = null;
         }
-        threads.shutdown();
-        subscriptions.forEach(subscription -> subscription.outbox().close());
     }
 }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
@@ -64,6 +65,22 @@ class DeliveryQueueTest {
 
     private static List<Long> range(long first, long last) {
         return LongStream.rangeClosed(first, last).boxed().toList();
+    }
+
+    @Test
+    void successorDeliversTheBacklogIncludingAnInterruptedEvent() throws InterruptedException {
+        Semaphore sending = new Semaphore(0);
+        DeliveryQueue previous = outbox(_ -> {
+            sending.release();
+            new Semaphore(0).acquire();
+        });
+        add(previous, 3);
+        sending.acquire();
+
+        try (DeliveryQueue next = outbox(notification -> accepted.add(notification.sequence()))) {
+            next.takeOver(previous.handOver());
+            assertEquals(range(1, 3), awaitAccepted(3));
+        }
     }
 
     /** The receiver recovers during a backoff, that is, just before an attempt for the oldest event. */

@@ -1,0 +1,56 @@
+package carousel.itests.monitoring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import carousel.itests.fixture.Await;
+import carousel.itests.fixture.NodeProcess;
+import carousel.itests.fixture.SingleNodeCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A receiver gets the events that were queued before its settings were corrected. */
+class NotificationQueueIT {
+    @TempDir
+    Path directory;
+
+    @Test
+    void queueSurvivesChangesOfTheSettingsIncludingAnInvalidOne() throws Exception {
+        SingleNodeCluster.configure(directory, "");
+        NodeProcess node = new NodeProcess(
+                Path.of(System.getProperty("full.dir")),
+                directory.resolve("home"),
+                List.of(),
+                "--node",
+                "one",
+                "-c",
+                directory.resolve("corosync.conf").toString());
+        try {
+            node.awaitMembers(1);
+            Path settings = node.home().resolve("etc/carousel.notify.cfg");
+            Files.writeString(settings, "command = " + directory.resolve("absent") + "\n");
+            Await.until("the first event waits", () -> node.log().contains("Cannot deliver events to command"));
+
+            Files.writeString(settings, "comand = misspelt\n");
+            Await.until("the mistake is logged", () -> node.log().contains("comand"));
+
+            Path received = directory.resolve("received");
+            Path program =
+                    Files.writeString(directory.resolve("record"), "#!/bin/sh\necho $CAROUSEL_SEQUENCE >> " + received);
+            Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
+            Files.writeString(settings, "command = " + program + "\n");
+            Await.until(
+                    "two events have arrived",
+                    () -> Files.readAllLines(received).size() >= 2);
+
+            assertEquals(List.of("1", "2"), Files.readAllLines(received).subList(0, 2));
+            assertFalse(node.log().contains("Dropped"), node::log);
+        } finally {
+            node.close();
+        }
+    }
+}
