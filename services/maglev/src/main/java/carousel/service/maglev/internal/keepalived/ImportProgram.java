@@ -66,10 +66,12 @@ public final class ImportProgram {
 
     static Translation translate(List<Path> paths) throws IOException {
         List<Statement> files = new ArrayList<>();
+        List<String> includeNotes = new ArrayList<>();
         for (Path path : paths) {
-            files.add(KeepalivedReader.read(path));
+            files.add(KeepalivedReader.read(path, includeNotes::add));
         }
         Translation result = translateFirst(files);
+        includeNotes.forEach(result::note);
         for (int i = 1; i < files.size(); i++) {
             ServerComparison.compare(result, paths.get(i), translateFirst(List.of(files.get(i))));
         }

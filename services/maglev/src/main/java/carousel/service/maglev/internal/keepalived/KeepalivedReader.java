@@ -4,15 +4,14 @@ import carousel.api.os.FileErrors;
 import carousel.text.SettingsEncoding;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -30,10 +29,10 @@ final class KeepalivedReader {
     private static final Pattern TOKEN = Pattern.compile(
             "([#!].*+)|\"((?:[^\"\\\\]|\\\\.?)*+)\"?|([{}])|'([^']*+)'|((?:\\$\\{\\w*+}|[^\\s\\h#!\"{}])++)");
 
-    private static final Pattern INCLUDE = Pattern.compile("include[rmwba]?");
-    private static final Pattern WILDCARD = Pattern.compile("[*?\\[]");
+    private static final Pattern INCLUDE = Pattern.compile("include([rmwba]?)[ \\t]++([^#!]++)");
 
     private final Statement root;
+    private final Consumer<String> notes;
     private final Deque<Statement> openBlocks = new ArrayDeque<>();
 
     /** The statement to which an opening brace would belong. The brace may be on the next line. */
@@ -42,7 +41,8 @@ final class KeepalivedReader {
     private int bytesLeft = MAX_BYTES;
     private int filesLeft = MAX_FILES;
 
-    private KeepalivedReader(Path file) {
+    private KeepalivedReader(Path file, Consumer<String> notes) {
+        this.notes = notes;
         root = new Statement(file.toString(), List.of(""));
         openBlocks.push(root);
     }
@@ -50,10 +50,11 @@ final class KeepalivedReader {
     /**
      * Returns a statement whose block is the file's content.
      *
+     * @param notes receives a message for each included file that is missing or skipped
      * @throws IOException with a message for the user
      */
-    static Statement read(Path file) throws IOException {
-        KeepalivedReader reader = new KeepalivedReader(file);
+    static Statement read(Path file, Consumer<String> notes) throws IOException {
+        KeepalivedReader reader = new KeepalivedReader(file, notes);
         reader.readFile(file, 0);
         if (reader.openBlocks.size() > 1) {
             throw new IOException(reader.openBlocks.element().location() + ": the block has no closing brace.");
@@ -67,18 +68,28 @@ final class KeepalivedReader {
             String location = file + ":" + ++number;
             List<String> words = new ArrayList<>();
             Matcher token = TOKEN.matcher(line);
+            Matcher include = INCLUDE.matcher(line);
             while (token.find() && token.group(1) == null) {
+                if (words.isEmpty()
+                        && include.region(token.start(), line.length()).lookingAt()) {
+                    include(
+                            file,
+                            new Include(
+                                    location, include.group(1), include.group(2).strip()),
+                            includeDepth);
+                    break;
+                }
                 if (token.group(3) == null) {
                     words.add(
                             token.group(2) == null
                                     ? Objects.requireNonNullElse(token.group(4), token.group())
                                     : token.group(2).replace("\\\"", "\""));
                 } else {
-                    endStatement(file, location, words, includeDepth);
+                    endStatement(location, words);
                     brace(token.group(3), location);
                 }
             }
-            endStatement(file, location, words, includeDepth);
+            endStatement(location, words);
         }
     }
 
@@ -101,45 +112,22 @@ final class KeepalivedReader {
         }
     }
 
-    private void endStatement(Path file, String location, List<String> words, int includeDepth) throws IOException {
-        if (words.isEmpty()) {
-            return;
-        }
-        Statement statement = new Statement(location, words);
-        words.clear();
-        if (!INCLUDE.matcher(statement.keyword()).matches()) {
-            openBlocks.element().add(statement);
-            previous = statement;
-        } else if (includeDepth == MAX_INCLUDE_DEPTH) {
-            throw new IOException(location + ": includes are nested more than " + MAX_INCLUDE_DEPTH
-                    + " deep. Check whether a file includes itself.");
-        } else {
-            for (Path included : matchingFiles(file, statement)) {
-                readFile(included, includeDepth + 1);
-            }
+    private void endStatement(String location, List<String> words) {
+        if (!words.isEmpty()) {
+            previous = new Statement(location, words);
+            openBlocks.element().add(previous);
+            words.clear();
         }
     }
 
-    /** Resolves the pattern against the directory of the including file, as keepalived does. */
-    private static List<Path> matchingFiles(Path includingFile, Statement include) throws IOException {
-        List<Path> files = new ArrayList<>();
-        try {
-            Path pattern = includingFile.resolveSibling(include.word(1));
-            String name = String.valueOf(pattern.getFileName());
-            if (!WILDCARD.matcher(name).find()) {
-                return List.of(pattern);
-            }
-            try (DirectoryStream<Path> entries = Files.newDirectoryStream(pattern.resolveSibling("."), name)) {
-                entries.forEach(entry -> files.add(entry.normalize()));
-            }
-        } catch (IOException | IllegalArgumentException e) {
-            throw new IOException(
-                    include.location() + ": " + include.word(1) + " cannot be included: " + FileErrors.reason(e) + ".",
-                    e);
+    private void include(Path includingFile, Include include, int includeDepth) throws IOException {
+        if (includeDepth == MAX_INCLUDE_DEPTH) {
+            throw new IOException(include.location() + ": includes are nested more than " + MAX_INCLUDE_DEPTH
+                    + " deep. Check whether a file includes itself.");
         }
-        files.removeIf(Files::isDirectory);
-        Collections.sort(files);
-        return List.copyOf(files);
+        for (Path included : include.files(includingFile, notes)) {
+            readFile(included, includeDepth + 1);
+        }
     }
 
     private void brace(String brace, String location) throws IOException {

@@ -263,6 +263,13 @@ class ImportProgramTest {
     }
 
     @Test
+    void mentionsAnIncludeThatMatchesNothing() throws IOException {
+        Translation result = translate(PRIMARY + "\ninclude absent.d/*.conf\n");
+
+        assertTrue(result.notes().stream().anyMatch(note -> note.contains("No file on this host matches absent.d/")));
+    }
+
+    @Test
     void encodingAndLineEndingsDoNotMatter() throws IOException {
         Map<String, String> expected = translate(PRIMARY).maglev().keys("");
         Path file = directory.resolve("windows.conf");
@@ -277,7 +284,7 @@ class ImportProgramTest {
             }                    | 0.conf:1: the closing brace has no opening brace.
             {                    | 0.conf:1: the opening brace follows no keyword.
             include 0.conf       | Check whether a file includes itself.
-            include absent.conf  | absent.conf cannot be read: No such file or directory.
+            includem absent.conf | absent.conf does not exist, which includem forbids.
             """)
     void namesTheCauseOfAnError(String content, String message) {
         IOException error = assertThrows(IOException.class, () -> translate(content));
