@@ -50,7 +50,7 @@
         content: "{{ carousel_satellite_file }}\n{{ carousel_satellite_sections }}"
         dest: /etc/corosync/corosync.conf
         mode: "0644"
-        validate: carousel check --startable %s
+        validate: carousel check %s
       register: carousel_written
 
     - name: Start the satellite

@@ -133,6 +133,11 @@ class DistributionProgramsIT {
         ProgramRun check = program("-f", "-t", "-c", good.toString(), "--node", "here");
         assertEquals("Corosync Cluster Engine exiting normally\n", check.errors());
         assertEquals(0, check.status());
+        Path unstartable = Files.writeString(
+                directory.resolve("unstartable.conf"), Files.readString(good) + "system {\npriority: high\n}\n");
+        ProgramRun lenient = program("-t", "-c", unstartable.toString(), "--node", "here");
+        assertEquals(0, lenient.status(), lenient::errors);
+        assertTrue(lenient.errors().contains("warning: a node would fail to start"), lenient::errors);
         Path bad = Files.writeString(directory.resolve("bad.conf"), "totem {\n");
         ProgramRun refused = program("-c", bad.toString(), "-t");
         assertEquals(8, refused.status(), refused::errors);

@@ -35,7 +35,7 @@ record NodeArguments(
 
               -c, --configuration FILE   the corosync.conf (default: a one-node cluster on 127.0.0.1)
               -f                         accepted for compatibility; the node always runs in the foreground
-              -t                         check the file as carousel-check does (default: /etc/corosync/corosync.conf)
+              -t                         run "carousel-check -t" (default: /etc/corosync/corosync.conf)
               --node NAME                the local node's name in the nodelist (default: the host name)
               --state DIRECTORY          the state directory (default: state in the distribution)
               --etc DIRECTORY            your settings, such as jvm.options (default: etc in the distribution)

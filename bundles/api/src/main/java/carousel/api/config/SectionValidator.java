@@ -14,10 +14,13 @@ import org.osgi.annotation.versioning.ConsumerType;
  */
 @ConsumerType
 public interface SectionValidator {
-    /** Returns one message for each mistake that a node would log. A message never contains a secret. */
+    /**
+     * Returns one message for each mistake that a node would log. A mistake fails {@code carousel check} and {@code
+     * carousel reload}. A message never contains a secret.
+     */
     List<String> validate(ClusterConfiguration configuration);
 
-    /** Returns the mistakes that make the check fail, whereas those of {@link #validate} are only its warnings. */
+    /** Returns the mistakes that fail even {@code carousel-node -t}, which tolerates those of {@link #validate}. */
     default List<String> errors(ClusterConfiguration configuration) {
         return List.of();
     }

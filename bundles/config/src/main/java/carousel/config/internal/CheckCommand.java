@@ -48,11 +48,11 @@ public final class CheckCommand {
               --etc DIRECTORY, --deploy DIRECTORY, --state DIRECTORY
                                   the directories of the node, as for carousel-node
               --strict            exit with status 8 if there is a warning
-              --startable         exit with status 8 if a warning says that a node would fail to start
+              -t                  only warn about the mistakes that "corosync -t" accepts, as "carousel-node -t" does
 
-            Mistakes that "corosync -t" accepts are reported as warnings. These are mistakes in the sections quorum, sam,
-            satellites, maglev, nozzle and resources, in system.priority, and in the settings files.
-            A misspelt key of a supervised application is an error.
+            The check fails if a node could not start with the file, and for a mistake in the sections quorum, sam,
+            satellites, maglev, nozzle and resources.
+            Unknown keys, applications that this host cannot run, and mistakes in the settings files are warnings.
             A transport, crypto model or compression model that no bundle offers is an error.
             With encryption, the key file must exist. With logfile, its directory must exist.
             The check does not verify that the node's addresses belong to this machine.
@@ -65,7 +65,9 @@ public final class CheckCommand {
     private final PrintStream output;
     private final PrintStream errors;
     private final List<String> warnings = new ArrayList<>();
-    private boolean isStartable = true;
+
+    /** The mistakes that fail the check although {@code corosync -t} accepts them. */
+    private final List<String> mistakes = new ArrayList<>();
 
     /** @param home the directory of the distribution */
     CheckCommand(CorosyncConfigurationReader reader, Path home, PrintStream output, PrintStream errors) {
@@ -98,12 +100,13 @@ public final class CheckCommand {
             check(options);
         } catch (ConfigurationException e) {
             printProblems(e);
-            printWarnings();
+            printFindings(options);
             ConfigurationProblem first = e.problems().get(0);
             return exitWith(e.exitStatus(), first.line() > 0 ? first.file() + ":" + first.line() : first.file());
         }
-        printWarnings();
-        if ((options.isStrict() && !warnings.isEmpty()) || (options.mustBeStartable() && !isStartable)) {
+        printFindings(options);
+        boolean mistakesFail = options.isStrict() || !options.hasCorosyncStatus();
+        if ((options.isStrict() && !warnings.isEmpty()) || (mistakesFail && !mistakes.isEmpty())) {
             return exitWith(ExitStatus.CONFIGURATION, options.file().toString());
         }
         errors.println("Corosync Cluster Engine exiting normally");
@@ -131,11 +134,11 @@ public final class CheckCommand {
         }
         ClusterConfiguration configuration = reader.check(options.file(), options.node());
         warnings.addAll(configuration.warnings());
-        checkStart(options, configuration);
+        checkStart(options);
         MissingBundles missing = new MissingBundles(installation, configuration);
         warnings.addAll(missing.warnings(transports));
         List<String> failures = new ArrayList<>(missing.errors());
-        warnings.addAll(validators.ofSections(configuration, failures::add));
+        warnings.addAll(validators.ofSections(configuration, failures::add, mistakes::add));
         warnings.addAll(ServiceIds.conflicts(installation, configuration));
         if (missing.usesKnet() && usesDefaultEncryption(configuration.keys())) {
             output.println("note: the file has no crypto_cipher and no crypto_hash, so this node does not encrypt."
@@ -151,15 +154,16 @@ public final class CheckCommand {
         }
     }
 
-    /** Warns about problems that would prevent the node from starting although {@code corosync -t} accepts them. */
-    private void checkStart(CheckOptions options, ClusterConfiguration accepted) {
+    /** Finds the problems that would prevent the node from starting although {@code corosync -t} accepts them. */
+    private void checkStart(CheckOptions options) {
         try {
             reader.read(options.file(), options.node());
         } catch (ConfigurationException e) {
-            isStartable = false;
-            e.problems().stream()
-                    .filter(problem -> !accepted.warnings().contains(problem.text()))
-                    .forEach(problem -> warnings.add("a node would fail to start with this file: " + problem));
+            for (ConfigurationProblem problem : e.problems()) {
+                warnings.remove(problem.text());
+                // The package's scripts of this and of earlier releases search for these words.
+                mistakes.add("a node would fail to start with this file: " + problem);
+            }
         }
     }
 
@@ -180,7 +184,8 @@ public final class CheckCommand {
                 .forEach(errors::println);
     }
 
-    private void printWarnings() {
+    private void printFindings(CheckOptions options) {
+        mistakes.forEach(mistake -> errors.println((options.hasCorosyncStatus() ? "warning: " : "") + mistake));
         warnings.forEach(warning -> errors.println("warning: " + warning));
     }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The command line of {@code carousel check}.
  *
  * @param isStrict whether a warning makes the check fail
- * @param mustBeStartable whether a mistake that prevents a node's start makes the check fail
+ * @param hasCorosyncStatus whether the mistakes that {@code corosync -t} accepts are only warnings
  */
 record CheckOptions(
         Path file,
@@ -22,7 +22,7 @@ record CheckOptions(
         List<String> transports,
         Directories directories,
         boolean isStrict,
-        boolean mustBeStartable,
+        boolean hasCorosyncStatus,
         boolean isHelp) {
     private static final Path DEFAULT_FILE = Path.of("/etc/corosync/corosync.conf");
 
@@ -40,7 +40,7 @@ record CheckOptions(
         Path deploy = home.resolve("deploy");
         Path state = home.resolve("state");
         boolean isStrict = false;
-        boolean mustBeStartable = false;
+        boolean hasCorosyncStatus = false;
         boolean isHelp = false;
         Deque<String> rest = new ArrayDeque<>(List.of(arguments));
         while (!rest.isEmpty() && !isHelp) {
@@ -52,7 +52,7 @@ record CheckOptions(
             switch (argument) {
                 case "--help", "-h" -> isHelp = true;
                 case "--strict" -> isStrict = true;
-                case "--startable" -> mustBeStartable = true;
+                case "-t" -> hasCorosyncStatus = true;
                 case "-c" -> files.add(path(value(argument, rest)));
                 case "--node" -> node = value(argument, rest);
                 case "--transport" -> transports.add(value(argument, rest));
@@ -78,7 +78,7 @@ record CheckOptions(
                 transports,
                 new Directories(home, etc, deploy, state),
                 isStrict,
-                mustBeStartable,
+                hasCorosyncStatus,
                 isHelp);
     }
 

@@ -63,21 +63,21 @@ class CheckCommandTest {
     }
 
     @Test
-    void warnsAboutWhatOnlyAStartRejectsAndFailsForItIfStrict() throws Exception {
+    void failsForWhatOnlyAStartRejectsExceptWithCorosyncsOption() throws Exception {
         String file = write(totem() + NODES + "quorum {\nprovider: votequorum\n}\n");
-        assertEquals(0, check("--transport=udp", file));
+        assertEquals(0, check("--transport=udp", "-t", file));
         assertTrue(
                 errors().startsWith("warning: a node would fail to start with this file: Quorum provider: votequorum"),
                 errors());
-        assertEquals(8, check("--transport=udp", "--strict", file));
-        assertEquals(8, check("--transport=udp", "--startable", file));
+        assertEquals(8, check("--transport=udp", "-t", "--strict", file));
+        assertEquals(8, check("--transport=udp", file));
     }
 
     @Test
     void otherWarningsLeaveTheNodeStartable() throws Exception {
         String file = write(totem("tokn: 1000") + NODES);
         assertEquals(8, check("--transport=udp", "--strict", file));
-        assertEquals(0, check("--transport=udp", "--startable", file), errors());
+        assertEquals(0, check("--transport=udp", file), errors());
     }
 
     @Test

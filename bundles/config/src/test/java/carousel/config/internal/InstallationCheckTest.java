@@ -197,9 +197,18 @@ class InstallationCheckTest {
         bundle("deploy/echo", "", entries);
         assertClean(PLAIN);
         bundle("bundles/echo", "", entries);
-        assertEquals(0, check(PLAIN));
+        assertEquals(0, check(PLAIN, "-t"));
         assertPrinted("the check is incomplete, because " + Broken.class.getName());
         assertPrinted("warning: echo node 1\n");
+    }
+
+    @Test
+    void failsForAMistakeInASectionAndForAValidatorThatThrows() throws IOException {
+        for (Class<?> validator : List.of(Echo.class, Broken.class)) {
+            bundle("bundles/validator", "", Map.of(SERVICES + SectionValidator.class.getName(), validator.getName()));
+            assertEquals(8, check(PLAIN), validator::getName);
+            assertFalse(errors.contains("warning"), errors);
+        }
     }
 
     @Test

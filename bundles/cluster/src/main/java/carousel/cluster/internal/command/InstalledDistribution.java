@@ -53,11 +53,13 @@ record InstalledDistribution(Path home, Duration timeout) {
         require(failure, STOP_TIMEOUT, "systemctl", verb, UNIT);
     }
 
+    /** Runs the lenient check, because a machine may join before it has what a section needs, such as a join secret. */
     void check(Path file, String nodeName) throws ClusterException {
         require(
                 "This machine cannot use the configuration. Nothing was changed.",
                 timeout,
                 program("carousel-check"),
+                "-t",
                 "--node",
                 nodeName,
                 file.toString());

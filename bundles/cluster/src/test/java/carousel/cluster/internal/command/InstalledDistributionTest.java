@@ -31,7 +31,7 @@ class InstalledDistributionTest {
     @Test
     void reportsTheOutputOfAFailedProgram() throws IOException {
         assertEquals(
-                "This machine cannot use the configuration. Nothing was changed.\n--node node1 new.conf\ninvalid",
+                "This machine cannot use the configuration. Nothing was changed.\n-t --node node1 new.conf\ninvalid",
                 failureOfCheck("echo \"$@\"; echo invalid >&2; exit 1", Duration.ofMinutes(1)));
     }
 

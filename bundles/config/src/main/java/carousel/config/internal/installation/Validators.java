@@ -39,17 +39,25 @@ public final class Validators implements AutoCloseable {
         }
     }
 
-    /** Returns the warnings about the corosync.conf sections that individual bundles parse, such as {@code sam}. */
-    public List<String> ofSections(ClusterConfiguration configuration, Consumer<String> errors) {
-        return run(SectionValidator.class, validator -> {
+    /**
+     * Checks the corosync.conf sections that individual bundles parse, such as {@code sam}, and returns the warnings.
+     *
+     * @param errors receives the mistakes that fail every form of the check
+     * @param mistakes receives the other mistakes, and the failure of a validator
+     */
+    public List<String> ofSections(
+            ClusterConfiguration configuration, Consumer<String> errors, Consumer<String> mistakes) {
+        List<String> warnings = new ArrayList<>();
+        List<String> found = run(SectionValidator.class, validator -> {
             validator.errors(configuration).forEach(errors);
-            List<String> warnings = new ArrayList<>(validator.validate(configuration));
             warnings.addAll(validator.warningsOfHost(configuration));
             validator
                     .rejectedByHost(configuration)
                     .forEach((subject, reason) -> warnings.add("this host rejects " + subject + ": " + reason));
-            return warnings;
+            return validator.validate(configuration);
         });
+        found.forEach(mistakes);
+        return warnings;
     }
 
     /** Returns the errors in the settings with this OSGi configuration PID. */

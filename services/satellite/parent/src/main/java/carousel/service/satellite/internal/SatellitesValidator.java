@@ -41,17 +41,8 @@ public final class SatellitesValidator implements SectionValidator {
         NodeNames names = NodeNames.of(configuration);
         NodeReferences.unknown(SatelliteSection.PREFIX, configuration.keys(), names)
                 .forEach(reference -> messages.add(reference.message(names)));
-        int count = settings.satellites().size();
-        // After a failure, the remaining parents need the capacity for all satellites.
-        int testedCount = Math.min(
-                TESTED_SATELLITES,
-                TESTED_SATELLITES_PER_PARENT * Math.max(1, configuration.nodes().size() - 1));
-        if (count > testedCount) {
-            messages.add("satellites: " + count + " satellites are more than the tested size, which is "
-                    + TESTED_SATELLITES_PER_PARENT + " with one or two parents and " + TESTED_SATELLITES
-                    + " with three or more");
-        }
-        if (count > 0) {
+        // A witness is not installed to serve satellites, so it may lack the credentials.
+        if (!settings.satellites().isEmpty() && !configuration.isWitness()) {
             try {
                 LinkSecurity.of(configuration, LinkSecurity.Role.PARENT);
             } catch (IOException | GeneralSecurityException e) {
@@ -59,6 +50,21 @@ public final class SatellitesValidator implements SectionValidator {
             }
         }
         return messages;
+    }
+
+    @Override
+    public List<String> warningsOfHost(ClusterConfiguration configuration) {
+        int count = SatelliteSettings.of(configuration).satellites().size();
+        // After a failure, the remaining parents need the capacity for all satellites.
+        int testedCount = Math.min(
+                TESTED_SATELLITES,
+                TESTED_SATELLITES_PER_PARENT * Math.max(1, configuration.nodes().size() - 1));
+        if (count <= testedCount) {
+            return List.of();
+        }
+        return List.of("satellites: " + count + " satellites are more than the tested size, which is "
+                + TESTED_SATELLITES_PER_PARENT + " with one or two parents and " + TESTED_SATELLITES
+                + " with three or more");
     }
 
     @Override

@@ -2,6 +2,9 @@ package carousel.service.satellite.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import carousel.api.cmap.CmapType;
+import carousel.api.cmap.CmapValue;
+import carousel.api.config.AccessRules;
 import carousel.api.config.ChangeEffect;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.NodeConfiguration;
@@ -73,8 +76,34 @@ class SatellitesValidatorTest {
     @ParameterizedTest
     @CsvSource({"2500, 1, false", "2501, 2, true", "5000, 3, false", "5001, 3, true", "5001, 9, true"})
     void warnsAboveTheTestedSize(int count, int nodes, boolean warns) {
-        List<String> messages = new SatellitesValidator().validate(rack(count, "1", nodes));
+        List<String> messages = new SatellitesValidator().warningsOfHost(rack(count, "1", nodes));
         assertEquals(warns, messages.stream().anyMatch(message -> message.contains("more than the tested size")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"no, 1", "yes, 0"})
+    void onlyAWitnessMayLackTheCredentials(String witness, int mistakes) {
+        ClusterConfiguration base = withSecrets(Path.of("/absent"), Path.of("/absent"));
+        TreeMap<String, String> keys = new TreeMap<>(base.keys());
+        keys.put("nodelist.node.0.witness", witness);
+        ClusterConfiguration configuration = new ClusterConfiguration(
+                base.file(),
+                keys,
+                new TreeMap<>(Map.of("nodelist.node.0.nodeid", new CmapValue.IntegerValue(CmapType.UINT32, 1))),
+                "keys",
+                base.totem(),
+                base.knet(),
+                base.interfaces(),
+                base.nodes(),
+                0,
+                Path.of("state"),
+                base.system(),
+                base.logging(),
+                base.quorum(),
+                AccessRules.rootOnly(),
+                List.of());
+
+        assertEquals(mistakes, new SatellitesValidator().validate(configuration).size());
     }
 
     private static ClusterConfiguration withSecrets(Path own, Path extra) {
