@@ -120,7 +120,7 @@ class FileIsTheTruthIT {
 
     private void reload(Edit edit) throws Exception {
         write(edit);
-        ring.node(1).shell("carousel:reload --strict");
+        ring.node(1).shell("carousel:reload");
         awaitRunning(edit, "a reload");
     }
 
@@ -178,7 +178,7 @@ class FileIsTheTruthIT {
 
         Files.writeString(ring.configuration(1), ringSections + after.sections().replace("False", "perhaps"));
         IOException rejected =
-                assertThrows(IOException.class, () -> ring.node(1).shell("carousel:reload --strict"));
+                assertThrows(IOException.class, () -> ring.node(1).shell("carousel:reload"));
         assertTrue(
                 rejected.toString().contains("Nothing was changed: maglev: the section is rejected"),
                 rejected::toString);
@@ -186,7 +186,9 @@ class FileIsTheTruthIT {
 
         ringSections += "quorum {\nwait_for_all: 1\n}\nsystem {\npriority: 5\n}\n";
         write(after);
-        ring.node(1).shell("carousel:reload");
+        IOException incomplete =
+                assertThrows(IOException.class, () -> ring.node(1).shell("carousel:reload"));
+        assertTrue(incomplete.toString().contains("'system.priority'"), incomplete::toString);
         awaitStatus("a reload cannot change quorum.wait_for_all, system.priority.");
     }
 

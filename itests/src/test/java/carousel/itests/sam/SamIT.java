@@ -2,6 +2,7 @@ package carousel.itests.sam;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.itests.fixture.Await;
@@ -141,7 +142,8 @@ class SamIT {
         assertFalse(isAlive(before.get("goes").processId()));
         // invalid new settings leave the running application unchanged
         configure(APPLICATIONS.replace("sleep 1001", "/no/such/program"));
-        node.shell("carousel:reload");
+        IOException failure = assertThrows(IOException.class, () -> node.shell("carousel:reload"));
+        assertTrue(failure.toString().contains("This host rejects application stays"), failure::toString);
         Await.until("the next rejection is logged", () -> node.log().contains("there is no program /no/such/program."));
         assertEquals(before.get("stays"), applications().get("stays"));
     }

@@ -2,6 +2,7 @@ package carousel.itests.satellite;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -166,7 +167,7 @@ class SatelliteTrustIT {
         void reload(NodeProcess node, String trust) throws IOException, InterruptedException {
             long before = count(node, CHANGED);
             configure(node.equals(parent) ? 1 : 1001, trust);
-            node.shell("carousel:cfgtool -R");
+            node.shell("reload");
             Await.until("the node has read its new credentials", () -> count(node, CHANGED) > before);
         }
 
@@ -200,6 +201,8 @@ class SatelliteTrustIT {
         Pair pair = new Pair(secret("a"));
         for (NodeProcess node : List.of(pair.parent, pair.satellite)) {
             configure(node.equals(pair.parent) ? 1 : 1001, "secretfile: " + directory.resolve("absent"));
+            IOException rejection = assertThrows(IOException.class, () -> node.shell("reload"));
+            assertTrue(rejection.toString().contains("Nothing was changed: satellites: "), rejection::toString);
             node.shell("carousel:cfgtool -R");
             node.awaitProblem("It still uses the previous ones");
         }

@@ -55,6 +55,11 @@ public interface ApplicationStops {
          */
         List<Problem> await(Duration timeout);
 
+        /** Returns whether a result of {@link #await} means that a stop is in progress or has an unknown outcome. */
+        static boolean isUnfinished(Problem problem) {
+            return !problem.kind().equals("application_killed");
+        }
+
         /** Returns the line that a command prints for a result of {@link #await}. */
         static String warning(Problem problem) {
             return ("Warning: " + problem.message() + " " + problem.advice()).strip();

@@ -82,9 +82,7 @@ public final class ControlCommands {
         if (line.isHelp()) {
             return Usage.RELOAD;
         }
-        if (line.has("--strict")) {
-            checkSections();
-        }
+        List<String> omissions = new ArrayList<>(checkSections());
         ApplicationStops.Watch kills = watch(ApplicationStops::watchConfiguration);
         ReloadResult result = Responses.await(
                 cfg().reload(),
@@ -98,13 +96,22 @@ public final class ControlCommands {
                     .toList();
             throw new CommandFailure("Nothing was changed: " + String.join("\n", reasons));
         }
-        List<String> lines = new ArrayList<>();
-        result.notices().forEach(notice -> lines.add("not changed: " + Printable.of(notice)));
-        result.changes().forEach(change -> lines.add(Printable.of(change)));
-        if (lines.isEmpty()) {
-            lines.add("No changes: the file matches the running configuration.");
+        result.notices().forEach(notice -> omissions.add(notice + ". Restart the node."));
+        List<Problem> stops = awaitStops(kills, RELOAD_STOP_TIMEOUT);
+        if (stops.stream().anyMatch(ApplicationStops.Watch::isUnfinished)) {
+            omissions.add("Not all applications are known to have stopped. Check \"carousel cluster status\".");
         }
-        return Responses.withWarnings(String.join("\n", lines), awaitStops(kills, RELOAD_STOP_TIMEOUT));
+        if (!omissions.isEmpty()) {
+            List<String> lines = new ArrayList<>(result.changes());
+            lines.add("The file was reloaded, but is not fully in effect:");
+            lines.addAll(omissions);
+            throw new CommandFailure(Responses.withWarnings(printable(lines), stops));
+        }
+        return Responses.withWarnings(
+                result.changes().isEmpty()
+                        ? "No changes: the file matches the running configuration."
+                        : printable(result.changes()),
+                stops);
     }
 
     private List<Problem> awaitStops(ApplicationStops.Watch kills, Duration timeout) {
@@ -118,18 +125,23 @@ public final class ControlCommands {
         return service == null ? ApplicationStops.Watch.NONE : open.apply(service);
     }
 
-    private void checkSections() throws CommandFailure, InterruptedException {
+    /** Fails for a mistake in this node's file. Returns the valid settings of the file that this host cannot use. */
+    private List<String> checkSections() throws CommandFailure, InterruptedException {
         Node running = node;
         ConfigurationReader files = reader;
         if (running == null || files == null) {
             throw new CommandFailure("The node is starting or stopping. Try again.");
         }
-        List<String> mistakes = SectionCheck.mistakes(
+        SectionCheck check = SectionCheck.run(
                 context, files, Responses.await(running.configuration(), Responses.TIMEOUT_SECONDS, TIMEOUT_MESSAGE));
-        if (!mistakes.isEmpty()) {
-            throw new CommandFailure("Nothing was changed: "
-                    + mistakes.stream().map(Printable::of).collect(Collectors.joining("\n")));
+        if (!check.mistakes().isEmpty()) {
+            throw new CommandFailure("Nothing was changed: " + printable(check.mistakes()));
         }
+        return check.rejections();
+    }
+
+    private static String printable(List<String> lines) {
+        return lines.stream().map(Printable::of).collect(Collectors.joining("\n"));
     }
 
     @Descriptor(Usage.KILL)

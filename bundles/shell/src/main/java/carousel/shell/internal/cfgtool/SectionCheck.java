@@ -10,23 +10,29 @@ import java.io.IOException;
 import java.net.URL;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.wiring.BundleWiring;
 
-/** Finds the mistakes in corosync.conf that a reload would only log, because a service parses that section itself. */
-final class SectionCheck {
-    private SectionCheck() {}
-
-    /** Reads the file as a reload would. Returns its errors, or else the mistakes in those sections. */
-    static List<String> mistakes(BundleContext context, ConfigurationReader reader, ClusterConfiguration running) {
+/**
+ * The problems in corosync.conf that a reload would only log, because a service parses that section itself.
+ *
+ * @param mistakes the errors of the file, or else the mistakes in those sections
+ * @param rejections the changed settings that are valid, but that this host cannot use. Other hosts may
+ */
+record SectionCheck(List<String> mistakes, List<String> rejections) {
+    /** Reads the file as a reload would. */
+    static SectionCheck run(BundleContext context, ConfigurationReader reader, ClusterConfiguration running) {
         ClusterConfiguration next;
         try {
             next = reader.reread(running, context.getProperty("carousel.node")).next();
         } catch (ConfigurationException e) {
-            return e.problems().stream().map(ConfigurationProblem::toString).toList();
+            return new SectionCheck(
+                    e.problems().stream().map(ConfigurationProblem::toString).toList(), List.of());
         }
         List<String> mistakes = new ArrayList<>();
+        List<String> rejections = new ArrayList<>();
         for (Bundle bundle : context.getBundles()) {
             BundleWiring wiring = bundle.adapt(BundleWiring.class);
             URL entry = wiring == null ? null : bundle.getEntry(SectionValidators.ENTRY);
@@ -37,11 +43,17 @@ final class SectionCheck {
                 for (SectionValidator validator : SectionValidators.load(entry, wiring.getClassLoader())) {
                     mistakes.addAll(validator.errors(next));
                     mistakes.addAll(validator.validate(next));
+                    Map<String, String> known = validator.rejectedByHost(running);
+                    validator.rejectedByHost(next).forEach((subject, reason) -> {
+                        if (!reason.equals(known.get(subject))) {
+                            rejections.add("This host rejects " + subject + ": " + reason + ".");
+                        }
+                    });
                 }
             } catch (IOException | ReflectiveOperationException | RuntimeException e) {
                 mistakes.add("The bundle " + bundle.getSymbolicName() + " cannot check its sections: " + e);
             }
         }
-        return List.copyOf(mistakes);
+        return new SectionCheck(List.copyOf(mistakes), List.copyOf(rejections));
     }
 }

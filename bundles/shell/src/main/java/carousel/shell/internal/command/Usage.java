@@ -263,13 +263,12 @@ public final class Usage {
             Reloads corosync.conf on all nodes, and prints the changes on this node.
 
             Usage:
-              reload [--strict]
+              reload
 
             It waits up to 100 s for the applications that the change stops, and prints a warning for each kill.
-
-            Options:
-              --strict  Change nothing if this node's file has a mistake in a section such as sam or maglev.
-                        "systemctl reload corosync" uses this option.
+            It changes nothing if this node's file has a mistake, or names a credential that cannot be used.
+            It also exits with 1 if a change needs a restart, if this host cannot run a changed application, or if an
+            application is still stopping.
 
             Examples:
               reload""";
