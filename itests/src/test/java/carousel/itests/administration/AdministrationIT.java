@@ -82,6 +82,7 @@ class AdministrationIT {
         awaitPeers(1, 2);
         node(3).shell("cpg join carousel.administration; cpg send carousel.administration hello");
         assertFails("on node3 ring", "node3 does not take part");
+        assertFails("on all ring", "The command was not run on node3.");
         giveKey(3, "Web");
         for (int id = 1; id <= 3; id++) {
             awaitPeers(id, 3);
@@ -161,9 +162,10 @@ class AdministrationIT {
 
         node(1).awaitMembers(1, 2);
         assertContains(
-                node(1).shell("deploy --json " + signed("4", Map.of())),
+                assertFails(
+                        "deploy --json " + signed("4", Map.of()), "is deployed, but these nodes were skipped: node3."),
                 "{\"node_id\": 3, \"name\": \"node3\", \"in_ring\": false}");
-        node(1).shell("config --group web set orders limit=30");
+        assertFails("config --group web set orders limit=30", "is changed, but these nodes were skipped: node3.");
         int logged = node(3).log().length();
         node(3).restart();
         awaitOrders("4 -", "4 -", "4 30");
@@ -242,9 +244,15 @@ class AdministrationIT {
     }
 
     private void awaitPeers(int id, int count) throws InterruptedException {
-        Await.until(
-                count + " nodes take part",
-                () -> node(id).shell("on all 'cmapctl -g totem.token'").lines().count() == count);
+        Await.until(count + " nodes take part", () -> {
+            try (ShellConnection shell = new ShellConnection(node(id).state())) {
+                return shell.execute("on all 'cmapctl -g totem.token'")
+                                .output()
+                                .lines()
+                                .count()
+                        == count;
+            }
+        });
     }
 
     private List<String> orders() throws IOException {

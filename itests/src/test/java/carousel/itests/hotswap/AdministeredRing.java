@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Starts rings in which {@code carousel deploy} works. */
 final class AdministeredRing {
@@ -38,14 +40,10 @@ final class AdministeredRing {
     }
 
     static void awaitAdministration(NamespaceRing ring, int... ids) throws InterruptedException {
+        String nodes = IntStream.of(ids).mapToObj(Integer::toString).collect(Collectors.joining(","));
         for (int id : ids) {
-            Await.until(
-                    "both nodes take part",
-                    () -> ring.node(id)
-                                    .shell("on all 'cmapctl -g totem.token'")
-                                    .lines()
-                                    .count()
-                            == 2);
+            Await.untilAsserted(
+                    "both nodes take part", () -> ring.node(id).shell("on " + nodes + " 'cmapctl -g totem.token'"));
         }
     }
 

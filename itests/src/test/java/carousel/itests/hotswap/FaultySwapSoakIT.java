@@ -248,8 +248,10 @@ class FaultySwapSoakIT {
         }
         if (swap.way == Way.DIRECTORY) {
             swap.way.remove(node.state(), bundle);
+        } else if (isAccepted && swap.way == Way.CLUSTER) {
+            swap.way.remove(node.state(), bundle);
         } else if (isAccepted) {
-            node.shell(swap.way == Way.CLUSTER ? "undeploy " + bundle : "bundle:update " + bundle);
+            node.shell("bundle:update " + bundle);
         }
         Await.untilAsserted("only the distribution's version is left", () -> {
             String list = node.shell("bundle:list " + bundle);

@@ -55,7 +55,9 @@ public enum Way {
     private static Optional<String> run(Path state, String line) throws IOException {
         try (ShellConnection shell = new ShellConnection(state)) {
             ShellConnection.Result result = shell.execute(line);
-            return result.status() == 0 ? Optional.empty() : Optional.of(result.errors() + result.output());
+            // Daemons and the peers of a test never take part in a deployment.
+            boolean isAccepted = result.status() == 0 || result.errors().contains(", but these nodes were skipped: ");
+            return isAccepted ? Optional.empty() : Optional.of(result.errors() + result.output());
         }
     }
 

@@ -363,7 +363,7 @@ class SecurityModelIT {
             byte[] receivers = message(TrustCluster.NODE, (int) cluster.node().pid() + (1 << 30));
             byte[] run = message(3, receivers.length, receivers, "run", 1L, "cmapctl -s test.administered u8 1", 10);
             member.send(message(1L, 1L, run.length, run));
-            shell("on all 'cmapctl -s test.allowed u8 1'");
+            shell("on " + TrustCluster.NODE + " 'cmapctl -s test.allowed u8 1'");
         }
         assertEquals("test.allowed (u8) = 1", shell("cmapctl test."));
         assertEquals(0, count("does not have this node's key"), "the message must not even reach the service");

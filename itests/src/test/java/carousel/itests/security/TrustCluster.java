@@ -148,7 +148,7 @@ final class TrustCluster {
                 "-c",
                 "/etc/corosync/corosync.conf");
         awaitSatellite();
-        Await.untilAsserted("the administration runs", () -> node().shell("on all ring"));
+        Await.untilAsserted("the administration runs", () -> node().shell("on " + NODE + " ring"));
         Await.until("the node's own hook has run", () -> hasRun("own"));
     }
 

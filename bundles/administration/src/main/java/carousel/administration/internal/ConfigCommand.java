@@ -33,6 +33,7 @@ public final class ConfigCommand {
               config unset PID [KEY...]    Remove these keys, or all keys.
 
             PID is the configuration's id, or FACTORY~NAME for a factory configuration.
+            If a node is down or does not take part, the others keep a change, and the command exits with 1.
 
             Options:
               --group NAME  Select the nodes that list this group in carousel.administration.cfg (default: all).

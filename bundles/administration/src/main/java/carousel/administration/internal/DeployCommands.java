@@ -33,6 +33,7 @@ public final class DeployCommands {
 
             The bundle replaces any earlier version.
             If a node fails or you press Ctrl-C, all nodes roll the change back.
+            If a node is down or does not take part, the others keep the change, and the command exits with 1.
 
             Options:
               --json  Print JSON.
@@ -50,6 +51,7 @@ public final class DeployCommands {
             BUNDLE is a symbolic name.
             The command rejects the removal of a provider that a node needs to reach its peers.
             If a node fails or you press Ctrl-C, all nodes roll the change back.
+            If a node is down or does not take part, the others keep the change, and the command exits with 1.
 
             Options:
               --json  Print JSON.

@@ -26,7 +26,7 @@ public final class OnCommand {
             Usage:
               on [OPTIONS] all|NODE[,NODE...] 'COMMAND'
 
-            NODE is a name or an id. Exits with 1 if the command fails on any node.
+            NODE is a name or an id. Exits with 1 if the command fails on any node, or if "all" skips a node.
 
             Options:
               --timeout SECONDS  Interrupt the command after this time, 1 to 3600 (default: 30).
@@ -78,6 +78,9 @@ public final class OnCommand {
         });
         report.object(new JsonObject().with("nodes", results).with("absent", isAll ? report.absent(nodes) : List.of()));
         report.requireDone("The command failed on ", replies);
+        if (isAll) {
+            report.requireAllNodes("The command was not run on ", nodes, "");
+        }
     }
 
     private static String line(CommandLine arguments) throws CommandFailure {

@@ -65,7 +65,7 @@ record ReplyPrinter(ClusterNodes names, boolean json) {
     }
 
     /**
-     * Prints the outcome of a change, and throws if it was rolled back or failed on any node.
+     * Prints the outcome of a change, and throws if it was rolled back, or if any node has failed or was skipped.
      *
      * @param participle the word for success, such as "deployed"
      */
@@ -85,7 +85,21 @@ record ReplyPrinter(ClusterNodes names, boolean json) {
             throw new AdministrationException(subject + " is not " + participle + "; " + rollback(outcome));
         }
         requireDone(subject + " is " + participle + ", but with a problem on ", replies);
+        requireAllNodes(
+                subject + " is " + participle + ", but these nodes were skipped: ",
+                replies.keySet(),
+                " A Carousel node with the administration key catches up when it joins.");
         line(subject + " is " + participle + ".");
+    }
+
+    /** Throws unless all configured nodes and ring members are recipients. The message names the others. */
+    void requireAllNodes(String prefix, Collection<GroupMember> recipients, String advice)
+            throws AdministrationException {
+        List<String> skipped =
+                names.others(recipients).stream().map(names::name).toList();
+        if (!skipped.isEmpty()) {
+            throw new AdministrationException(prefix + String.join(", ", skipped) + "." + advice);
+        }
     }
 
     private String rollback(ChangeOutcome outcome) {
