@@ -9,6 +9,7 @@ import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ApplicationStops;
 import carousel.api.node.Node;
 import carousel.api.node.NodeNames;
+import carousel.replacement.prediction.SectionCheck;
 import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.Usage;
 import carousel.text.Printable;
