@@ -120,7 +120,7 @@ class MisconfigurationIT {
         Files.writeString(etc.resolve("carousel.console.cfg"), "http.port = http\n");
         Files.writeString(etc.resolve("carousel.administration.cfg"), "key = missing.key\ngroup = web\n");
         ProgramRun check = run("full", "check", write(ZLIB, SECTIONS));
-        assertEquals(0, check.status(), check::toString);
+        assertEquals(8, check.status(), check::toString);
         assertContains(
                 check.errors(),
                 "quorum: auto_tie_breaker_node",
@@ -154,7 +154,7 @@ class MisconfigurationIT {
     @Test
     void checkOfASatelliteReadsItsKey() throws Exception {
         ProgramRun check = run("satellite", "check", write(ZLIB, "satellites {\nsecretfile: /missing\n}\n"));
-        assertEquals(0, check.status(), check::toString);
+        assertEquals(8, check.status(), check::toString);
         assertContains(check.errors(), "no parent can connect to this satellite", "/missing");
     }
 

@@ -72,7 +72,7 @@ class ConsoleAccessIT {
         int known = starts().size();
         // The node must never read a half-written file, because the next start in its log would be mistaken for this.
         Files.move(
-                Files.writeString(directory.resolve("next.cfg"), settings),
+                Files.writeString(Files.createTempFile(directory, "next", null), settings),
                 directory.resolve("node/etc/carousel.console.cfg"),
                 StandardCopyOption.ATOMIC_MOVE);
         Await.until("the settings are applied", () -> starts().size() > known);
