@@ -153,7 +153,7 @@ class ScanTriggerTest {
     @Test
     void deploysOnlyVisibleFilesNamedJar() throws Exception {
         for (String name : List.of("a.jar~", "a.jar.bak", "a.jar.dpkg-old", "a.zip", "a", ".tmp-a.jar")) {
-            Files.write(deploy.resolve(name), bundle("ignored" + Math.abs(name.hashCode()), "1"));
+            Files.write(deploy.resolve(name), bundle("ignored" + Integer.toHexString(name.hashCode()), "1"));
         }
         for (String name : List.of("unpacked", "unpacked.jar")) {
             Files.writeString(
