@@ -63,7 +63,7 @@ class ServiceIdIT {
     @TempDir
     Path directory;
 
-    private void writeBundle(int id, Path deploy) throws Exception {
+    private void writeBundle(String name, int id, Path deploy) throws Exception {
         Path source = Files.writeString(
                 directory.resolve("Own.java"), "package own;\n" + SOURCE.replaceAll("\\bID\\b", Integer.toString(id)));
         int status = ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", source.toString());
@@ -71,11 +71,11 @@ class ServiceIdIT {
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
         manifest.getMainAttributes().putValue("Bundle-ManifestVersion", "2");
-        manifest.getMainAttributes().putValue("Bundle-SymbolicName", "own" + id);
+        manifest.getMainAttributes().putValue("Bundle-SymbolicName", name);
         manifest.getMainAttributes().putValue("Bundle-Activator", "own.Own");
         manifest.getMainAttributes()
                 .putValue("Import-Package", "org.osgi.framework,carousel.api.service,carousel.api.totem");
-        try (OutputStream file = Files.newOutputStream(deploy.resolve("own" + id + ".jar"));
+        try (OutputStream file = Files.newOutputStream(deploy.resolve(name + ".jar"));
                 JarOutputStream jar = new JarOutputStream(file, manifest)) {
             jar.putNextEntry(new JarEntry("own/Own.class"));
             Files.copy(directory.resolve("Own.class"), jar);
@@ -99,14 +99,8 @@ class ServiceIdIT {
         assertTrue(conflicts.get(0).matches(".*own33.* uses the id 33.* service maglev.*"), conflicts::toString);
     }
 
-    @Test
-    void usersServicesRunNextToBuiltInOnes() throws Exception {
-        Path deploy = Files.createDirectory(directory.resolve("deploy"));
-        for (int id : IDS) {
-            writeBundle(id, deploy);
-        }
-        Path configuration = Files.writeString(directory.resolve("corosync.conf"), CONFIGURATION);
-        NodeProcess node = new NodeProcess(
+    private NodeProcess start(Path configuration, Path deploy) throws Exception {
+        return new NodeProcess(
                 FULL,
                 directory.resolve("node"),
                 List.of(),
@@ -116,6 +110,40 @@ class ServiceIdIT {
                 configuration.toString(),
                 "--node",
                 "one");
+    }
+
+    @Test
+    void rejectsASecondServiceWithOneIdThatWasCopiedWhileTheNodeWasStopped() throws Exception {
+        Path deploy = Files.createDirectory(directory.resolve("deploy"));
+        Path configuration = Files.writeString(directory.resolve("corosync.conf"), CONFIGURATION);
+        writeBundle("own.working", 8, deploy);
+        for (int start = 0; start < 3; start++) {
+            NodeProcess node = start(configuration, deploy);
+            try {
+                node.awaitMembers(1);
+                Await.untilAsserted("only the first bundle is installed", () -> {
+                    String bundles = node.shell("bundle:list");
+                    assertTrue(bundles.contains("own.working") && !bundles.contains("own.late"), bundles);
+                    String services = node.shell("services");
+                    assertTrue(services.lines().anyMatch(row -> row.matches(" *8 +own8 .*  attached .*")), services);
+                });
+            } finally {
+                node.close();
+            }
+            if (start == 0) {
+                writeBundle("own.late", 8, deploy);
+            }
+        }
+    }
+
+    @Test
+    void usersServicesRunNextToBuiltInOnes() throws Exception {
+        Path deploy = Files.createDirectory(directory.resolve("deploy"));
+        for (int id : IDS) {
+            writeBundle("own" + id, id, deploy);
+        }
+        Path configuration = Files.writeString(directory.resolve("corosync.conf"), CONFIGURATION);
+        NodeProcess node = start(configuration, deploy);
         try {
             List<String> names = List.of("own8", "own33", "own34", "satellite", "maglev", "nozzle");
             Await.untilAsserted("all services are attached", () -> {

@@ -177,6 +177,20 @@ final class DeployedFiles {
         startResolvable(this::isOfFile);
     }
 
+    /** Removes the bundles whose service has the id of another service, which shows only when the node has both. */
+    synchronized void rejectIdConflicts() throws InterruptedException {
+        for (Bundle bundle : context.getBundles()) {
+            Optional<String> conflict =
+                    isOfFile(bundle.getLocation()) ? replacer.parts(bundle).idConflict() : Optional.empty();
+            if (conflict.isPresent()) {
+                File file = new File(URI.create(bundle.getLocation()));
+                // The next start must not fall back to the copy.
+                working.forget(file);
+                giveWay(file, bundle, conflict.get());
+            }
+        }
+    }
+
     private boolean isOfFile(String location) {
         try {
             File file = new File(URI.create(location));
@@ -381,20 +395,24 @@ final class DeployedFiles {
         if (failure.isEmpty() || bundle.getState() == Bundle.ACTIVE) {
             states.on(Event.START_ENDED, file);
         }
+        if (failure.isEmpty()) {
+            keepIfRunning(file, bundle);
+        } else if (error.orElseThrow().getType() == BundleException.DUPLICATE_BUNDLE_ERROR
+                || (bundle.getState() != Bundle.INSTALLED
+                        && replacer.predecessors(bundle).stream().anyMatch(BundleReplacer::isProvider))) {
+            giveWay(file, bundle, failure.get());
+        }
+        return failure;
+    }
+
+    private void giveWay(File file, Bundle bundle, String reason) throws InterruptedException {
         try {
-            if (failure.isEmpty()) {
-                keepIfRunning(file, bundle);
-            } else if (error.orElseThrow().getType() == BundleException.DUPLICATE_BUNDLE_ERROR
-                    || (bundle.getState() != Bundle.INSTALLED
-                            && replacer.predecessors(bundle).stream().anyMatch(BundleReplacer::isProvider))) {
-                states.on(Event.GAVE_WAY, file);
-                replacer.uninstall(bundle);
-                reject(file, failure.get());
-            }
+            states.on(Event.GAVE_WAY, file);
+            replacer.uninstall(bundle);
+            reject(file, reason);
         } catch (BundleException e) {
             LOGGER.error("The failed bundle of {} cannot be removed", file, e);
         }
-        return failure;
     }
 
     private void keepIfRunning(File file, Bundle bundle) {

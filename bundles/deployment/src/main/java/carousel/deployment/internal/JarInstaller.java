@@ -2,7 +2,9 @@ package carousel.deployment.internal;
 
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.ProblemSource;
+import carousel.api.node.Node;
 import carousel.api.process.ThreadPools;
+import carousel.api.service.ClusterService;
 import carousel.common.log.Futures;
 import carousel.replacement.BundleReplacer;
 import java.io.File;
@@ -24,6 +26,9 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceEvent;
+import org.osgi.framework.ServiceListener;
 import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -41,9 +46,12 @@ import org.slf4j.LoggerFactory;
         // FileInstall asks the listener with the highest ranking first.
         property = "service.ranking:Integer=1001",
         immediate = true)
-public final class JarInstaller implements ArtifactInstaller, ProblemSource, SynchronousBundleListener {
+public final class JarInstaller
+        implements ArtifactInstaller, ProblemSource, SynchronousBundleListener, ServiceListener {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
     private static final String FILE_INSTALL = "org.apache.felix.fileinstall";
+    private static final String NODE_OR_SERVICE =
+            "(|(objectClass=" + Node.class.getName() + ")(objectClass=" + ClusterService.class.getName() + "))";
 
     private final BundleContext context;
     private final UndeployedJars undeployed = new UndeployedJars();
@@ -54,23 +62,29 @@ public final class JarInstaller implements ArtifactInstaller, ProblemSource, Syn
     /** Collects the files of the first scan, which FileInstall runs while it starts. Null at other times. Guarded by this. */
     private @Nullable List<File> firstScan;
 
+    /** Spares a node without deployed jars the search for conflicts. */
+    private volatile boolean hasSeenJar;
+
     /** @param check the launcher's signature check, which returns why a jar is rejected, or an empty string */
     @Activate
     public JarInstaller(
             BundleContext context,
             @Reference(target = "(carousel.check=signature)", cardinality = ReferenceCardinality.OPTIONAL) @Nullable
-                    UnaryOperator<String> check) {
+                    UnaryOperator<String> check)
+            throws InvalidSyntaxException {
         this.context = context;
         String state = context.getProperty("carousel.state");
         WorkingJars working =
                 new WorkingJars(state == null ? context.getDataFile("deployed").toPath() : Path.of(state, "deployed"));
         files = new DeployedFiles(context, check == null ? file -> "" : check, working, undeployed);
         context.addBundleListener(this);
+        context.addServiceListener(this, NODE_OR_SERVICE);
     }
 
     @Deactivate
     public void close() {
         context.removeBundleListener(this);
+        context.removeServiceListener(this);
         retries.shutdown();
     }
 
@@ -104,6 +118,7 @@ public final class JarInstaller implements ArtifactInstaller, ProblemSource, Syn
             return;
         }
         rewritten.reading(file);
+        hasSeenJar = true;
         synchronized (this) {
             if (firstScan != null) {
                 firstScan.add(file);
@@ -155,6 +170,24 @@ public final class JarInstaller implements ArtifactInstaller, ProblemSource, Syn
             fileInstallChanged(event.getType());
         } else if (event.getType() == BundleEvent.INSTALLED || event.getType() == BundleEvent.UPDATED) {
             retries.execute(Futures.loggingFailure(LOGGER, "Deploying the waiting jars", this::retry));
+        }
+    }
+
+    /** The jars of the first scan start before the node, so their start cannot show a conflict of service ids. */
+    @Override
+    public void serviceChanged(ServiceEvent event) {
+        if (hasSeenJar && event.getType() == ServiceEvent.REGISTERED) {
+            retries.execute(Futures.loggingFailure(LOGGER, "Checking the ids of services", this::checkServiceIds));
+        }
+    }
+
+    private void checkServiceIds() {
+        try {
+            // During an update, the new version of a service may wait for the old one.
+            new BundleReplacer(context).awaitIdle();
+            files.rejectIdConflicts();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 

@@ -57,6 +57,11 @@ public record BundleParts(List<BundlePart> parts, boolean hasActivator, boolean 
         return needs.isEmpty() ? "runs" : (isWaiting() ? "is waiting: " : "runs, but ") + needs;
     }
 
+    /** Returns which service has the id of another service. */
+    public Optional<String> idConflict() {
+        return idConflictSince(NONE);
+    }
+
     /** Returns which service has the id of another service, unless that was so in the earlier version too. */
     Optional<String> idConflictSince(BundleParts earlier) {
         return parts.stream()

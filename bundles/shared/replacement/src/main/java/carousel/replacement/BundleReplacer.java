@@ -222,7 +222,7 @@ public final class BundleReplacer {
     public void start(Bundle bundle, int options) throws BundleException, InterruptedException {
         boolean wasActive = bundle.getState() == Bundle.ACTIVE;
         activate(bundle, options);
-        Optional<String> conflict = parts(bundle).idConflictSince(BundleParts.NONE);
+        Optional<String> conflict = parts(bundle).idConflict();
         if (conflict.isPresent() && !wasActive) {
             suspend(bundle);
             throw new BundleException(conflict.get(), BundleException.DUPLICATE_BUNDLE_ERROR);
