@@ -198,7 +198,7 @@ class ManySatellitesIT {
         crowd.awaitSpread(1, 3);
         crowd.awaitMembers(ALL);
         SatelliteCrowd.command(crowd.cluster.node(3), "resume", "2");
-        SatelliteCrowd.command(crowd.cluster.node(3), "spread");
+        assertEquals("the satellites are spread", SatelliteCrowd.command(crowd.cluster.node(3), "spread"));
         crowd.awaitSpread(1, 2, 3);
         crowd.awaitMembers(ALL);
         awaitOneList(1, 2, 3);
@@ -215,12 +215,7 @@ class ManySatellitesIT {
                 bundle.start();
             }
         }
-        Await.until(
-                "node 3 is a parent again",
-                SatelliteCrowd.TIMEOUT,
-                () -> SatelliteCrowd.command(crowd.cluster.node(1), "spread").equals("request sent to the parents")
-                        && crowd.held().containsKey(3));
-        crowd.awaitSpread(1, 2, 3);
+        crowd.spread(1, 2, 3);
         crowd.awaitMembers(ALL);
         assertEquals(before, ring());
     }

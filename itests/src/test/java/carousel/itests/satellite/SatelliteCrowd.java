@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.CpgSession;
+import carousel.api.satellite.Satellites;
 import carousel.itest.support.TestCluster;
 import carousel.itest.support.TestNode;
 import carousel.itest.support.TestSatellite;
@@ -153,7 +154,7 @@ final class SatelliteCrowd implements AutoCloseable {
             Map<Integer, Integer> held = held();
             if (!isEven(held, parents)) {
                 if (Set.of(parents).containsAll(held.keySet())) {
-                    command(cluster.node(parents[0]), "spread");
+                    cluster.node(parents[0]).service(Satellites.class).spread().get();
                 }
                 throw new AssertionError(held.toString());
             }

@@ -1,5 +1,6 @@
 package carousel.console.internal.action;
 
+import carousel.api.internal.SatelliteDryRun;
 import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.SatelliteStatus;
 import carousel.api.satellite.Satellites;
@@ -27,9 +28,7 @@ final class SatellitePlanner {
     Plan move(String satelliteId, String parentId) {
         SatelliteStatus satellite = satellite(satelliteId);
         SatelliteOverview.Parent parent = parent(parentId);
-        if (parent.draining()) {
-            throw new ConsoleException(name(parent) + " is drained. Resume it first.");
-        }
+        services.query(SatelliteDryRun.class, dryRun -> dryRun.checkMove(satellite.nodeId(), parent.nodeId()));
         return plan(
                 "Move " + satellite.name() + " to " + name(parent),
                 "The satellite is pinned to that parent, so automatic rebalancing does not move it away.",

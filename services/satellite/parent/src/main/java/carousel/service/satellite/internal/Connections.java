@@ -552,13 +552,17 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
         return overview;
     }
 
+    void check(RosterMessage request) {
+        requests.check(request);
+    }
+
     /** Sends an administrator's request to all parents, unless {@link MoveRequests#check} rejects it. */
     void submit(RosterMessage request) {
         requests.check(request);
         parents.send(request);
     }
 
-    /** Submits a move or a drain, and returns its outcome. */
+    /** Submits a request, and returns its outcome. */
     CompletableFuture<Void> submitAndFollow(RosterMessage request) {
         submit(request);
         return requests.follow(request);

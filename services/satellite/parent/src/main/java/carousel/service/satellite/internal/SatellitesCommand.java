@@ -8,6 +8,8 @@ import carousel.api.satellite.SatelliteStatus;
 import carousel.common.log.Futures;
 import carousel.service.satellite.internal.config.SatelliteSettings;
 import carousel.service.satellite.internal.config.SharedFile;
+import carousel.service.satellite.internal.roster.RosterMessage;
+import carousel.service.satellite.internal.roster.RosterMessage.Kind;
 import carousel.text.Json.JsonObject;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
@@ -45,7 +47,7 @@ public final class SatellitesCommand {
               satellites spread                   Remove all pins, and even out the satellites now.
 
             SATELLITE and PARENT are node ids. When a satellite moves, its processes leave their groups
-            and join them again. "move" and "drain" wait for the result, and fail with the names of the
+            and join them again. Each request waits for its result, and fails with the names of the
             satellites that could not move. "standby" is a deprecated alias of "spares".
 
             Options:
@@ -58,6 +60,9 @@ public final class SatellitesCommand {
 
     /** The service ends the wait much earlier if the satellites stop moving. */
     private static final long MOVES_TIMEOUT_SECONDS = 3600;
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final int MAX_UNPIN_POLLS = 300;
 
     private static final long MAX_NODE_ID = 0xFFFF_FFFFL;
 
@@ -83,11 +88,17 @@ public final class SatellitesCommand {
                 awaitMoves(
                         service.moveAndWait(id(line, "SATELLITE", 0), id(line, "PARENT", 1)),
                         "the satellite has moved");
-            case "unpin" -> request(service.unpin(id(line, "SATELLITE", 0)));
+            case "unpin" -> unpin(id(line, "SATELLITE", 0));
             case "drain" ->
                 awaitMoves(service.drainAndWait(id(line, "PARENT", 0)), "the parent has no satellites left");
-            case "resume" -> request(service.resume(id(line, "PARENT", 0)));
-            case "spread" -> request(service.spread());
+            case "resume" ->
+                awaitMoves(
+                        service.submitAndWait(RosterMessage.of(Kind.RESUME, id(line, "PARENT", 0), List.of())),
+                        "the parent accepts satellites again");
+            case "spread" ->
+                awaitMoves(
+                        service.submitAndWait(RosterMessage.of(Kind.SPREAD, 0, List.of())),
+                        "the satellites are spread");
             default -> overview(line);
         };
     }
@@ -141,8 +152,16 @@ public final class SatellitesCommand {
         return (int) line.parseNumber(name, line.operands().get(index), 1, MAX_NODE_ID);
     }
 
-    private static String request(CompletableFuture<Void> queued) throws CommandFailure, InterruptedException {
-        return await(queued.thenApply(_ -> "request sent to the parents"));
+    private String unpin(int satellite) throws CommandFailure, InterruptedException {
+        await(service.unpin(satellite).thenApply(_ -> true));
+        for (int poll = 0; poll < MAX_UNPIN_POLLS; poll++) {
+            if (await(service.overview()).satellites().stream()
+                    .noneMatch(each -> each.nodeId() == satellite && each.pinnedParentId() != 0)) {
+                return "the satellite is not pinned";
+            }
+            Thread.sleep(POLL_INTERVAL);
+        }
+        throw new CommandFailure("The parents have not received the request yet. It may still take effect.");
     }
 
     private static String awaitMoves(CompletableFuture<Void> outcome, String success)

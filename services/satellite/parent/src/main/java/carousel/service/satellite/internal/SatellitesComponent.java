@@ -3,6 +3,7 @@ package carousel.service.satellite.internal;
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.internal.NodeReferences;
+import carousel.api.internal.SatelliteDryRun;
 import carousel.api.internal.ServiceReport;
 import carousel.api.process.ThreadPools;
 import carousel.api.satellite.SatelliteOverview;
@@ -24,8 +25,8 @@ import org.osgi.service.component.annotations.Reference;
 /** Provides the service {@link Satellites} and the node's report as a parent, by passing each call to the event loop. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
-        service = {Satellites.class, ServiceReport.Source.class})
-public final class SatellitesComponent implements Satellites, ServiceReport.Source {
+        service = {Satellites.class, SatelliteDryRun.class, ServiceReport.Source.class})
+public final class SatellitesComponent implements Satellites, SatelliteDryRun, ServiceReport.Source {
     private final ParentComponent parent;
 
     @Activate
@@ -63,6 +64,11 @@ public final class SatellitesComponent implements Satellites, ServiceReport.Sour
     }
 
     @Override
+    public CompletableFuture<Void> checkMove(int satelliteId, int parentId) {
+        return run(connections -> connections.check(RosterMessage.of(Kind.MOVE, parentId, List.of(satelliteId))));
+    }
+
+    @Override
     public CompletableFuture<Void> drainAndWait(int parentId) {
         return submitAndWait(RosterMessage.of(Kind.DRAIN, parentId, List.of()));
     }
@@ -91,7 +97,8 @@ public final class SatellitesComponent implements Satellites, ServiceReport.Sour
         return run(connections -> connections.submit(request));
     }
 
-    private CompletableFuture<Void> submitAndWait(RosterMessage request) {
+    /** Submits a request, and completes when it has taken effect. */
+    CompletableFuture<Void> submitAndWait(RosterMessage request) {
         record Submitted(CompletableFuture<Void> outcome) {}
         return query(connections -> new Submitted(connections.submitAndFollow(request)))
                 .thenCompose(Submitted::outcome)

@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.common.log.Futures;
 import carousel.service.satellite.internal.ParentCluster.Fault;
 import carousel.service.satellite.internal.roster.RosterMessage.Kind;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +74,21 @@ class PlannedMoveTest {
         assertEquals("", outcome(cluster.parent(3).follow(Kind.DRAIN, 1)));
         assertEquals(0, load(1));
         assertEquals(COUNT, cluster.disconnects);
+    }
+
+    @Test
+    void spreadCompletesWhenTheLoadsAreEven() {
+        assertEquals("", outcome(cluster.parent(3).follow(Kind.SPREAD, 0)));
+        List<Integer> loads = Stream.of(1, 2, 3).map(this::load).sorted().toList();
+        assertTrue(loads.getLast() - loads.getFirst() <= 1, loads::toString);
+    }
+
+    @Test
+    void spreadFailsIfAParentCannotTakeItsShare() {
+        cluster.faults = (parent, satellite) -> parent == 2 ? Fault.REFUSED : Fault.NONE;
+        CompletableFuture<Void> spread = cluster.parent(3).follow(Kind.SPREAD, 0);
+        cluster.runSeconds(30);
+        assertTrue(outcome(spread).contains("could not move"), spread::toString);
     }
 
     @Test

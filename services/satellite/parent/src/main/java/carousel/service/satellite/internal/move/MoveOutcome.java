@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * Follows a move or a drain on the node that has requested it. A satellite has moved when the roster shows its new
+ * Follows a request on the node that has sent it. A satellite has moved when the roster shows its new
  * parent, which also holds for parents of release 0.7.0. Use it on the event loop only.
  */
 final class MoveOutcome {
@@ -44,6 +44,9 @@ final class MoveOutcome {
         if (!isDelivered && message.equals(request)) {
             isDelivered = true;
             request.satellites().forEach(this::expectMove);
+            if (request.kind() == RosterMessage.Kind.SPREAD) {
+                followSpread();
+            }
             expectDrain();
         } else if (isDelivered
                 && isDrain
@@ -86,7 +89,10 @@ final class MoveOutcome {
         if (isDelivered) {
             expectDrain(); // a connection may have been in its setup
         }
-        idleSeconds = waiting.removeIf(this::hasMoved) ? 0 : idleSeconds + 1;
+        boolean hasProgress = isDelivered && request.kind() == RosterMessage.Kind.SPREAD
+                ? followSpread()
+                : waiting.removeIf(this::hasMoved);
+        idleSeconds = hasProgress ? 0 : idleSeconds + 1;
         if (isDelivered && waiting.isEmpty()) {
             finish();
         } else if (idleSeconds >= TIMEOUT_SECONDS && !isDelivered) {
@@ -102,9 +108,21 @@ final class MoveOutcome {
         }
     }
 
+    /**
+     * Waits for the moves that are still needed, and for the satellites that are between two parents. Each parent chooses
+     * its moves itself, so only their number counts. Returns whether that has fallen.
+     */
+    private boolean followSpread() {
+        int earlier = waiting.size();
+        waiting.removeIf(satellite -> roster.holder(satellite) != 0);
+        waiting.addAll(roster.spread().keySet());
+        failed.clear();
+        return waiting.size() < earlier;
+    }
+
     private boolean hasMoved(int satellite) {
         int holder = roster.holder(satellite);
-        return isDrain ? holder != 0 && holder != request.argument() : holder == request.argument();
+        return holder != 0 && (isDrain ? holder != request.argument() : holder == request.argument());
     }
 
     private void finish() {

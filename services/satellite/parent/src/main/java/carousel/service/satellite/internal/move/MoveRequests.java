@@ -59,7 +59,7 @@ public final class MoveRequests {
         }
     }
 
-    /** Returns the outcome of a move or drain that has just been sent. It completes on the event loop. */
+    /** Returns the outcome of a request that has just been sent. It completes on the event loop. */
     public CompletableFuture<Void> follow(RosterMessage request) {
         MoveOutcome outcome = new MoveOutcome(roster, request);
         outcomes.add(outcome);

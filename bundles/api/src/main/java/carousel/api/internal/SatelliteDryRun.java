@@ -1,0 +1,10 @@
+package carousel.api.internal;
+
+import carousel.api.satellite.Satellites;
+import java.util.concurrent.CompletableFuture;
+
+/** Runs the checks of a request without carrying it out, for previews. A parent registers this service. Thread-safe. */
+public interface SatelliteDryRun {
+    /** Fails as {@link Satellites#move} would before it changes anything. Does not block. */
+    CompletableFuture<Void> checkMove(int satelliteId, int parentId);
+}
