@@ -47,7 +47,7 @@ class RemoteShutdownIT {
         ring.start(3);
         ring.awaitRing(1, 2, 3);
 
-        assertEquals("Sent the kill request to node1 (id 1).", ring.node(2).shell("carousel:kill node1 out of order"));
+        assertEquals("Killed node1 (id 1).", ring.node(2).shell("carousel:kill node1 out of order"));
         awaitLine(1, "Killed by node 2 : out of order");
         ring.awaitRing(2, 3);
         ring.start(1);

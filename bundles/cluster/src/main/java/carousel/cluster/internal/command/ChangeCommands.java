@@ -96,6 +96,10 @@ final class ChangeCommands {
         } else {
             warnings.lines().forEach(context::print);
         }
+        if (warnings.problems().stream().anyMatch(ApplicationStops.Watch::isUnfinished)) {
+            throw new CommandFailure("The change was made, but not all applications are known to have stopped. Check"
+                    + " \"carousel cluster status\".");
+        }
     }
 
     private void print(String text) {

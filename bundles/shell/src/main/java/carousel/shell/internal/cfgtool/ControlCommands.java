@@ -9,6 +9,7 @@ import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ApplicationStops;
 import carousel.api.node.Node;
 import carousel.api.node.NodeNames;
+import carousel.api.node.NodeStatus;
 import carousel.replacement.prediction.SectionCheck;
 import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.Usage;
@@ -41,6 +42,9 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
             "osgi.command.function=shutdown"
         })
 public final class ControlCommands {
+    /** The ring drops a killed node after the token and consensus timeouts. */
+    private static final int KILL_TIMEOUT_SECONDS = 120;
+
     private static final String TIMEOUT_MESSAGE =
             "No response within " + Responses.TIMEOUT_SECONDS + " seconds. The ring may be re-forming or congested.";
 
@@ -154,10 +158,21 @@ public final class ControlCommands {
         Node running = node;
         NodeNames names = running == null ? NodeNames.NONE : NodeNames.of(Responses.status(running));
         int nodeId = nodeId(line, names);
+        NodeStatus before = Responses.status(running);
         List<String> reason = line.operands().subList(1, line.operands().size());
         String text = reason.isEmpty() ? "killed by administrator" : String.join(" ", reason);
         Responses.await(cfg().killNode(nodeId, text), TIMEOUT_MESSAGE);
-        return "Sent the kill request to " + names.describe(nodeId) + ".";
+        if (nodeId == before.nodeId()) {
+            return "This node is exiting.";
+        }
+        // A node that restarts quickly may be a member of the next ring again.
+        Responses.awaitEffect(
+                Responses.running(running)::status,
+                now -> !now.ring().members().contains(nodeId)
+                        || !now.ring().ring().equals(before.ring().ring()),
+                KILL_TIMEOUT_SECONDS,
+                names.describe(nodeId) + " is still a member " + KILL_TIMEOUT_SECONDS + " s after the kill request.");
+        return "Killed " + names.describe(nodeId) + ".";
     }
 
     /** Takes a number as an id, even if another node has that number as its name. */

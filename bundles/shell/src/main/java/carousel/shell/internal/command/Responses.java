@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Waits for the node's responses, with a timeout. */
@@ -25,6 +27,8 @@ public final class Responses {
 
     /** The error message for a query that exceeds the default timeout. */
     public static final String NO_RESPONSE = "The node did not respond within " + TIMEOUT_SECONDS + " seconds.";
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     private Responses() {}
 
@@ -68,6 +72,20 @@ public final class Responses {
                                 ? rejectionMessage.apply(rejected)
                                 : FailureMessages.of(cause)),
                 () -> new CommandFailure(timeoutMessage));
+    }
+
+    /** Repeats a query until its result shows that a request has taken effect, and fails after the timeout. */
+    public static <T> void awaitEffect(
+            Supplier<CompletableFuture<T>> query, Predicate<T> isDone, int timeoutSeconds, String timeoutMessage)
+            throws CommandFailure, InterruptedException {
+        long deadlineNanos =
+                System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
+        while (!isDone.test(await(query.get(), NO_RESPONSE))) {
+            if (System.nanoTime() - deadlineNanos >= 0) {
+                throw new CommandFailure(timeoutMessage);
+            }
+            Thread.sleep(POLL_INTERVAL);
+        }
     }
 
     /** Waits for data that a command can do without. Returns nothing on a failure or timeout. */

@@ -279,7 +279,7 @@ public final class Usage {
             Usage:
               kill NODE [REASON...]
 
-            NODE is a name or an id. That node logs the reason.
+            NODE is a name or an id. That node logs the reason. The command waits until the ring has changed.
 
             Examples:
               kill db3 its disk is failing""";

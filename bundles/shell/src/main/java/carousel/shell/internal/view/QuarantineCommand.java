@@ -51,6 +51,11 @@ public final class QuarantineCommand {
         List<QuarantinedNode> selected = select(operands.get(0), quarantined, names);
         for (QuarantinedNode released : selected) {
             Responses.await(running.releaseQuarantine(released.nodeId()), Responses.NO_RESPONSE);
+            Responses.awaitEffect(
+                    running::failoverStatus,
+                    now -> now.quarantined().stream().noneMatch(entry -> entry.nodeId() == released.nodeId()),
+                    Responses.TIMEOUT_SECONDS,
+                    new NodeNames(names).describe(released.nodeId()) + " is still quarantined. Check its links.");
         }
         return options.isJson() ? json("released", selected, names) : confirmation(selected, names);
     }
@@ -71,7 +76,7 @@ public final class QuarantineCommand {
         return released.isEmpty()
                 ? NONE
                 : released.stream()
-                        .map(entry -> "Requested the release of " + new NodeNames(names).describe(entry.nodeId()) + ".")
+                        .map(entry -> "Released " + new NodeNames(names).describe(entry.nodeId()) + ".")
                         .collect(Collectors.joining("\n"));
     }
 

@@ -92,6 +92,7 @@ class DoctorCommandTest implements Node {
     @Override
     public CompletableFuture<Void> releaseQuarantine(int nodeId) {
         released.add(nodeId);
+        quarantined.removeIf(entry -> entry.nodeId() == nodeId);
         return CompletableFuture.completedFuture(null);
     }
 
@@ -175,8 +176,10 @@ class DoctorCommandTest implements Node {
     void releasesByIdByNameOrAll() throws Exception {
         quarantined.add(new QuarantinedNode(2, QuarantinedNode.Reason.FLAPPING, 1));
         quarantined.add(new QuarantinedNode(3, QuarantinedNode.Reason.SLOW, 1));
-        assertEquals("Requested the release of c (id 3).", quarantine("release", "c"));
+        List<QuarantinedNode> both = List.copyOf(quarantined);
+        assertEquals("Released c (id 3).", quarantine("release", "c"));
         quarantine("release", "2");
+        quarantined.addAll(both);
         quarantine("release", "all");
         assertEquals(List.of(3, 2, 2, 3), released);
     }
