@@ -85,7 +85,7 @@ public final class ClusterComponent implements QuorumListener {
         try {
             MemberState state = store.load();
             if (state != null) {
-                ManagedNode started = start(state);
+                ManagedNode started = start(store.keepCipher(state, notice -> LOG.error("{}", notice)));
                 if (started.participant().isVoter()) {
                     started.awaitCatchUp(CATCH_UP_TIMEOUT);
                 }

@@ -326,10 +326,7 @@ public final class Edits {
      */
     static Revision withExplicitCipher(Revision revision) {
         ConfigText text = revision.text();
-        boolean mayHaveCipher = text.value("totem", "crypto_cipher").isPresent()
-                || text.value("totem", "secauth").orElse("off").equals("on")
-                || text.value("totem", "corosync_release").isPresent();
-        return mayHaveCipher ? revision : revision.with(text.with("totem", "crypto_cipher", "none"));
+        return text.mayHaveCipher() ? revision : revision.with(text.with("totem", "crypto_cipher", "none"));
     }
 
     /**

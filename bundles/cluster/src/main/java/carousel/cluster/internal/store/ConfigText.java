@@ -207,6 +207,13 @@ public final class ConfigText {
         return with("totem", "config_version", Long.toString(version));
     }
 
+    /** Returns whether the file names a cipher, even {@code none}, or has a key that can imply one. */
+    public boolean mayHaveCipher() {
+        return value("totem", "crypto_cipher").isPresent()
+                || value("totem", "secauth").orElse("off").equals("on")
+                || value("totem", "corosync_release").isPresent();
+    }
+
     public String clusterName() {
         return value("totem", "cluster_name").orElse("");
     }

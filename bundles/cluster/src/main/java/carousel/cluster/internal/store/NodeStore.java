@@ -94,6 +94,23 @@ public record NodeStore(MemberDisk disk, Path configuration) {
         }
     }
 
+    /**
+     * Reinstalls the agreed files if an edit has dropped the cipher from corosync.conf, and returns the new state. A node
+     * would otherwise start unencrypted, although no file says so.
+     */
+    public MemberState keepCipher(MemberState state, Consumer<String> notices) throws ClusterException {
+        boolean isOmitted = currentText().filter(text -> !text.mayHaveCipher()).isPresent();
+        ConfigText agreed = state.committed().text();
+        boolean isEncrypted = agreed.value("totem", "crypto_cipher")
+                .map(cipher -> !cipher.equals("none"))
+                .orElse(agreed.value("totem", "secauth").orElse("off").equals("on"));
+        if (!isEncrypted || !isOmitted || !isTextEdited(state) || isReassigned(state)) {
+            return state;
+        }
+        notices.accept(configuration + " has lost its crypto_cipher, so the node restores the cluster's file.");
+        return install(state, notices);
+    }
+
     /** Returns the current corosync.conf, unless it is missing or malformed. */
     public Optional<ConfigText> currentText() {
         try {

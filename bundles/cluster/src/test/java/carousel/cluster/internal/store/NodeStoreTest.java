@@ -47,6 +47,24 @@ class NodeStoreTest {
     }
 
     @Test
+    void restoresAFileThatHasLostItsCipherButNotOneThatTurnsItOff() throws Exception {
+        Revision plain = new SimulatedCluster(1, 1).newest();
+        Revision encrypted = plain.with(plain.text().with("totem", "crypto_cipher", "aes256"));
+        MemberState state = store().install(MemberState.initial(install().local(), encrypted), notice -> {});
+        ConfigText agreed = store().readText(store().configuration());
+
+        ConfigText omitted = agreed.without("totem", "crypto_cipher");
+        store().disk().write(store().configuration(), omitted.bytes(), NodeStore.PRIVATE);
+        store().keepCipher(state, notice -> {});
+        assertEquals(agreed, store().readText(store().configuration()));
+
+        ConfigText explicit = agreed.with("totem", "crypto_cipher", "none");
+        store().disk().write(store().configuration(), explicit.bytes(), NodeStore.PRIVATE);
+        store().keepCipher(state, notice -> {});
+        assertEquals(explicit, store().readText(store().configuration()));
+    }
+
+    @Test
     void hidesExistingFilesFromOtherUsers() throws Exception {
         MemberState state = install();
         List<Path> files = List.of(store().configuration(), directory.resolve("key"), store().stateFile());
