@@ -50,9 +50,9 @@ public final class CheckCommand {
               --strict            exit with status 8 if there is a warning
               -t                  only warn about the mistakes that "corosync -t" accepts, as "carousel-node -t" does
 
-            The check fails if a node could not start with the file, and for a mistake in the sections quorum, sam,
-            satellites, maglev, nozzle and resources.
-            Unknown keys, applications that this host cannot run, and mistakes in the settings files are warnings.
+            The check fails if a node could not start with the file, for a settings file that it would reject, and for a
+            mistake in the sections quorum, sam, satellites, maglev, nozzle and resources.
+            Unknown keys, applications that this host cannot run, and other mistakes in settings files are warnings.
             A transport, crypto model or compression model that no bundle offers is an error.
             With encryption, the key file must exist. With logfile, its directory must exist.
             The check does not verify that the node's addresses belong to this machine.
@@ -119,7 +119,8 @@ public final class CheckCommand {
             try {
                 checkConfiguration(options, installation, validators);
             } finally {
-                warnings.addAll(SettingsFileCheck.run(installation, validators, options.file(), options.node()));
+                warnings.addAll(
+                        SettingsFileCheck.run(installation, validators, options.file(), options.node(), mistakes::add));
             }
         }
     }

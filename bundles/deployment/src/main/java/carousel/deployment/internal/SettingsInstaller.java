@@ -1,11 +1,19 @@
 package carousel.deployment.internal;
 
+import carousel.api.diagnosis.Problem;
+import carousel.api.diagnosis.ProblemSource;
 import carousel.api.os.FileErrors;
 import carousel.replacement.settings.LocalSettings;
+import carousel.text.Printable;
 import carousel.text.SettingsFile;
 import java.io.File;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.apache.felix.fileinstall.ArtifactInstaller;
 import org.apache.felix.fileinstall.ArtifactListener;
 import org.osgi.framework.BundleContext;
@@ -23,17 +31,18 @@ import org.slf4j.LoggerFactory;
  */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
-        service = {ArtifactInstaller.class, ArtifactListener.class},
+        service = {ArtifactInstaller.class, ArtifactListener.class, ProblemSource.class},
         // FileInstall asks the listener with the highest ranking first.
         property = "service.ranking:Integer=1000",
         immediate = true)
-public final class SettingsInstaller implements ArtifactInstaller {
+public final class SettingsInstaller implements ArtifactInstaller, ProblemSource {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
     private static final Duration REWRITE_TIMEOUT = Duration.ofSeconds(5);
 
     private final BundleContext context;
     private final LocalSettings local;
     private final UnreadSettings unread;
+    private final Map<File, Problem> rejected = new ConcurrentSkipListMap<>();
 
     @Activate
     public SettingsInstaller(
@@ -55,9 +64,23 @@ public final class SettingsInstaller implements ArtifactInstaller {
             settings.errors().forEach(error -> LOGGER.error("{}", error));
             settings.warnings().forEach(warning -> LOGGER.warn("{}", warning));
             unread.watch(file, local.apply(file, settings));
+            rejected.remove(file);
         } catch (IOException | IllegalArgumentException e) {
             LOGGER.error("{} is ignored, and the previous settings remain in effect: {}", file, FileErrors.reason(e));
+            rejected.put(
+                    file,
+                    new Problem(
+                            Problem.Severity.WARNING,
+                            "settings_rejected",
+                            Printable.of(file.getName()),
+                            Printable.of(file + " is not in effect: " + FileErrors.reason(e) + "."),
+                            "Correct or delete that file."));
         }
+    }
+
+    @Override
+    public CompletionStage<List<Problem>> problems() {
+        return CompletableFuture.completedFuture(List.copyOf(rejected.values()));
     }
 
     @Override
@@ -70,6 +93,7 @@ public final class SettingsInstaller implements ArtifactInstaller {
 
     @Override
     public void uninstall(File file) throws IOException {
+        rejected.remove(file);
         local.remove(file);
     }
 }

@@ -25,7 +25,7 @@ final class SettingsSecrets {
     /** Matches a URL with a user, a query, or a part of the path that is long enough for a token. */
     private static final Pattern URL_WITH_TOKEN = Pattern.compile("://[^/]*@|\\?.|(?<!/)/[^/]{16}");
 
-    private static final Pattern REFERENCE = Pattern.compile("\\$\\{([\\w.]+|env:\\w+)}");
+    private static final Pattern REFERENCE = Pattern.compile("\\$\\{([\\w.]+|env:\\w+)(:-)?}");
 
     private SettingsSecrets() {}
 

@@ -85,6 +85,7 @@ class SettingsFileTest {
                 "tls.password =",
                 "tls.password = \"${env:PASSWORD}\"",
                 "url = postgres://shop:${env:PASSWORD}@db/shop",
+                "webhook.secret = ${env:SECRET:-}",
                 "snmp.community = public",
                 "needs.password = false",
                 "org.example.secret = 20",

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -36,21 +37,29 @@ public final class SettingsFileCheck {
 
     private final List<String> messages = new ArrayList<>();
 
-    private SettingsFileCheck(NodeInstallation installation, Validators validators) {
+    private final Consumer<String> rejections;
+
+    private SettingsFileCheck(NodeInstallation installation, Validators validators, Consumer<String> rejections) {
+        this.rejections = rejections;
         this.installation = installation;
         this.directories = installation.directories();
         this.validators = validators;
     }
 
     /**
-     * Returns a message for each mistake.
+     * Returns a message for each mistake in a file that the node would still read.
      *
      * @param configuration the corosync.conf that is checked
      * @param nodeName the option {@code --node}, or null
+     * @param rejections receives a message for each file that the node would reject as a whole
      */
     public static List<String> run(
-            NodeInstallation installation, Validators validators, Path configuration, @Nullable String nodeName) {
-        SettingsFileCheck check = new SettingsFileCheck(installation, validators);
+            NodeInstallation installation,
+            Validators validators,
+            Path configuration,
+            @Nullable String nodeName,
+            Consumer<String> rejections) {
+        SettingsFileCheck check = new SettingsFileCheck(installation, validators, rejections);
         check.defineProperties(configuration, nodeName);
         check.read(check.directories.etc().resolve("start-levels.properties"));
         installation.settingsFiles().forEach(check::check);
@@ -109,7 +118,9 @@ public final class SettingsFileCheck {
             messages.addAll(settings.warnings());
             return settings;
         } catch (IOException e) {
-            messages.add(file + " cannot be read: " + FileErrors.reason(e));
+            // The launcher reads the files *.properties. The package's scripts search for the words on the start.
+            String effect = file.toString().endsWith(EXTENSION) ? "" : "a node would fail to start: ";
+            rejections.accept(effect + file + " cannot be read: " + FileErrors.reason(e));
             return null;
         }
     }
