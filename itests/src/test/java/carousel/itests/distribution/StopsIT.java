@@ -8,8 +8,9 @@ import carousel.itests.fixture.ProgramRun;
 import carousel.itests.fixture.Soak;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stops each kind of application in each planned way, and checks its data and the number of its instances. */
 @Alone
@@ -21,11 +22,14 @@ class StopsIT {
     private static final Path TESTS =
             Path.of(System.getProperty("carousel.program")).resolveSibling("itests");
 
-    @Test
-    void everyPlannedStopKeepsTheDataAndHasOneInstance() throws Exception {
+    /** The whole table takes longer than a test may run without progress. */
+    @ParameterizedTest
+    @ValueSource(strings = {"[!p]*", "p*"})
+    void everyPlannedStopKeepsTheDataAndHasOneInstance(String columns) throws Exception {
         Packages.assumeInstalled("/usr/bin/python3", "/usr/bin/systemd-nspawn", "/usr/bin/redis-server");
         assumeTrue("root".equals(System.getProperty("user.name")), "skipped: booting containers needs root");
-        List<String> command = List.of("stops/run", "--full=" + System.getProperty("full.dir"));
+        List<String> command =
+                List.of("stops/run", "--full=" + System.getProperty("full.dir"), "--columns", columns);
         ProgramRun run = ProgramRun.of(TESTS, command, TIMEOUT_SECONDS);
         System.out.print(run.output());
         assumeTrue(run.status() != CANNOT_BOOT, () -> "skipped: no container can boot here: " + run.output());
