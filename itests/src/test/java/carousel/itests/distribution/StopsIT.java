@@ -28,8 +28,7 @@ class StopsIT {
     void everyPlannedStopKeepsTheDataAndHasOneInstance(String columns) throws Exception {
         Packages.assumeInstalled("/usr/bin/python3", "/usr/bin/systemd-nspawn", "/usr/bin/redis-server");
         assumeTrue("root".equals(System.getProperty("user.name")), "skipped: booting containers needs root");
-        List<String> command =
-                List.of("stops/run", "--full=" + System.getProperty("full.dir"), "--columns", columns);
+        List<String> command = List.of("stops/run", "--full=" + System.getProperty("full.dir"), "--columns", columns);
         ProgramRun run = ProgramRun.of(TESTS, command, TIMEOUT_SECONDS);
         System.out.print(run.output());
         assumeTrue(run.status() != CANNOT_BOOT, () -> "skipped: no container can boot here: " + run.output());

@@ -89,9 +89,8 @@ final class MoveOutcome {
         if (isDelivered) {
             expectDrain(); // a connection may have been in its setup
         }
-        boolean hasProgress = isDelivered && request.kind() == RosterMessage.Kind.SPREAD
-                ? followSpread()
-                : waiting.removeIf(this::hasMoved);
+        boolean isSpreading = isDelivered && request.kind() == RosterMessage.Kind.SPREAD;
+        boolean hasProgress = isSpreading ? followSpread() : waiting.removeIf(this::hasMoved);
         idleSeconds = hasProgress ? 0 : idleSeconds + 1;
         if (isDelivered && waiting.isEmpty()) {
             finish();
