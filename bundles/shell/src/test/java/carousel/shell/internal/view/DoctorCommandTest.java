@@ -85,8 +85,8 @@ class DoctorCommandTest implements Node {
 
     @Override
     public CompletableFuture<FailoverStatus> failoverStatus() {
-        return CompletableFuture.completedFuture(
-                new FailoverStatus(FailoverStatus.Mode.FAST, 3000, List.of(), quarantined, List.of(), Map.of(), 0));
+        return CompletableFuture.completedFuture(new FailoverStatus(
+                FailoverStatus.Mode.FAST, 3000, List.of(), List.copyOf(quarantined), List.of(), Map.of(), 0));
     }
 
     @Override
