@@ -129,7 +129,9 @@ class Shop:
         self._plant("a login link", self._query("console login", "url").rpartition("=")[2])
         self.hosts.run(FIRST, f"carousel config set org.example.shop password={self._plant('a shared setting')}")
         self.hosts.run(FIRST, f"carousel cpg join {self._plant(GROUP)}")
-        for arguments in ("check", "reload", "sam", "cluster history", "cluster diff"):
+        # The reload fails while the change of sched_rr waits for a restart.
+        self._attempt(FIRST, "reload")
+        for arguments in ("check", "sam", "cluster history", "cluster diff"):
             self._carousel(FIRST, arguments)
         self._carousel(FIRST, f"cluster backup {BACKUP}")
         self._carousel(FIRST, f"incident {INCIDENT}")

@@ -117,23 +117,29 @@ class ServiceIdIT {
         Path deploy = Files.createDirectory(directory.resolve("deploy"));
         Path configuration = Files.writeString(directory.resolve("corosync.conf"), CONFIGURATION);
         writeBundle("own.working", 8, deploy);
-        for (int start = 0; start < 3; start++) {
-            NodeProcess node = start(configuration, deploy);
-            try {
-                node.awaitMembers(1);
-                Await.untilAsserted("only the first bundle is installed", () -> {
-                    String bundles = node.shell("bundle:list");
-                    assertTrue(bundles.contains("own.working") && !bundles.contains("own.late"), bundles);
-                    String services = node.shell("services");
-                    assertTrue(services.lines().anyMatch(row -> row.matches(" *8 +own8 .*  attached .*")), services);
-                });
-            } finally {
-                node.close();
-            }
-            if (start == 0) {
-                writeBundle("own.late", 8, deploy);
-            }
+        NodeProcess node = start(configuration, deploy);
+        try {
+            awaitOnlyTheWorkingService(node);
+            node.stop();
+            writeBundle("own.late", 8, deploy);
+            node.restart();
+            awaitOnlyTheWorkingService(node);
+            node.stop();
+            node.restart();
+            awaitOnlyTheWorkingService(node);
+        } finally {
+            node.close();
         }
+    }
+
+    private static void awaitOnlyTheWorkingService(NodeProcess node) throws Exception {
+        node.awaitMembers(1);
+        Await.untilAsserted("only the first bundle is installed", () -> {
+            String bundles = node.shell("bundle:list");
+            assertTrue(bundles.contains("own.working") && !bundles.contains("own.late"), bundles);
+            String services = node.shell("services");
+            assertTrue(services.lines().anyMatch(row -> row.matches(" *8 +own8 .*  attached .*")), services);
+        });
     }
 
     @Test
