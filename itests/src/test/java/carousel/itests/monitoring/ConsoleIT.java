@@ -180,7 +180,9 @@ class ConsoleIT {
         page.press("Configuration");
         page.press("Show more");
         page.awaitText("totem.token 3000");
-        page.awaitText("environment.DATABASE (left out)");
+        page.awaitText("sam.application.");
+        assertFalse(page.text().contains("environment.DATABASE"));
+        assertFalse(page.text().contains(ConsoleWorkloads.SECRET));
         assertFalse(page.text().contains(KEY.substring(0, 32)));
         page.press("node1");
         page.awaitText("No data from node1: The node runs Corosync");
