@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -247,9 +248,10 @@ class UdpTransportTest {
         assertEquals(first.localAddress(), again.localAddress());
     }
 
-    /** NIO releases an address only at its next select, one or two loop iterations after the close. */
+    /** NIO releases an address only at its next select, and the loop may run any number of tasks before that. */
     private TransportEndpoint openWhenFree(InetSocketAddress local) throws Exception {
-        for (int turn = 0; turn < 100; turn++) {
+        long deadlineNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+        while (System.nanoTime() - deadlineNanos < 0) {
             try {
                 return OnLoop.run(loop, () -> provider.open(loop, local, TransportSettings.DEFAULT, received));
             } catch (IOException e) {
