@@ -123,7 +123,9 @@ class BlockingHandOverTest {
                 },
                 LockHandle::close);
         CompletableFuture<Void> succeeded = succeed("a");
-        rival.counter("after the request").incrementAndGet();
+        while (rival.administration().locks().stream().noneMatch(lock -> lock.waiting() > 0)) {
+            rival.counter("commits").incrementAndGet(); // The request is sent by another thread, and may come later.
+        }
         isRivalQueued.complete(null);
         succeeded.join();
         assertEquals(List.of("a revoked", "a succeeded"), events);
