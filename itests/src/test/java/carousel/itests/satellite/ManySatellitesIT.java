@@ -172,7 +172,6 @@ class ManySatellitesIT {
         assertRingOfThree();
     }
 
-    /** One leave and one join for the others; for its own programs nothing but that. */
     @Test
     @Order(4)
     void satelliteIsMovedByCommand() throws Exception {
@@ -181,14 +180,9 @@ class ManySatellitesIT {
         Supplier<List<String>> reasons = reasonsFromNow(moved.id());
         SatelliteCrowd.command(crowd.cluster.node(1), "move", "" + moved.id(), "" + next);
         Await.until("it is moved", SatelliteCrowd.TIMEOUT, () -> moved.parent() == next);
-        Await.until(
-                "it has joined again",
-                SatelliteCrowd.TIMEOUT,
-                () -> reasons.get().contains("JOIN"));
-        crowd.awaitMembers(ALL);
-        assertEquals(List.of("LEAVE", "JOIN"), reasons.get());
         crowd.send(moved.id(), "moved");
         crowd.awaitLast(moved.id() + " moved");
+        assertEquals(List.of(), reasons.get(), "it has neither left nor joined");
     }
 
     @Test

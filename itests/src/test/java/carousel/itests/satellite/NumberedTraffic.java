@@ -19,14 +19,18 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 
 /**
  * A process group in which some members send numbered messages all the time. Every member checks that a sender's numbers
  * are consecutive, unless it was told in between that the sender had left its group.
  */
 final class NumberedTraffic implements AutoCloseable {
+    private static final int FIRST_SATELLITE = 1001;
+
     final LongAdder deliveries = new LongAdder();
     final LongAdder announcedGaps = new LongAdder();
+    final LongAdder changesOfSatellites = new LongAdder();
     final Queue<String> silentGaps = new ConcurrentLinkedQueue<>();
 
     private final long intervalMillis;
@@ -68,13 +72,16 @@ final class NumberedTraffic implements AutoCloseable {
             deliveries.increment();
             if (previous != null && number != previous + 1) {
                 silentGaps.add(id + " got " + number + " after " + previous + " from " + sender);
-            } else if (beforeLeave != null && number != beforeLeave + 1) {
+            } else if (beforeLeave != null && number != beforeLeave + 1 && number != 1) { // 1 is from a new sender
                 announcedGaps.increment();
             }
         }
 
         @Override
         public void membershipChanged(GroupChange change) {
+            changesOfSatellites.add(Stream.concat(change.left().stream(), change.joined().stream())
+                    .filter(changed -> changed.member().nodeId() >= FIRST_SATELLITE)
+                    .count());
             memberCount = change.members().size();
             for (GroupChange.Changed left : change.left()) {
                 Long last = lastNumbers.remove(left.member());

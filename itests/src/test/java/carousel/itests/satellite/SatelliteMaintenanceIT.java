@@ -26,10 +26,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.osgi.framework.BundleContext;
 
 /**
  * Renews the parents' certificate and restarts one parent after the other, as the manual describes. Meanwhile all
@@ -73,13 +75,12 @@ class SatelliteMaintenanceIT {
     }
 
     @Test
-    void renewalAndRollingRestartLoseNoLockAndHideNoGap() throws Exception {
+    void renewalRollingRestartAndRebalancingAreInvisible() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/openssl")), "skipped: openssl is not installed");
         TestCluster cluster = start();
         checkStep("start");
 
         List<SatelliteOverview.Certificate> before = overview(cluster, 1).certificates();
-        long gapsBefore = traffic.announcedGaps.sum();
         issueParentCertificate(400);
         cluster.reconfigure(plan -> {});
         for (int node = 1; node <= 3; node++) {
@@ -93,7 +94,6 @@ class SatelliteMaintenanceIT {
                     () -> !SatelliteCrowd.command(cluster.node(id), "status").contains("previous credentials"));
         }
         checkStep("renewal");
-        assertEquals(gapsBefore, traffic.announcedGaps.sum(), "the renewal interrupts no satellite");
 
         for (int node = 1; node <= 3; node++) {
             restart(cluster, node);
@@ -135,6 +135,7 @@ class SatelliteMaintenanceIT {
             traffic.join(satellite.id(), satellite.cpg(), satellite.id() < FIRST + SENDERS);
         }
         Await.until("all have joined", TIMEOUT, traffic::isComplete);
+        traffic.changesOfSatellites.reset();
         for (int i = 0; i < HOLDERS; i++) {
             TestSatellite satellite = satellites.get(i * COUNT / HOLDERS);
             Coordinator coordinator =
@@ -162,8 +163,12 @@ class SatelliteMaintenanceIT {
         Await.until("the other parents can take over", TIMEOUT, () -> hasAllSpares(cluster));
         checkStep("spare connections before the stop of node " + node);
         long moving = satellitesOf(node);
-        SatelliteCrowd.command(cluster.node(other), "drain", "" + node);
-        Await.until("node " + node + " is drained", TIMEOUT, () -> satellitesOf(node) + satellitesOf(0) == 0);
+        if (node == 1) {
+            SatelliteCrowd.command(cluster.node(other), "drain", "" + node);
+        } else {
+            beginCleanStop(cluster.node(node).context());
+        }
+        assertEquals(0, satellitesOf(node) + satellitesOf(0));
         checkStep("drain of " + moving + " satellites from node " + node);
 
         traffic.forget(node);
@@ -174,6 +179,14 @@ class SatelliteMaintenanceIT {
         startClients(cluster, node);
         Await.until("node " + node + " votes again", TIMEOUT, coordinators.get(node)::isAvailable);
         checkStep("restart of node " + node);
+    }
+
+    /** Does what the launcher does before it stops the bundles. */
+    private static void beginCleanStop(BundleContext node) throws Exception {
+        for (var work : node.getServiceReferences(LongSupplier.class, "(carousel.drain=true)")) {
+            Await.until(
+                    "the node may stop", TIMEOUT, () -> node.getService(work).getAsLong() == 0);
+        }
     }
 
     /** Waits until the messages reach all members again, checks the locks and the numbers, and prints the figures. */
@@ -192,6 +205,8 @@ class SatelliteMaintenanceIT {
                 locks.size());
         stepStartNanos = System.nanoTime();
         assertEquals(List.of(), traffic.silentGaps.stream().limit(10).toList(), step);
+        assertEquals(0, traffic.announcedGaps.sum(), step + ": gaps");
+        assertEquals(0, traffic.changesOfSatellites.sum(), step + ": leaves and joins of satellites");
         assertEquals(List.of(), losers, step + ": these satellites have lost their locks");
         // The voters must agree, or a holder would merely not have noticed its loss.
         Coordinator voter = coordinators.values().iterator().next();

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The first phase of a clean stop, in which supervised applications stop while all bundles still run. The node stays
- * in the ring meanwhile, and the timeout for stopping the bundles has not begun.
+ * The first phase of a clean stop, in which supervised applications stop and satellites move while all bundles still
+ * run. The node stays in the ring meanwhile, and the timeout for stopping the bundles has not begun.
  *
  * <p>A bundle takes part with a {@link LongSupplier} that has the property {@code carousel.drain}. The first call
  * begins its work. Each call returns the milliseconds that the work may still take, or 0 if it is over, and must not

@@ -245,7 +245,10 @@ final class StandaloneFramework {
     /** Publishes the limit for scripts that wait for the exit. The log's thread writes it, because the disk may stall. */
     private void announceDrain(long leftMillis) {
         long seconds = TimeUnit.MILLISECONDS.toSeconds(leftMillis) + 1;
-        LOGGER.info("The node stays in the ring for up to {} s, until its applications have stopped.", seconds);
+        LOGGER.info(
+                "The node stays in the ring for up to {} s, until its applications have stopped and its satellites"
+                        + " have moved.",
+                seconds);
         Runnable write = () -> {
             try {
                 stateDirectory.write("stopping", seconds + "\n");

@@ -114,6 +114,19 @@ public interface GroupRelay {
     default void routeDatagram(int nodeId, ByteBuffer datagram) {}
 
     /**
+     * Moves satellites to another parent, so that they miss no message and their processes stay in their groups. It
+     * sends a mark to the ring, after the messages that {@link #multicast} has accepted. The satellites must send no
+     * further ones here. At the mark, this node's listener receives {@link RelayListener#departed}, and that of the
+     * other parent {@link RelayListener#arrived}.
+     *
+     * @param satellites the node ids of admitted satellites that have subscribed to their groups
+     * @throws UnsupportedOperationException if this relay cannot move satellites
+     */
+    default void move(List<Integer> satellites, int parentId) {
+        throw new UnsupportedOperationException("This relay cannot move satellites.");
+    }
+
+    /**
      * Stops serving a satellite that is now attached to another ring node. Its processes stay in their groups. Does
      * nothing if this node has not admitted the satellite.
      */

@@ -41,6 +41,21 @@ public interface RelayListener {
      */
     default void datagramReceived(int satellite, ByteBuffer datagram) {}
 
+    /** Signals that satellites have received all messages before the mark of their {@link GroupRelay#move}. */
+    default void departed(List<Integer> satellites) {}
+
+    /** Signals that a satellite's {@link GroupRelay#move} would leave a gap. The listener must disconnect it. */
+    default void departureFailed(int satellite) {}
+
+    /**
+     * Offers a satellite that another parent has moved to this node. Its messages begin with the next call.
+     *
+     * @return false if the listener cannot serve the satellite, whose processes then leave their groups
+     */
+    default boolean arrived(int satellite) {
+        return false;
+    }
+
     /** Signals that {@link GroupRelay#multicast} may accept a message again after it rejected one. */
     void sendQueueAvailable();
 }

@@ -17,6 +17,9 @@ interface HostedServices {
      */
     void ringFormed(List<Integer> transitional, List<Integer> members, RingId ring);
 
+    /** Called before the node delivers the messages of a transitional configuration. */
+    default void ringEnding() {}
+
     /** Called when the node sends a message. Synchronisation data is attached only to the synchronisation stream. */
     void sent(Stream stream, int number);
 

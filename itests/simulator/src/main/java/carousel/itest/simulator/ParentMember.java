@@ -125,6 +125,11 @@ final class ParentMember implements HostedServices, ServiceContext {
     // ---- the ring
 
     @Override
+    public void ringEnding() {
+        synchronised = false;
+    }
+
+    @Override
     public void ringFormed(List<Integer> transitional, List<Integer> newMembers, RingId newRing) {
         synchronised = false;
         members = newMembers;

@@ -10,12 +10,13 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the events of a group member on a satellite against those on its parent. From its first message on, the
  * satellite must receive the same messages in the same order (L-1), and none twice (L-2). Without a parent, it must
- * receive only its own messages (L-3).
+ * receive only its own messages (L-3). While nothing fails, no satellite leaves or joins (L-6).
  */
 final class SatelliteView implements GroupListener {
     /** Supplies the events that the satellite should receive. */
@@ -23,6 +24,9 @@ final class SatelliteView implements GroupListener {
         /** The views of the node that is the satellite's parent now, in each of its incarnations; null while the satellite is alone. */
         @Nullable
         List<ParentView> parent();
+
+        /** Returns whether all satellites have joined, and only planned actions have happened since. */
+        boolean isUndisturbed();
 
         /** Reports a violated property. It does not throw, because the caller of a listener ignores exceptions. */
         void violated(String text);
@@ -71,11 +75,30 @@ final class SatelliteView implements GroupListener {
             return true;
         }
         for (ParentView view : parent) {
+            if (last != null && !isBeginning && !parent.contains(last) && continues(last, view, number)) {
+                currentView = view;
+                return true;
+            }
             for (int begin : isBeginning ? positionOf(view, number) : view.joins.getOrDefault(id, List.of())) {
                 if (isAt(view, begin, number)) {
                     currentView = view;
                     return true;
                 }
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns whether a message continues the events of the previous parent, after a planned move. The mark of the move
+     * is not among the events, but no message that both parents have received may be missing.
+     */
+    private boolean continues(ParentView previous, ParentView view, long number) {
+        Set<ParentView.Delivery> later = Set.copyOf(previous.messages.subList(next, previous.messages.size()));
+        for (int position : positionOf(view, number)) {
+            if (view.messages.subList(0, position).stream().noneMatch(sent -> later.contains(sent) && isDue(sent))) {
+                next = position + 1;
+                return true;
             }
         }
         return false;
@@ -157,5 +180,10 @@ final class SatelliteView implements GroupListener {
     @Override
     public void membershipChanged(GroupChange change) {
         nodes = ParentView.nodes(change);
+        boolean concernsSatellite = Stream.concat(change.left().stream(), change.joined().stream())
+                .anyMatch(changed -> changed.member().nodeId() >= SimulatedSatellites.FIRST_ID);
+        if (concernsSatellite && context.isUndisturbed()) {
+            context.violated("L-6: although nothing has failed, satellite " + id + " saw " + change);
+        }
     }
 }

@@ -25,6 +25,7 @@ final class SimulatedConnection {
     private final VirtualTime time;
     private final Random random;
     private boolean broken;
+    private int maxDelayNanos = MAX_DELAY_NANOS;
 
     final End parent;
     final End satellite;
@@ -43,7 +44,12 @@ final class SimulatedConnection {
     }
 
     private long arrivalNanos() {
-        return time.nowNanos() + random.nextInt(MAX_DELAY_NANOS);
+        return time.nowNanos() + random.nextInt(maxDelayNanos);
+    }
+
+    /** Lets further data take up to this long, as it does with a backlog. */
+    void slowDown(int nanos) {
+        maxDelayNanos = nanos;
     }
 
     /** Drops all further data. Each end detects the failure by its own timeout. */

@@ -480,6 +480,7 @@ public final class SimulatedNode implements TotemListener {
             totem().wantTokenSteps(true);
         } else {
             transitional = List.copyOf(change.members());
+            hostedServices.forEach(HostedServices::ringEnding);
         }
     }
 

@@ -69,6 +69,11 @@ final class SimulatedSatellite implements SatelliteView.Context {
     }
 
     @Override
+    public boolean isUndisturbed() {
+        return satellites.isUndisturbed();
+    }
+
+    @Override
     public void violated(String text) {
         satellites.violated(text);
     }

@@ -32,10 +32,11 @@ public final class SimulatedSatellites {
     static final String CLUSTER = "simulated";
     static final String GROUP = "everybody";
 
-    private static final int FIRST_ID = 1001;
+    static final int FIRST_ID = 1001;
     private static final int MAX_FAULT_GAP_MILLIS = 2000;
     private static final int MAX_MESSAGE_GAP_MILLIS = 20;
     private static final int LEAVE_NANOS = 50_000_000;
+    private static final Duration SLOW_DELAY = Duration.ofMillis(200);
 
     /** Long enough for every parent to retry failed connections, and to detect connections that failed silently. */
     private static final int MAX_RECONNECT_MILLIS = 60_000;
@@ -56,6 +57,8 @@ public final class SimulatedSatellites {
     private final List<SimulatedConnection> connections = new ArrayList<>();
     private final int count;
     private boolean faulty = true;
+    private boolean isUndisturbed;
+    private boolean isSending = true;
     private long messages;
     private BiPredicate<Integer, Integer> isBlocked = (parent, satellite) -> false;
     /** The parent whose new connections a random fault refuses, or 0. */
@@ -148,6 +151,7 @@ public final class SimulatedSatellites {
             ParentMember coordinator = running.get(random.nextInt(running.size()));
             int next = running.get(random.nextInt(running.size())).nodeId();
             simulation.note(id, "is to be moved to " + next);
+            slowDownSome(SLOW_DELAY); // so that other faults can hit the move
             coordinator.loop.execute(() -> coordinator.parent.move(id, next));
         }
     }
@@ -170,7 +174,7 @@ public final class SimulatedSatellites {
 
     private void scheduleMessage() {
         simulation.afterMillis(1L + random.nextInt(MAX_MESSAGE_GAP_MILLIS), () -> {
-            if (faulty) {
+            if (isSending) {
                 sendOne();
                 scheduleMessage();
             }
@@ -195,6 +199,25 @@ public final class SimulatedSatellites {
     }
 
     // ---- for scripted tests
+
+    /** Waits for all satellites, and then sends messages again. From now on, no satellite may leave or join (L-6). */
+    void beginUndisturbedTraffic() {
+        finish();
+        isUndisturbed = true;
+        isSending = true;
+        scheduleMessage();
+    }
+
+    boolean isUndisturbed() {
+        return isUndisturbed;
+    }
+
+    /** Lets data on some of the open connections take up to this long. */
+    void slowDownSome(Duration delay) {
+        connections.stream()
+                .filter(_ -> random.nextInt(3) == 0)
+                .forEach(connection -> connection.slowDown((int) delay.toNanos()));
+    }
 
     /** Sets a configuration key for the nodes that start from now on. */
     void configure(String key, String value) {
@@ -283,6 +306,7 @@ public final class SimulatedSatellites {
     /** No more faults; who does not run is started. */
     public void stopFaults() {
         faulty = false;
+        isSending = false;
         firewalledParent = 0;
         startAll();
     }

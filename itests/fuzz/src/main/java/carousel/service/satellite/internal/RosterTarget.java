@@ -106,7 +106,7 @@ public final class RosterTarget {
     public static List<byte[]> seeds() {
         ByteBuffer state = RosterMessage.of(Kind.STATE, 0, List.of(1003, 1004)).bytes();
         Stream<Notice> notices = Stream.of(
-                new Notice.Report(true, true, Map.of(1, 2), Set.of(1003)),
+                new Notice.Report(true, true, Map.of(1, 2), Set.of(1003), true),
                 new Notice.Take(List.of(1002)),
                 new Notice.Unpin(1003),
                 new Notice.Reaches(true, Map.of(1002, Reach.UNREACHABLE)),

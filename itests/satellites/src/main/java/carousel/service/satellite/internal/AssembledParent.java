@@ -111,6 +111,16 @@ public final class AssembledParent {
         running().submit(RosterMessage.of(isDraining ? Kind.DRAIN : Kind.RESUME, parent, List.of()));
     }
 
+    /** Evens out the load, as the shell command does. Call on the loop. */
+    public void spread() {
+        running().submit(RosterMessage.of(Kind.SPREAD, 0, List.of()));
+    }
+
+    /** Advances the first phase of a clean stop, and returns whether it is over. Call on the loop. */
+    public boolean prepareStop() {
+        return service.prepareStop();
+    }
+
     /** Removes a satellite's pin. Call on the loop. */
     public void unpin(int satellite) {
         running().unpin(satellite);

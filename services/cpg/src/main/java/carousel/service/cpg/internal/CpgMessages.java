@@ -157,6 +157,14 @@ final class CpgMessages {
         return message.putLong(MCAST_HEADER, number);
     }
 
+    /** Returns a complete multicast with a copy of the payload. */
+    static ByteBuffer mcast(GroupName group, GroupMember sender, ByteBuffer payload) {
+        int length = payload.remaining();
+        ByteBuffer message = message(MCAST, MCAST_HEADER + length, MCAST_HEADER + length);
+        putMcast(message, group, sender, length);
+        return message.put(MCAST_HEADER, payload, payload.position(), length);
+    }
+
     /** Returns a reusable header for {@link #putPartial}. */
     static ByteBuffer newPartialHeader() {
         return message(PARTIAL, PARTIAL_HEADER, PARTIAL_HEADER);

@@ -29,7 +29,9 @@ final class MemberLists {
         /** The members of a group that the satellite has queried. */
         RESPONSE(3),
         /** Has no members, and the name from the query. */
-        END_OF_RESPONSE(4);
+        END_OF_RESPONSE(4),
+        /** Has no members. After a move, the satellite has subscribed only to the groups that have one of its processes. */
+        MOVED(5);
 
         /** The number in the message, which is also the index in {@link #KINDS}. */
         private final int number;

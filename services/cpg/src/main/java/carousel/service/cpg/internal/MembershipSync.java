@@ -168,6 +168,14 @@ final class MembershipSync {
             }
             case RESPONSE -> queries.listReceived(list);
             case END_OF_RESPONSE -> queries.responseEnded(name);
+            case MOVED -> groups.forEach(this::dropIfForeign);
+        }
+    }
+
+    private void dropIfForeign(Group group) {
+        if (!group.hasMemberOn(service.nodeId())) {
+            group.members().clear();
+            groups.removeIfEmpty(group);
         }
     }
 

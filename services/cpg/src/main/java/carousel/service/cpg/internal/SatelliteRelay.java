@@ -10,6 +10,7 @@ import carousel.api.service.RequestHeader;
 import carousel.api.service.ServiceContext;
 import carousel.api.totem.RingId;
 import carousel.service.cpg.internal.datagram.DatagramRouter;
+import carousel.service.cpg.internal.members.MoveMark;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -64,6 +66,9 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
 
         boolean subscribes;
         boolean isAdmitted;
+
+        /** Whether this node has sent the mark that moves the satellite to another parent. */
+        boolean isDeparting;
     }
 
     private final CpgService service;
@@ -73,6 +78,9 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
     private final TreeMap<Integer, Satellite> satellites = new TreeMap<>();
     /** The satellite for which each undelivered marker message was sent. */
     private final Map<Long, Satellite> markers = new HashMap<>();
+    /** The moves whose marks this node has delivered while the ring was changing. */
+    private final List<MoveMark> uncertainDepartures = new ArrayList<>();
+
     /** The cached result of {@link #admitted}, or null after a change. */
     private @Nullable List<Integer> admitted;
     /** Incremented with each change of {@link #admitted}. */
@@ -98,6 +106,7 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
     @Override
     public void removeListener() {
         dismissAll();
+        uncertainDepartures.clear();
         listener = null;
         setCongested(false);
     }
@@ -149,7 +158,7 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
         changes++;
         admitted = null;
         if (satellites.isEmpty()) {
-            markers.clear(); // without satellites, delivered messages are not examined
+            markers.clear();
         }
     }
 
@@ -312,6 +321,80 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
         }
     }
 
+    // ---- planned moves
+
+    @Override
+    public void move(List<Integer> ids, int parentId) {
+        ids.forEach(id -> Objects.requireNonNull(satellites.get(id)).isDeparting = true);
+        GroupMember self = new GroupMember(service.nodeId(), 0);
+        sender.sendFirst(self.nodeId(), CpgMessages.mcast(MARKER_GROUP, self, new MoveMark(parentId, ids).payload()));
+        service.wake();
+    }
+
+    /** Stops serving the satellites of this node's own mark. */
+    private void depart(RelayListener current, MoveMark mark) {
+        List<Integer> departed = new ArrayList<>();
+        for (int id : mark.satellites()) {
+            Satellite satellite = satellites.get(id);
+            if (satellite == null || !satellite.isDeparting) {
+                continue;
+            }
+            // The messages that are resent after a rejoin would follow the mark.
+            if (satellite.rejoinMarker == 0 && service.ringMembers().contains(mark.parentId())) {
+                handOver(id);
+                departed.add(id);
+            } else {
+                current.departureFailed(id);
+            }
+        }
+        ServiceContext ring = service.context();
+        if (ring != null && ring.isSynchronised()) {
+            current.departed(departed);
+        } else {
+            uncertainDepartures.add(new MoveMark(mark.parentId(), departed));
+        }
+    }
+
+    /**
+     * Finishes the moves whose marks came in a transitional configuration. There, this node may have skipped messages
+     * that the new parent has delivered, unless both nodes have stayed together.
+     */
+    private void resolveDepartures(List<Integer> transitional) {
+        for (MoveMark mark : uncertainDepartures) {
+            withListener(current -> {
+                if (transitional.contains(mark.parentId())) {
+                    current.departed(mark.satellites());
+                } else {
+                    mark.satellites().forEach(current::departureFailed);
+                }
+            });
+        }
+        uncertainDepartures.clear();
+    }
+
+    /** Starts serving the satellites of a mark. The groups show their processes, whose joins precede the mark. */
+    private void arrive(MoveMark mark) {
+        Map<Integer, List<CpgMessages.GroupProcess>> processes = processes(Set.copyOf(mark.satellites()));
+        List<Integer> arrived = new ArrayList<>();
+        for (int id : mark.satellites()) {
+            Satellite satellite = new Satellite();
+            if (satellites.putIfAbsent(id, satellite) != null) {
+                continue; // The satellite has failed over to this node meanwhile.
+            }
+            satellite.processes.addAll(processes.getOrDefault(id, List.of()));
+            if (listener != null && listener.arrived(id)) {
+                satellite.isAdmitted = true;
+                feed.add(id, satellite.processes);
+                arrived.add(id);
+            } else {
+                dismiss(id, Reason.NODEDOWN);
+            }
+        }
+        satellitesChanged();
+        withListener(current -> current.delivered(
+                arrived, MemberLists.SENDER, MemberLists.signal(MemberLists.Kind.MOVED, MemberLists.ALL_GROUPS)));
+    }
+
     // ---- called by CpgService
 
     /** Dismisses all satellites, because the service is detached or the listener is removed. */
@@ -326,10 +409,11 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
 
     /** Forwards a delivered message to the satellites, after this node has applied it. */
     void delivered(int function, int senderNodeId, ByteBuffer message) {
-        if (satellites.isEmpty()) {
+        if (function == CpgMessages.MCAST && isMarker(message)) {
+            markerDelivered(senderNodeId, message);
             return;
         }
-        if (function == CpgMessages.MCAST && senderNodeId == service.nodeId() && handleMarker(message)) {
+        if (satellites.isEmpty()) {
             return;
         }
         RelayListener current = listener;
@@ -368,21 +452,34 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
         return lastMarker;
     }
 
-    private boolean handleMarker(ByteBuffer message) {
-        // A local client can join the marker group, but never with process id 0.
-        if (CpgMessages.processId(CpgMessages.MCAST, message) != 0
-                || CpgMessages.nameLength(message) != MARKER_GROUP.length()
-                || !CpgMessages.group(message).equals(MARKER_GROUP)) {
-            return false;
+    /** A local client can join the marker group, but never with process id 0. */
+    private static boolean isMarker(ByteBuffer message) {
+        return CpgMessages.processId(CpgMessages.MCAST, message) == 0
+                && CpgMessages.nameLength(message) == MARKER_GROUP.length()
+                && CpgMessages.group(message).equals(MARKER_GROUP);
+    }
+
+    private void markerDelivered(int senderNodeId, ByteBuffer message) {
+        MoveMark mark = MoveMark.read(message.duplicate().position(message.position() + CpgMessages.MCAST_HEADER));
+        boolean isOwn = senderNodeId == service.nodeId();
+        if (mark == null && isOwn) {
+            numberedMarkerDelivered(CpgMessages.number(message));
+        } else if (mark != null && isOwn) {
+            withListener(current -> depart(current, mark));
+        } else if (mark != null
+                && mark.parentId() == service.nodeId()
+                && service.ringMembers().contains(senderNodeId)) { // A satellite must not move other satellites.
+            arrive(mark);
         }
-        long marker = CpgMessages.number(message);
+    }
+
+    private void numberedMarkerDelivered(long marker) {
         Satellite satellite = markers.remove(marker);
         if (satellite != null) {
             satellite.isMarkerDelivered |= satellite.marker == marker;
             satellite.rejoinMarker = satellite.rejoinMarker == marker ? 0 : satellite.rejoinMarker;
         }
         sendQueueAvailable();
-        return true;
     }
 
     private void joined(int node, Satellite satellite, CpgMessages.GroupProcess process) {
@@ -448,6 +545,7 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
     }
 
     void ringChanging(List<Integer> transitional, List<Integer> members, RingId ring) {
+        resolveDepartures(transitional);
         RelayListener current = listener;
         if (current != null && !admitted().isEmpty()) {
             current.ringChanging(admitted(), transitional, members, ring);

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** A satellite without a network: a ring of one while it is alone, else it hears and speaks by its parent's relay. */
 final class FakeSatellite implements ServiceContext {
     /** Carries messages to all satellites of a node. */
-    static final class Carrier implements RelayListener {
+    static class Carrier implements RelayListener {
         final Map<Integer, FakeSatellite> satellites = new TreeMap<>();
         BiConsumer<Integer, ByteBuffer> datagrams = (satellite, datagram) -> {};
 
@@ -91,6 +91,11 @@ final class FakeSatellite implements ServiceContext {
         parent = newParent;
         synchronised = false;
         newParent.service.relay().admit(id, List.copyOf(joins.values()), subscribes);
+    }
+
+    /** Ends a planned move. */
+    void continueWith(FakeRing.Node newParent) {
+        parent = newParent;
     }
 
     /** Its parent notices that it is gone. */

@@ -26,6 +26,20 @@ import java.util.List;
  * Ping                                <->  Ping (when the connection has been idle for a while)
  *                                     <--  RenewalRequest (and then a {@link Switchover})
  * </pre>
+ *
+ * <p>A planned move loses no frame. One mark in the ring's order divides the messages between the two parents.
+ *
+ * <pre>
+ * old parent        satellite        new parent
+ *                              <--   Offer, on a standby connection
+ *                     Probe    -->
+ * Move        -->
+ *             <--     Move, or Stay                 the satellite holds its later frames back
+ * the mark in the ring, or Stay
+ * Moved       -->              <--   Moved          the new parent holds its later frames back
+ *                     SatelliteHello, held frames -->
+ *                              <--   held frames    the satellite closes the old connection
+ * </pre>
  */
 public sealed interface Frame {
     /** The protocol version. Peers with a lower version are rejected. Higher versions may only add to the protocol. */
@@ -42,6 +56,9 @@ public sealed interface Frame {
 
     /** The version of a satellite that adds {@link Messages}. */
     int MESSAGES_VERSION = 6;
+
+    /** The version of a satellite that adds {@link Offer}, {@link Move}, {@link Stay} and {@link Moved}. */
+    int MOVE_VERSION = 7;
 
     /**
      * The parent's greeting.
@@ -119,8 +136,20 @@ public sealed interface Frame {
     /** Asks the parent to replace the connection. Release 0.7.0 reads it as a {@link Ping}. */
     record RenewalRequest() implements Frame {}
 
-    /** Tests a standby connection. The satellite returns it, whereas release 0.7.0 reads it as a {@link Ping}. */
+    /** Confirms that a standby connection works. It responds to {@link Offer} and {@link Replacement}. */
     record Probe() implements Frame {}
+
+    /** Offers a standby connection for a move. Release 0.8.0 reads it as a {@link Probe}, which it returns. */
+    record Offer(ParentHello hello) implements Frame {}
+
+    /** Asks the satellite to move to a parent. The satellite returns it as its last frame for the old parent. */
+    record Move(int parentId) implements Frame {}
+
+    /** Abandons a move. Either end sends it in response to {@link Move}. */
+    record Stay() implements Frame {}
+
+    /** Stands for the ring's mark of a move. It ends the old parent's messages, and begins those of the new one. */
+    record Moved() implements Frame {}
 
     /** Announces that a standby connection is to replace the active one. The satellite responds with {@link Probe}. */
     record Replacement(int parentId, int satelliteId) implements Frame {}

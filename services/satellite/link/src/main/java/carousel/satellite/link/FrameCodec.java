@@ -37,6 +37,9 @@ public final class FrameCodec {
     private static final int REPLACEMENT = 19;
     private static final int SWITCH = 20;
     static final int MESSAGES = 21;
+    private static final int MOVE = 22;
+    private static final int STAY = 23;
+    private static final int MOVED = 24;
 
     // These kinds follow the kind PING. Release 0.7.0 ignores the rest of a keepalive, but rejects an unknown kind.
     private static final int PING_IDLE_TIMEOUT = 1;
@@ -90,13 +93,7 @@ public final class FrameCodec {
                 out.writeByte(MULTICAST).writeBytes(multicast.message().duplicate());
             case Frame.Datagram datagram ->
                 out.writeByte(DATAGRAM).writeBytes(datagram.message().duplicate());
-            case Frame.ParentHello hello -> {
-                out.writeByte(PARENT_HELLO).writeInt(hello.version());
-                FrameFields.putText(out, hello.cluster());
-                out.writeInt(hello.parentId()).writeInt(hello.satelliteId()).writeBoolean(hello.quorate());
-                FrameFields.putRing(out, hello.ring());
-                FrameFields.putNumbers(out, hello.members());
-            }
+            case Frame.ParentHello hello -> putHello(out.writeByte(PARENT_HELLO), hello);
             case Frame.SatelliteHello hello -> {
                 out.writeByte(SATELLITE_HELLO).writeInt(hello.version());
                 FrameFields.putText(out, hello.cluster());
@@ -138,6 +135,10 @@ public final class FrameCodec {
             case Frame.Probe _ -> out.writeByte(PING).writeByte(PING_PROBE);
             case Frame.Replacement replacement ->
                 out.writeByte(REPLACEMENT).writeInt(replacement.parentId()).writeInt(replacement.satelliteId());
+            case Frame.Offer offer -> putHello(out.writeByte(PING).writeByte(PING_PROBE), offer.hello());
+            case Frame.Move move -> out.writeByte(MOVE).writeInt(move.parentId());
+            case Frame.Stay _ -> out.writeByte(STAY);
+            case Frame.Moved _ -> out.writeByte(MOVED);
             case Frame.Switch _ -> out.writeByte(SWITCH);
             case Frame.Standby _ -> out.writeByte(STANDBY);
             case Frame.Ready _ -> out.writeByte(READY);
@@ -145,6 +146,14 @@ public final class FrameCodec {
             case Frame.ResendState _ -> out.writeByte(RESEND_STATE);
             default -> out.writeByte(PING);
         }
+    }
+
+    private static void putHello(ByteBuf out, Frame.ParentHello hello) {
+        out.writeInt(hello.version());
+        FrameFields.putText(out, hello.cluster());
+        out.writeInt(hello.parentId()).writeInt(hello.satelliteId()).writeBoolean(hello.quorate());
+        FrameFields.putRing(out, hello.ring());
+        FrameFields.putNumbers(out, hello.members());
     }
 
     private static void putOptional(ByteBuf out, @Nullable CmapValue value) {
@@ -168,15 +177,7 @@ public final class FrameCodec {
             case MESSAGES -> new Frame.Messages(MessageList.validated(in));
             case MULTICAST -> new Frame.Multicast(message(in));
             case DATAGRAM -> new Frame.Datagram(message(in));
-            case PARENT_HELLO ->
-                new Frame.ParentHello(
-                        in.readInt(),
-                        FrameFields.text(in),
-                        in.readInt(),
-                        in.readInt(),
-                        in.readBoolean(),
-                        FrameFields.ring(in),
-                        FrameFields.numbers(in));
+            case PARENT_HELLO -> parentHello(in);
             case SATELLITE_HELLO ->
                 new Frame.SatelliteHello(
                         in.readInt(),
@@ -188,6 +189,9 @@ public final class FrameCodec {
             case STANDBY -> new Frame.Standby();
             case REPLACEMENT -> new Frame.Replacement(in.readInt(), in.readInt());
             case SWITCH -> new Frame.Switch();
+            case MOVE -> new Frame.Move(in.readInt());
+            case STAY -> new Frame.Stay();
+            case MOVED -> new Frame.Moved();
             case READY -> new Frame.Ready();
             case RING -> new Frame.Ring(FrameFields.numbers(in), FrameFields.numbers(in), FrameFields.ring(in));
             case RING_DONE -> new Frame.RingDone();
@@ -213,11 +217,22 @@ public final class FrameCodec {
         };
     }
 
+    private static Frame.ParentHello parentHello(ByteBuf in) {
+        return new Frame.ParentHello(
+                in.readInt(),
+                FrameFields.text(in),
+                in.readInt(),
+                in.readInt(),
+                in.readBoolean(),
+                FrameFields.ring(in),
+                FrameFields.numbers(in));
+    }
+
     private static Frame extendedPing(ByteBuf in) {
         return switch (in.readByte()) {
             case PING_IDLE_TIMEOUT -> new Frame.IdleTimeout(in.readLong());
             case PING_RENEWAL_REQUEST -> new Frame.RenewalRequest();
-            case PING_PROBE -> new Frame.Probe();
+            case PING_PROBE -> in.isReadable() ? new Frame.Offer(parentHello(in)) : new Frame.Probe();
             default -> new Frame.Ping();
         };
     }

@@ -27,6 +27,12 @@ final class FrameQueue {
         hasGrown |= buffers.size() > MAX_KEPT_CAPACITY;
     }
 
+    /** Appends the frames of a queue from which nothing has been taken, and empties that queue. */
+    void takeAll(FrameQueue other) {
+        other.buffers.forEach(this::add);
+        other.clear();
+    }
+
     boolean isEmpty() {
         return buffers.isEmpty();
     }

@@ -12,6 +12,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.handler.timeout.IdleStateEvent;
@@ -96,7 +97,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     private @Nullable Switchover switchover;
 
     private FrameQueue queued = new FrameQueue();
-    /** The frames that wait for the new socket of a {@link Switchover}, or null if none has begun. */
+    /** The frames that wait for {@link #release} or the new socket of a {@link Switchover}, or null if none do. */
     private @Nullable FrameQueue held;
 
     /** Whether the socket has not accepted all of the last record that {@link #flush} wrote. */
@@ -139,7 +140,8 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         ChannelPipeline pipeline = channel.pipeline();
         pipeline.addLast(link.idleHandler); // before TLS, because a slow link can need long for a whole record
         pipeline.addLast(security);
-        pipeline.addLast(new Decoders.Frames(MAX_FRAME_BYTES));
+        pipeline.addLast(new LengthFieldBasedFrameDecoder(
+                MAX_FRAME_BYTES, 0, FrameCodec.LENGTH_BYTES, 0, FrameCodec.LENGTH_BYTES));
         pipeline.addLast(link);
         if (channel.isOpen()) {
             link.keepalive.start(PING_INTERVAL_MILLIS);
@@ -241,16 +243,6 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         return queuedBytes() == 0 && !isSocketFull;
     }
 
-    /** Estimates whether more than this has yet to reach the peer, which closing could discard. It needs a system call. */
-    public boolean hasBacklog(int bytes) {
-        return isSocketFull || queuedBytes() > bytes || Bottleneck.isSendingMoreThan(bytes, channel);
-    }
-
-    /** Returns whether the peer has begun to send a frame that has not arrived completely. */
-    public boolean isReceiving() {
-        return Decoders.hasPartialFrame(channel);
-    }
-
     /** Returns why frames are queued. It needs a system call. */
     public Bottleneck bottleneck() {
         return isSocketFull ? Bottleneck.ofFullSocket(channel) : Bottleneck.SENDER;
@@ -287,6 +279,19 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     public void write(ByteBuf frames) {
         if (channel.isOpen() && !isTruncated) {
             (held == null ? queued : held).add(frames);
+        }
+    }
+
+    /** Keeps all later frames except keepalives until {@link #release}. */
+    public void hold() {
+        held = new FrameQueue();
+    }
+
+    /** Queues the frames that {@link #hold} has kept until {@link #flush}. */
+    public void release() {
+        if (held != null) {
+            queued.takeAll(held);
+            held = null;
         }
     }
 
@@ -370,7 +375,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     /** Ends the frames on the current socket, except for keepalives. */
     void holdOutput() {
         send(new Frame.Switch());
-        held = new FrameQueue();
+        hold();
     }
 
     /** Exchanges the sockets of two connections, and continues with the held frames. */

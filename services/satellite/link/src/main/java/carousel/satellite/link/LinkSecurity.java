@@ -253,7 +253,7 @@ public final class LinkSecurity {
             parameters.setNeedClientAuth(true);
         }
         engine.setSSLParameters(parameters);
-        SslHandler handler = new Decoders.Records(engine);
+        SslHandler handler = new SslHandler(engine, false, Handshakes.executor());
         handler.setHandshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);
         handler.setCumulator(HeapCumulator.INSTANCE);
         return handler;

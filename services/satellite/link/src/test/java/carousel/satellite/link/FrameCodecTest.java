@@ -66,6 +66,10 @@ class FrameCodecTest {
                         Stream.of(
                                 new Frame.ParentHello(1, "cluster", 2, 1001, true, RING, List.of(1, 2)),
                                 new Frame.SatelliteHello(1, "cluster", 1001, "edge"),
+                                new Frame.Offer(new Frame.ParentHello(3, "cluster", 2, 1001, true, RING, List.of(2))),
+                                new Frame.Move(2),
+                                new Frame.Stay(),
+                                new Frame.Moved(),
                                 new Frame.Rejection("no"),
                                 new Frame.Ready(),
                                 new Frame.Ring(List.of(1), List.of(1, 2), RING),

@@ -46,7 +46,7 @@ final class CmapLink implements ParentLink.Listener {
 
     /** Sends a request like {@link ParentLink#request}. */
     CompletableFuture<Result> request(Call call) {
-        if (!isRestoring) {
+        if (!mustWait()) {
             return written.request(call).copy(); // A timeout must not keep a late response from being recorded.
         }
         waiting.removeIf(earlier -> earlier.result().isDone());
@@ -58,9 +58,13 @@ final class CmapLink implements ParentLink.Listener {
     void track(Call.Track call, Consumer<CmapEvent> client) {
         KeyTracker tracker = new KeyTracker(call, loop, parent, client);
         trackers.put(call.track(), tracker);
-        if (!isRestoring) {
+        if (!mustWait()) {
             tracker.register();
         }
+    }
+
+    private boolean mustWait() {
+        return isRestoring || parent.isMoving();
     }
 
     void untrack(int number) {
@@ -73,9 +77,12 @@ final class CmapLink implements ParentLink.Listener {
 
     @Override
     public void parentConnected(int parentId) {
+        interrupt();
         isRestoring = true;
         restore();
-        announceParent(parentId);
+        if (parentId != announcedParentId) {
+            announceParent(parentId);
+        }
     }
 
     private void restore() {
@@ -94,7 +101,8 @@ final class CmapLink implements ParentLink.Listener {
     /** Sends the requests that have not timed out. Without a parent, they fail. */
     private void sendWaiting() {
         isRestoring = false;
-        for (Waiting next = waiting.poll(); next != null; next = waiting.poll()) {
+        while (!parent.isMoving() && !waiting.isEmpty()) {
+            Waiting next = waiting.remove();
             if (!next.result().isDone()) {
                 ParentRequests.forward(written.request(next.call()), next.result());
             }
@@ -103,12 +111,16 @@ final class CmapLink implements ParentLink.Listener {
 
     @Override
     public void parentDisconnected() {
+        interrupt();
+        sendWaiting();
+        announceParent(0);
+    }
+
+    private void interrupt() {
         if (retry != null) {
             retry.cancel();
         }
         trackers.values().forEach(KeyTracker::interrupt);
-        sendWaiting();
-        announceParent(0);
     }
 
     private void announceParent(int parentId) {

@@ -72,6 +72,7 @@ final class ParentAcceptor implements LinkChannel.Listener {
     private final ParentLink parent;
     private final Identity identity;
     private final RejectionLog rejectionLog;
+    private final PlannedMove move;
     private final Set<LinkChannel> pending = new HashSet<>();
     private final Queue<LinkChannel> standbys = new ArrayDeque<>();
     private @Nullable Channel serverChannel;
@@ -94,6 +95,8 @@ final class ParentAcceptor implements LinkChannel.Listener {
         this.parent = parent;
         this.identity = identity;
         rejectionLog = new RejectionLog(loop::nanoTime, warnings);
+        move = new PlannedMove(loop, parent, this::moved);
+        parent.addListener(move);
     }
 
     /** Starts to listen, and retries until the address is available. The outcome is logged. */
@@ -152,7 +155,11 @@ final class ParentAcceptor implements LinkChannel.Listener {
         security = newSecurity;
         String reason = "the satellite's key or certificates changed";
         Stream.concat(pending.stream(), standbys.stream())
-                .filter(connection -> newSecurity.standing(connection) != LinkSecurity.Standing.CURRENT)
+                .filter(connection -> switch (newSecurity.standing(connection)) {
+                    case WITHDRAWN -> true;
+                    case OUTDATED -> !move.isNext(connection);
+                    case CURRENT -> false;
+                })
                 .toList()
                 .forEach(connection -> connection.close(reason));
         if (replacement != null && newSecurity.standing(replacement) == LinkSecurity.Standing.WITHDRAWN) {
@@ -198,6 +205,7 @@ final class ParentAcceptor implements LinkChannel.Listener {
             Futures.ignore(serverChannel.close());
         }
         closeAllButParent("the satellite is stopping");
+        parent.removeListener(move);
     }
 
     private void closeAllButParent(String reason) {
@@ -238,10 +246,19 @@ final class ParentAcceptor implements LinkChannel.Listener {
             channel.setStandingBy(true);
             standbys.add(channel);
             if (standbys.size() > MAX_STANDBYS) {
-                standbys.remove().reject("the satellite has too many spare connections");
+                LinkChannel oldest = standbys.stream()
+                        .filter(standby -> !move.isNext(standby))
+                        .findFirst()
+                        .orElseThrow();
+                standbys.remove(oldest);
+                oldest.reject("the satellite has too many spare connections");
             }
         } else if (frame instanceof Frame.Probe && standbys.contains(channel)) {
-            channel.send(frame);
+            channel.send(frame); // A parent of release 0.8.0 prepares a move in this way.
+        } else if (frame instanceof Frame.Offer offer && standbys.contains(channel)) {
+            offered(channel, offer.hello());
+        } else if (frame instanceof Frame.Moved && move.isNext(channel)) {
+            move.nextHasBegun();
         } else if (frame instanceof Frame.Replacement request && standbys.remove(channel)) {
             allowReplacement(channel, request);
         } else if (frame instanceof Frame.ParentHello hello
@@ -251,13 +268,7 @@ final class ParentAcceptor implements LinkChannel.Listener {
             String rejection = mismatch == null ? conflict(hello) : mismatch;
             if (rejection == null) {
                 pending.remove(channel);
-                channel.send(new Frame.SatelliteHello(
-                        Frame.MESSAGES_VERSION,
-                        identity.cluster(),
-                        identity.nodeId(),
-                        identity.name(),
-                        identity.release()));
-                active = channel;
+                greet(channel);
                 parent.replaceWith(channel, hello);
             } else {
                 if (mismatch != null) {
@@ -270,11 +281,35 @@ final class ParentAcceptor implements LinkChannel.Listener {
         }
     }
 
+    private void greet(LinkChannel channel) {
+        channel.send(new Frame.SatelliteHello(
+                Frame.MOVE_VERSION, identity.cluster(), identity.nodeId(), identity.name(), identity.release()));
+        active = channel;
+    }
+
+    private void offered(LinkChannel standby, Frame.ParentHello hello) {
+        String mismatch = mismatch(hello);
+        if (mismatch == null) {
+            move.offered(standby, hello);
+            standby.send(new Frame.Probe());
+        } else {
+            rejected(standby.host(), mismatch);
+            standby.reject(mismatch);
+        }
+    }
+
+    private void moved(LinkChannel next, Frame.ParentHello hello) {
+        standbys.remove(next);
+        greet(next);
+        parent.continueWith(next, hello);
+        reviewParent();
+    }
+
     private void receivedFromParent(LinkChannel channel, Frame frame) {
         if (frame instanceof Frame.IdleTimeout timeout) {
             channel.setIdleTimeout(timeout.millis());
         } else {
-            parent.received(frame);
+            move.receivedFromParent(channel, frame);
         }
     }
 
@@ -346,6 +381,7 @@ final class ParentAcceptor implements LinkChannel.Listener {
 
     @Override
     public void closed(LinkChannel channel, String reason) {
+        move.standbyClosed(channel);
         if (parent.isCurrent(channel)) {
             parent.end(reason);
             return;

@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,10 @@ final class ParentLink {
 
     /** Receives the parent's events, on the event loop. */
     interface Listener {
-        /** Signals that a parent is connected and accepts requests. */
+        /**
+         * Signals that a parent is connected and accepts requests. At the end of a planned move, it is called without
+         * {@link #parentDisconnected}, and names the previous parent if the move was abandoned.
+         */
         default void parentConnected(int parentId) {}
 
         /** Handles a frame about quorum, membership or a tracked key, or a datagram. */
@@ -57,6 +61,16 @@ final class ParentLink {
     private @Nullable LinkChannel channel;
     private boolean quorate;
     private boolean supportsDatagrams = true;
+    private boolean hasParentsRing;
+    private boolean isHandlingResponse;
+
+    /** Null unless a planned move is in progress. */
+    private @Nullable HeldFrames held;
+
+    private @Nullable Frame lastQuorum;
+
+    /** Whether the satellite has moved, and the new parent has not reported its quorum yet. */
+    private boolean expectsSameQuorum;
 
     /** This satellite's node id. Set on the event loop, read by any thread. */
     private volatile int nodeId;
@@ -129,11 +143,19 @@ final class ParentLink {
     }
 
     boolean isWritable() {
-        return channel != null && channel.isWritable();
+        return channel != null && (held == null ? channel.isWritable() : !held.isFull());
+    }
+
+    /** Returns whether a planned move is in progress, so that a new request would wait for the next parent. */
+    boolean isMoving() {
+        return held != null;
     }
 
     void send(Frame frame) {
-        if (channel != null) {
+        // A request that follows from a response belongs to the same parent, because each has a cmap of its own.
+        if (held != null && !(isHandlingResponse && frame instanceof Frame.Request)) {
+            held.add(frame);
+        } else if (channel != null) {
             channel.send(frame);
         }
     }
@@ -179,18 +201,55 @@ final class ParentLink {
             end("node " + Integer.toUnsignedString(newParentId) + " is the new parent");
             before.close("the satellite switched to another parent");
         }
-        channel = accepted;
-        parentId = newParentId;
         quorate = hello.quorate();
-        supportsDatagrams = hello.version() >= Frame.DATAGRAM_VERSION;
-        InetAddress host = accepted.host();
-        route = new Route(host == null ? "" : AddressText.of(host), hello.members());
-        status = new ParentStatus(newParentId, route.parentAddress(), "");
-        LOG.info("Connected to the parent, node {} at {}", Integer.toUnsignedString(newParentId), accepted.address());
+        hasParentsRing = false;
+        use(accepted, hello, hello.members());
         if (ring != null) {
             ring.parentConnected();
         }
         listeners.forEach(listener -> listener.parentConnected(newParentId));
+    }
+
+    private void use(LinkChannel accepted, Frame.ParentHello hello, List<Integer> members) {
+        channel = accepted;
+        parentId = hello.parentId();
+        supportsDatagrams = hello.version() >= Frame.DATAGRAM_VERSION;
+        InetAddress host = accepted.host();
+        route = new Route(host == null ? "" : AddressText.of(host), members);
+        status = new ParentStatus(parentId, route.parentAddress(), "");
+        LOG.info("Connected to the parent, node {} at {}", Integer.toUnsignedString(parentId), accepted.address());
+    }
+
+    /** Keeps new frames back for a planned move, until {@link #resume} or {@link #continueWith}. */
+    void pause() {
+        held = new HeldFrames();
+    }
+
+    /** Returns whether the parent has admitted the paused satellite, and has responded to all its requests. */
+    boolean isSettled() {
+        return hasParentsRing && held != null && held.hasAllRequests(requests.keySet());
+    }
+
+    /** Completes a planned move. The new parent continues exactly where the previous one has stopped. */
+    void continueWith(LinkChannel next, Frame.ParentHello hello) {
+        LinkChannel before = Objects.requireNonNull(channel);
+        next.setStandingBy(false);
+        next.setIdleTimeout(before.idleTimeoutMillis());
+        use(next, hello, route.members());
+        before.close("the satellite has moved to another parent");
+        expectsSameQuorum = true;
+        resume();
+    }
+
+    /** Sends the frames that were kept back to the present parent. */
+    void resume() {
+        HeldFrames frames = Objects.requireNonNull(held);
+        held = null;
+        frames.forEach(this::send);
+        writable();
+        if (channel != null) {
+            listeners.forEach(listener -> listener.parentConnected(parentId));
+        }
     }
 
     boolean isCurrent(LinkChannel other) {
@@ -202,6 +261,7 @@ final class ParentLink {
         if (frame instanceof Frame.Ring next) {
             route = new Route(route.parentAddress(), next.members());
         }
+        hasParentsRing |= frame instanceof Frame.RingDone;
         switch (frame) {
             case Frame.Delivered _, Frame.Ring _, Frame.RingDone _ -> {
                 if (present != null) {
@@ -213,15 +273,21 @@ final class ParentLink {
             case Frame.Response response -> {
                 CompletableFuture<Result> pending = requests.remove(response.number());
                 if (pending != null) {
+                    isHandlingResponse = true;
                     pending.complete(response.result());
+                    isHandlingResponse = false;
                 }
             }
-            default -> {
-                if (frame instanceof Frame.Quorum quorum) {
-                    quorate = quorum.state().quorate();
+            case Frame.Quorum quorum -> {
+                boolean isRepeated = expectsSameQuorum && quorum.equals(lastQuorum);
+                expectsSameQuorum = false;
+                lastQuorum = quorum;
+                quorate = quorum.state().quorate();
+                if (!isRepeated) {
+                    listeners.forEach(listener -> listener.frameReceived(frame));
                 }
-                listeners.forEach(listener -> listener.frameReceived(frame));
             }
+            default -> listeners.forEach(listener -> listener.frameReceived(frame));
         }
     }
 
@@ -234,6 +300,8 @@ final class ParentLink {
     void end(String reason) {
         LOG.warn("Disconnected from the parent, node {}: {}", Integer.toUnsignedString(parentId), reason);
         channel = null;
+        held = null;
+        lastQuorum = null;
         explainAbsence("its connection to node " + Integer.toUnsignedString(parentId) + " ended (" + reason
                 + "), and no parent has connected since");
         parentId = 0;

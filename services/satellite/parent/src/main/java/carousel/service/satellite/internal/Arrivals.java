@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
@@ -18,17 +19,17 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Connects to the satellites that a command moves to this parent, and reports the results to their parents. An open
- * standby connection is tested first, because it can have failed silently since its last keepalive. Use it on the event
- * loop only.
+ * Connects to the satellites that are to move to this parent, and reports the results to their parents. An open standby
+ * connection is tested first, because it can have failed silently since its last keepalive. It then stays open until
+ * the ring delivers the mark of the move, or the satellite's parent cancels the move. Use it on the event loop only.
  */
 final class Arrivals {
     private static final int MAX_CONCURRENT_CONNECTS = RebalanceSettings.MAX_MOVES_PER_SECOND;
 
-    /** A connection without a response is then reopened. Satellites of release 0.7.0 never respond. */
+    /** A connection without a response is then reopened. */
     private static final int PROBE_SECONDS = 3;
 
-    /** The limit for a new connection, and for keeping a tested one until the satellite is released. */
+    /** The limit for a new connection. */
     private static final int TIMEOUT_SECONDS = 18;
 
     private enum Step {
@@ -39,7 +40,8 @@ final class Arrivals {
         PREPARED
     }
 
-    private record Arrival(Step step, long sinceSeconds) {}
+    /** @param from the parent that has requested the move */
+    private record Arrival(int from, Step step, long sinceSeconds) {}
 
     private final int nodeId;
     private final Roster roster;
@@ -60,13 +62,24 @@ final class Arrivals {
         this.parents = parents;
     }
 
-    void prepare(List<Integer> satellites) {
-        for (int id : satellites) {
+    void received(int sender, Notice.Prepare request) {
+        if (request.target() != nodeId) {
+            request.satellites().stream()
+                    .filter(id -> arrivals.get(id) instanceof Arrival arrival && arrival.from() == sender)
+                    .forEach(this::forget);
+            return;
+        }
+        for (int id : request.satellites()) {
+            arrivals.compute(
+                    id,
+                    (_, known) -> known == null
+                            ? new Arrival(sender, Step.PREPARED, nowSeconds)
+                            : new Arrival(sender, known.step(), known.sinceSeconds()));
             if (isAt(id, Step.PROBING) || isAt(id, Step.CONNECTING) || isAt(id, Step.QUEUED)) {
                 continue; // a repeated request must not restart the wait for a satellite that never responds
             }
             if (standbys.isOpen(id)) {
-                standbys.probe(id);
+                standbys.offer(id);
                 enter(id, Step.PROBING);
             } else {
                 enter(id, Step.QUEUED);
@@ -76,8 +89,9 @@ final class Arrivals {
     }
 
     private void enter(int satellite, Step step) {
+        int from = Objects.requireNonNull(arrivals.get(satellite)).from();
         forget(satellite);
-        arrivals.put(satellite, new Arrival(step, nowSeconds));
+        arrivals.put(satellite, new Arrival(from, step, nowSeconds));
         switch (step) {
             case QUEUED -> queued.add(satellite);
             case CONNECTING -> handshakes.add(satellite);
@@ -85,7 +99,7 @@ final class Arrivals {
         }
     }
 
-    private void forget(int satellite) {
+    void forget(int satellite) {
         arrivals.remove(satellite);
         queued.remove(satellite);
         handshakes.remove(satellite);
@@ -116,7 +130,7 @@ final class Arrivals {
             enter(satellite, Step.CONNECTING); // it has just been opened as a spare connection
         }
         if (handshakes.remove(satellite)) {
-            standbys.probe(satellite);
+            standbys.offer(satellite);
             connectMore();
         }
     }
@@ -132,7 +146,7 @@ final class Arrivals {
     }
 
     private void report() {
-        parents.accept(new Notice.Prepared(List.copyOf(unreported)));
+        parents.accept(new Notice.Prepared(List.copyOf(unreported), true));
         unreported.clear();
     }
 
@@ -140,7 +154,7 @@ final class Arrivals {
     void lost(int satellite, String reason) {
         if (isAt(satellite, Step.PROBING)) {
             enter(satellite, Step.QUEUED);
-        } else if (isAt(satellite, Step.CONNECTING)) {
+        } else if (isAt(satellite, Step.CONNECTING) || isAt(satellite, Step.PREPARED)) {
             fail(satellite, reason);
         }
     }
@@ -157,15 +171,24 @@ final class Arrivals {
             long ageSeconds = nowSeconds - arrival.sinceSeconds();
             if (arrival.step() == Step.PROBING && ageSeconds >= PROBE_SECONDS) {
                 enter(id, Step.QUEUED);
-            } else if (arrival.step() == Step.CONNECTING && standbys.isConfirmed(id)) {
-                responded(id);
             } else if (arrival.step() == Step.CONNECTING && ageSeconds >= TIMEOUT_SECONDS) {
                 fail(id, "the connection setup timed out");
-            } else if (arrival.step() == Step.PREPARED && (ageSeconds >= TIMEOUT_SECONDS || !standbys.isOpen(id))) {
+            } else if (arrival.step() == Step.PREPARED && roster.holder(id) != arrival.from()) {
                 forget(id);
+            } else if (arrival.step() == Step.PREPARED && !standbys.isOpen(id)) {
+                fail(id, "its connection was closed");
             }
         });
         connectMore();
+    }
+
+    /** Returns whether a satellite's parent may rely on the standby connection, and send the mark at any time. */
+    boolean isPrepared(int satellite) {
+        return isAt(satellite, Step.PREPARED);
+    }
+
+    boolean isAnyPrepared() {
+        return arrivals.keySet().stream().anyMatch(this::isPrepared);
     }
 
     /** Returns the satellites whose standby connections must stay open. */

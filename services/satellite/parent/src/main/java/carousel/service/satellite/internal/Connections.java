@@ -17,6 +17,7 @@ import carousel.satellite.link.CertificateExpiry;
 import carousel.satellite.link.Frame;
 import carousel.service.satellite.internal.config.Satellite;
 import carousel.service.satellite.internal.config.SatelliteSettings;
+import carousel.service.satellite.internal.move.Claims;
 import carousel.service.satellite.internal.move.MoveRequests;
 import carousel.service.satellite.internal.reach.Handovers;
 import carousel.service.satellite.internal.reach.ParentHealth;
@@ -93,6 +94,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
     private final Rebalancer rebalancer;
     private final Moves moves;
     private final Arrivals arrivals;
+    private final Claims claims;
     private final MoveRequests requests;
     private final SecondConnections secondConnections;
     private final Greetings greetings;
@@ -140,11 +142,21 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
         standbys = new Standbys(this::newConnection, dialler, spareResults);
         renewals = new Renewals(node.nodeId(), this::newConnection, dialler, log);
         list = new SatelliteStatuses(roster, this::names);
-        moves = new Moves(node.nodeId(), roster, successors, connections, pacer, this::send, this::names);
+        claims = new Claims(node.nodeId(), roster);
+        moves = new Moves(
+                node.nodeId(),
+                roster,
+                successors,
+                relay,
+                connections,
+                claims::isUnclaimed,
+                pacer,
+                this::send,
+                this::names);
         arrivals = new Arrivals(node.nodeId(), roster, standbys, node.loop(), this::send);
         requests = new MoveRequests(roster, successors, this::names);
         rebalancer = new Rebalancer(node.nodeId(), roster, standbys, settings.rebalance(), events, moves);
-        relay.setListener(new FanOut(node.loop(), connections, sending.budget()));
+        relay.setListener(new FanOut(node.loop(), connections, sending.budget(), this::arrive));
         secondConnections = new SecondConnections(standbys, arrivals, renewals);
         greetings = new Greetings(node, relay);
         poll = node.loop().newTimer(this::poll);
@@ -167,6 +179,16 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
         keys.close();
         pacer.finish();
         events.close();
+    }
+
+    /** Drains this parent because the node is about to stop. Returns true when it has nothing more to wait for. */
+    boolean prepareStop() {
+        if (moves.beginStop()) {
+            parents.send(RosterMessage.of(Kind.DRAIN, node.nodeId(), List.of()));
+        }
+        // Until the others know of the drain, they can still send satellites here.
+        return !roster.isParent(node.nodeId())
+                || (roster.isDraining(node.nodeId()) && moves.isDrained() && !arrivals.isAnyPrepared());
     }
 
     void ringFormed(RingId newRing, List<Integer> newMembers) {
@@ -231,6 +253,12 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
     /** Closes, takes over or queues a satellite's connection, as the roster requires. */
     private void reconcile(int id) {
         SatelliteConnection connection = connections.get(id);
+        if (connection != null && claims.isRosterOutdated(id)) {
+            if (connection.isMember() && claims.takeDue(id)) {
+                claim(connection);
+            }
+            return;
+        }
         Satellite configured = roster.satellite(id);
         boolean isAssigned = roster.isAssigned(id, node.nodeId());
         if (configured == null || (roster.holder(id) != 0 && roster.holder(id) != node.nodeId())) {
@@ -263,6 +291,19 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
             connections.put(id, standby);
             connecting.add(id);
             standby.takeOver();
+        }
+        return standby != null;
+    }
+
+    /** Adopts a satellite's standby connection at the mark of its move. Returns false if there is none. */
+    private boolean arrive(int id) {
+        arrivals.forget(id);
+        SatelliteConnection standby = standbys.isOpen(id) && !connections.containsKey(id) ? standbys.take(id) : null;
+        if (standby != null) {
+            queue.remove(id);
+            connections.put(id, standby);
+            claims.arrived(id);
+            standby.arrive();
         }
         return standby != null;
     }
@@ -346,7 +387,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
         if (dialler.isReady() && roster.isComplete() && (!isBusy || !wanted.isEmpty())) {
             wanted.addAll(arrivals.incoming());
             wanted.addAll(successors.wantedSpares(standbys::isOpen));
-            standbys.poll(wanted);
+            standbys.poll(wanted, arrivals::isPrepared);
         }
         if (isBusy) {
             standbys.pause();
@@ -387,8 +428,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
         switch (notice) {
             case Notice.Outcomes outcomes -> list.received(sender, outcomes);
             case Notice.Reaches results -> reaches.received(sender, results);
-            case Notice.Prepare prepare
-            when prepare.target() == node.nodeId() -> arrivals.prepare(prepare.satellites());
+            case Notice.Prepare prepare -> arrivals.received(sender, prepare);
             case Notice.Stayed stayed -> requests.received(stayed);
             default -> {
                 moves.received(sender, notice);
@@ -453,10 +493,26 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
         log.joined(connection.satellite());
         recentJoins++;
         connection.send(new Frame.Quorum(services.quorum()));
-        parents.send(Kind.HELD, 0, id);
-        reportConnected(connection);
+        if (!claims.isUnclaimed(id) || claims.takeDue(id)) {
+            claim(connection);
+        }
         renewals.review(connection); // a standby connection can be older than the credentials
         scheduleConnects();
+    }
+
+    private void claim(SatelliteConnection connection) {
+        parents.send(Kind.HELD, 0, connection.satellite().nodeId());
+        reportConnected(connection);
+    }
+
+    @Override
+    public void readyToMove(SatelliteConnection connection, int parentId) {
+        moves.readyToMove(connection, parentId);
+    }
+
+    @Override
+    public void unableToMove(SatelliteConnection connection, int parentId) {
+        moves.unableToMove(connection.satellite().nodeId(), parentId);
     }
 
     private void reportConnected(SatelliteConnection connection) {
@@ -482,6 +538,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
             return;
         }
         connecting.remove(id);
+        claims.forget(id);
         boolean wasQuick = connectLimit.ended(id, node.loop().nanoTime());
         if (connection.hasFailed()) {
             list.failed(id, connection.hasAuthenticationFailed(), reason);

@@ -1,5 +1,6 @@
 package carousel.service.satellite.internal;
 
+import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.RelayListener;
 import carousel.api.loop.EventLoop;
 import carousel.api.totem.RingId;
@@ -18,6 +19,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,6 +83,7 @@ final class FanOut implements RelayListener {
     private final EventLoop loop;
     private final Map<Integer, SatelliteConnection> connections;
     private final SendBudget budget;
+    private final IntPredicate arrivals;
 
     /** The batches that have not been written. No satellite is in two of them, so their order does not matter. */
     private final Set<Batch> open = new LinkedHashSet<>();
@@ -90,8 +93,12 @@ final class FanOut implements RelayListener {
 
     private boolean isWriteScheduled;
 
-    /** @param connections a live view of the connections by satellite id */
-    FanOut(EventLoop loop, Map<Integer, SatelliteConnection> connections, SendBudget budget) {
+    /**
+     * @param connections a live view of the connections by satellite id
+     * @param arrivals adds the connection of a satellite that has moved here, or returns false if there is none
+     */
+    FanOut(EventLoop loop, Map<Integer, SatelliteConnection> connections, SendBudget budget, IntPredicate arrivals) {
+        this.arrivals = arrivals;
         this.loop = loop;
         this.connections = connections;
         this.budget = budget;
@@ -112,6 +119,28 @@ final class FanOut implements RelayListener {
     @Override
     public void ringChanged(List<Integer> satellites) {
         enqueue(satellites, new Frame.RingDone());
+    }
+
+    @Override
+    public void departed(List<Integer> satellites) {
+        List<Integer> present = satellites.stream()
+                .filter(id -> connections.get(id) instanceof SatelliteConnection connection && connection.depart())
+                .toList();
+        enqueue(present, new Frame.Moved());
+    }
+
+    @Override
+    public void departureFailed(int satellite) {
+        SatelliteConnection connection = connections.get(satellite);
+        if (connection != null) {
+            connection.close(Reason.NODEDOWN, "a failure in the ring has interrupted its move");
+        }
+    }
+
+    @Override
+    public boolean arrived(int satellite) {
+        write(lastBatches.get(satellite)); // Such a batch would not reach the new connection.
+        return arrivals.test(satellite);
     }
 
     @Override

@@ -14,9 +14,13 @@ import carousel.api.quorum.QuorumState;
 import carousel.api.quorum.Votequorum;
 import carousel.api.service.ClusterService;
 import carousel.satellite.link.Frame;
+import carousel.service.satellite.internal.move.ParentStop;
+import java.util.Map;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -39,6 +43,7 @@ public final class ParentComponent implements QuorumListener, Connections.OtherS
     private final ServiceRegistration<ClusterService> registration;
     private final ServiceRegistration<AddressSource> addressRegistration;
     private final ServiceRegistration<QuorumListener> listenerRegistration;
+    private final ServiceRegistration<LongSupplier> stopRegistration;
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable Cfg cfg;
@@ -65,10 +70,15 @@ public final class ParentComponent implements QuorumListener, Connections.OtherS
         // the classes of the components in such a cycle after their bundles are updated.
         addressRegistration = bundle.registerService(AddressSource.class, new SatelliteAddresses(loop, service), null);
         listenerRegistration = bundle.registerService(QuorumListener.class, this, null);
+        stopRegistration = bundle.registerService(
+                LongSupplier.class,
+                new ParentStop(loop, service::prepareStop),
+                FrameworkUtil.asDictionary(Map.of("carousel.drain", true)));
     }
 
     @Deactivate
     void deactivate() {
+        stopRegistration.unregister();
         listenerRegistration.unregister();
         addressRegistration.unregister();
         registration.unregister();

@@ -12,7 +12,6 @@ import carousel.service.satellite.internal.roster.Roster;
 import carousel.service.satellite.internal.roster.RosterMessage;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The receiving parent drives a move. It opens a standby connection first and sends {@link Notice.Take} only when
  * that is authenticated, so a satellite never loses its parent for one that cannot reach it. The current parent checks
- * the request again and releases the satellite as it does for a manual move.
+ * the request again and moves the satellite as it does for a command.
  *
  * <p>A run starts when the available parents change. Between runs a small imbalance is tolerated, so that neither a
  * manual move nor a satellite that comes and goes displaces other satellites.
@@ -37,8 +36,11 @@ final class Rebalancer {
 
         NodeNames names();
 
-        /** Hands a satellite to another parent. Returns false if it is not connected to this one, or must stay. */
+        /** Starts to move a satellite. Returns false if it is not connected to this parent, or must stay. */
         boolean release(int satellite, int next);
+
+        /** Returns the next parent of each satellite that is leaving this one. */
+        Map<Integer, Integer> departing();
     }
 
     /** The pause after a change, in which a failover or a manual move can finish and reports can arrive. */
@@ -58,8 +60,6 @@ final class Rebalancer {
     private final Map<Integer, Long> connecting = new TreeMap<>();
     /** The deadline of each satellite that has been requested from its parent. */
     private final Map<Integer, Long> requested = new TreeMap<>();
-    /** The new parent of each satellite that this parent has released, until the roster shows the release. */
-    private final Map<Integer, Integer> released = new HashMap<>();
     /** Successful attempts count too, so that a satellite that this parent keeps losing is taken less and less often. */
     private final Backoffs attempts = new Backoffs();
 
@@ -117,9 +117,8 @@ final class Rebalancer {
                 restart();
             }
             case DRAIN, RESUME -> restart();
-            case STATE, RELEASED -> released.keySet().removeIf(satellite -> roster.holder(satellite) != nodeId);
             case HELD -> message.satellites().forEach(requested::remove);
-            case UNABLE -> {}
+            case STATE, RELEASED, UNABLE -> {}
         }
     }
 
@@ -146,7 +145,6 @@ final class Rebalancer {
                             EventLog.Kind.REBALANCED,
                             "Rebalancing moves satellite " + satellite + " to "
                                     + owner.names().describe(target));
-                    released.put(id, target);
                     moves++;
                 }
             }
@@ -251,7 +249,7 @@ final class Rebalancer {
 
     private MovePlanner planner() {
         MovePlanner planner = new MovePlanner(roster, reports.receivers(), reports.pins());
-        released.forEach(planner::assumeMove);
+        owner.departing().forEach(planner::assumeMove);
         return planner;
     }
 

@@ -21,6 +21,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,12 @@ final class SatelliteConnection implements LinkChannel.Listener {
 
         /** Signals that the satellite has been admitted. */
         void joined(SatelliteConnection connection);
+
+        /** Signals that the ring has accepted the last message of a satellite that {@link #askToMove} has asked. */
+        default void readyToMove(SatelliteConnection connection, int parentId) {}
+
+        /** Signals that a satellite has no connection to the parent that {@link #askToMove} has named. */
+        default void unableToMove(SatelliteConnection connection, int parentId) {}
 
         SatelliteRequestHandler requestHandler(SatelliteConnection connection);
 
@@ -94,9 +101,25 @@ final class SatelliteConnection implements LinkChannel.Listener {
         GREETING,
         /** The satellite is sending a group join message for each group membership of its processes. */
         RECEIVING_JOINS,
+        /** The ring has moved the satellite here, but it is still receiving from its previous parent. */
+        ARRIVING,
+
         /** The satellite has been admitted. */
         MEMBER,
         CLOSED
+    }
+
+    /** How far a planned move to another parent has come. */
+    private enum Departure {
+        NONE,
+        ASKED,
+
+        /** The satellite has sent its last frame. */
+        PAUSED,
+
+        /** The owner knows that the ring has accepted all messages of the satellite. */
+        READY,
+        DEPARTED
     }
 
     private final Satellite satellite;
@@ -104,6 +127,8 @@ final class SatelliteConnection implements LinkChannel.Listener {
     private final Outbox.Shared shared;
     private final Owner owner;
     private volatile State state = State.CONNECTING;
+    private Departure departure = Departure.NONE;
+    private int nextParentId;
     private int polls;
     private boolean isStandby;
     private boolean hasReceivedKeepalive;
@@ -160,6 +185,46 @@ final class SatelliteConnection implements LinkChannel.Listener {
         }
     }
 
+    /** Offers this standby connection for a move. */
+    void offer() {
+        ask(new Frame.Offer(owner.hello(satellite.nodeId())));
+    }
+
+    /** Asks the satellite to move to another parent. Returns false if an earlier request is still open. */
+    boolean askToMove(int parentId) {
+        if (departure != Departure.NONE) {
+            return false;
+        }
+        departure = Departure.ASKED;
+        nextParentId = parentId;
+        enqueue(new Frame.Move(parentId));
+        return true;
+    }
+
+    /** Lets a satellite that is ready to move continue with this parent. */
+    void stay() {
+        departure = Departure.NONE;
+        enqueue(new Frame.Stay());
+    }
+
+    /** Records that the ring has delivered the mark of the satellite's move. Returns false if it was not waiting for it. */
+    boolean depart() {
+        boolean isExpected = departure == Departure.READY;
+        if (isExpected) {
+            departure = Departure.DEPARTED;
+        }
+        return isExpected;
+    }
+
+    /** Begins to queue the ring's messages on this standby connection, until the satellite has all earlier ones. */
+    void arrive() {
+        enqueue(new Frame.Moved());
+        Objects.requireNonNull(channel).hold();
+        isStandby = false;
+        version = Frame.MOVE_VERSION;
+        state = State.ARRIVING;
+    }
+
     /** Returns whether the satellite can continue on a standby connection, with the rights that it has now. */
     boolean canSwitchTo(SatelliteConnection standby) {
         return hasVersion(Frame.SWITCH_VERSION) && hasClusterKey() == standby.hasClusterKey();
@@ -198,16 +263,6 @@ final class SatelliteConnection implements LinkChannel.Listener {
 
     boolean isMember() {
         return state == State.MEMBER;
-    }
-
-    /**
-     * Returns whether closing would discard messages from the satellite, or more for it than the few that wait for the
-     * parent's next turn.
-     */
-    boolean hasBacklog() {
-        return !sendQueue.isEmpty()
-                || (channel != null && channel.isReceiving())
-                || (outbox != null && outbox.hasBacklog());
     }
 
     /** Returns whether the satellite's greeting had at least this version of the protocol. */
@@ -274,11 +329,16 @@ final class SatelliteConnection implements LinkChannel.Listener {
         close(Reason.LEAVE, message);
     }
 
+    /** Returns whether the satellite's processes are in their groups through this connection. */
+    boolean isInGroups() {
+        return state == State.MEMBER || state == State.ARRIVING;
+    }
+
     private void end(Reason reason, String message) {
         if (state == State.CLOSED) {
             return;
         }
-        boolean wasMember = state == State.MEMBER;
+        boolean wasMember = isInGroups();
         state = State.CLOSED;
         if (requestHandler != null) {
             requestHandler.close();
@@ -298,7 +358,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
 
     /** Queues a frame if the satellite has been admitted. */
     void send(Frame frame) {
-        if (state == State.MEMBER) {
+        if (isInGroups()) {
             enqueue(frame);
         }
     }
@@ -345,6 +405,14 @@ final class SatelliteConnection implements LinkChannel.Listener {
         }
         if (sendQueue.isEmpty()) {
             present.setReading(true);
+            reportIfReadyToMove();
+        }
+    }
+
+    private void reportIfReadyToMove() {
+        if (departure == Departure.PAUSED && sendQueue.isEmpty()) {
+            departure = Departure.READY;
+            owner.readyToMove(this, nextParentId);
         }
     }
 
@@ -369,7 +437,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
     /** Applies the owner's idle timeout to both ends. A connection that is not greeted yet does that later. */
     void updateIdleTimeout() {
         long millis = owner.idleTimeoutMillis();
-        boolean isGreeted = state != State.CONNECTING && state != State.STANDING_BY;
+        boolean isGreeted = state != State.CONNECTING && state != State.STANDING_BY && state != State.ARRIVING;
         if (channel != null && isGreeted && channel.idleTimeoutMillis() != millis) {
             channel.setIdleTimeout(millis);
             enqueue(new Frame.IdleTimeout(millis));
@@ -379,7 +447,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
     @Override
     public void received(LinkChannel from, Frame frame) {
         try {
-            if (frame instanceof Frame.SatelliteHello hello && state == State.GREETING) {
+            if (frame instanceof Frame.SatelliteHello hello && (state == State.GREETING || state == State.ARRIVING)) {
                 helloReceived(from, hello);
             } else if (frame instanceof Frame.Multicast message && state == State.RECEIVING_JOINS) {
                 if (joins.size() >= MAX_JOINS) {
@@ -392,9 +460,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
             } else if (frame instanceof Frame.Ready && state == State.RECEIVING_JOINS) {
                 relay.admit(satellite.nodeId(), joins, hasVersion(Frame.CHANGES_VERSION));
                 joins.clear();
-                state = State.MEMBER;
-                requestHandler = owner.requestHandler(this);
-                owner.joined(this);
+                becomeMember();
             } else if (frame instanceof Frame.Probe) {
                 hasReceivedKeepalive = true;
                 owner.standbyListener().responded(this);
@@ -420,10 +486,24 @@ final class SatelliteConnection implements LinkChannel.Listener {
         } else if (hello.nodeId() != satellite.nodeId()) {
             from.reject("it is satellite " + Integer.toUnsignedString(hello.nodeId()) + ", not " + satellite);
         } else {
-            state = State.RECEIVING_JOINS;
             release = PeerText.printable(hello.release());
             version = hello.version();
+            if (state == State.ARRIVING) {
+                from.setStandingBy(false);
+                from.release();
+                writable(from);
+                becomeMember();
+                updateIdleTimeout();
+            } else {
+                state = State.RECEIVING_JOINS;
+            }
         }
+    }
+
+    private void becomeMember() {
+        state = State.MEMBER;
+        requestHandler = owner.requestHandler(this);
+        owner.joined(this);
     }
 
     private void handleMemberFrame(LinkChannel from, Frame frame) {
@@ -442,6 +522,16 @@ final class SatelliteConnection implements LinkChannel.Listener {
             case Frame.Datagram datagram -> {
                 hasSentDatagram = true;
                 relay.routeDatagram(satellite.nodeId(), datagram.message());
+            }
+            case Frame.Move _
+            when departure == Departure.ASKED -> {
+                departure = Departure.PAUSED;
+                reportIfReadyToMove();
+            }
+            case Frame.Stay _
+            when departure == Departure.ASKED -> {
+                departure = Departure.NONE;
+                owner.unableToMove(this, nextParentId);
             }
             case Frame.ResendState _ -> relay.resendState(satellite.nodeId());
             case Frame.Request request -> {
@@ -490,6 +580,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
         if (outbox != null) {
             outbox.closed();
         }
-        end(Reason.NODEDOWN, reason);
+        isClosedOnPurpose |= departure == Departure.DEPARTED;
+        end(Reason.NODEDOWN, departure == Departure.DEPARTED ? "it has left for another parent" : reason);
     }
 }

@@ -109,6 +109,11 @@ final class SatelliteService extends AbstractClusterService implements LocalServ
         stopParent();
     }
 
+    /** Moves the satellites away before the node stops. Call it repeatedly, until it returns true. */
+    boolean prepareStop() {
+        return connections == null || connections.prepareStop();
+    }
+
     @Override
     public void detach() {
         node = null;

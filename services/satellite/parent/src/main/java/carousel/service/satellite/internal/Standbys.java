@@ -1,7 +1,6 @@
 package carousel.service.satellite.internal;
 
 import carousel.api.cpg.GroupChange.Reason;
-import carousel.satellite.link.Frame;
 import carousel.service.satellite.internal.config.RebalanceSettings;
 import carousel.service.satellite.internal.config.Satellite;
 import carousel.service.satellite.internal.reach.SpareResults;
@@ -16,6 +15,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,10 +74,13 @@ final class Standbys {
     /**
      * Connects to the wanted satellites, in iteration order, and closes the connections to all others. Retries come last,
      * and take turns, so that silent hosts cannot keep any satellite from being tested.
+     *
+     * @param isAwaited tests whether a move relies on a satellite's connection, which is then not renewed
      */
-    void poll(Set<Satellite> wanted) {
+    void poll(Set<Satellite> wanted, IntPredicate isAwaited) {
         keepOnly(wanted);
         outdated.stream()
+                .filter(connection -> !isAwaited.test(connection.satellite().nodeId()))
                 .limit(Math.max(0, MAX_CONCURRENT_CONNECTS - connecting.size()))
                 .toList()
                 .forEach(this::closeOutdated);
@@ -165,21 +168,16 @@ final class Standbys {
         return dialler.isReady();
     }
 
-    /** Asks a satellite to respond on its connection. */
-    void probe(int satellite) {
+    /** Offers the connection to a satellite for a move. The satellite responds. */
+    void offer(int satellite) {
         SatelliteConnection connection = connections.get(satellite);
         if (connection != null) {
-            connection.ask(new Frame.Probe());
+            connection.offer();
         }
     }
 
     boolean contains(SatelliteConnection connection) {
         return connection.equals(connections.get(connection.satellite().nodeId()));
-    }
-
-    /** Returns whether the connection to a satellite has lasted for so long that the satellite must have accepted it. */
-    boolean isConfirmed(int satellite) {
-        return isOpen(satellite) && !unconfirmed.containsKey(satellite);
     }
 
     void keepOnly(Set<Satellite> wanted) {

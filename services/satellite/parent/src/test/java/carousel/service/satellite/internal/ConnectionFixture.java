@@ -103,6 +103,11 @@ abstract class ConnectionFixture {
         }
 
         @Override
+        public void readyToMove(SatelliteConnection moving, int parentId) {
+            log.add("ready to move to " + parentId);
+        }
+
+        @Override
         public SatelliteRequestHandler requestHandler(SatelliteConnection asking) {
             return new SatelliteRequestHandler(
                     new ManualLoop(),

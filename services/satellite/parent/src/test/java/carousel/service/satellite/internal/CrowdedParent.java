@@ -19,6 +19,7 @@ import carousel.satellite.link.LinkSecurity.Standing;
 import carousel.service.satellite.internal.config.Satellite;
 import carousel.service.satellite.internal.config.SatelliteSettings;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -134,7 +135,7 @@ final class CrowdedParent implements Dialler, GroupRelay, Connections.OtherServi
                 isGreeted = true;
                 inputs.add(this::respond);
             }
-            if (bytes.equals(PROBE)) {
+            if (ByteBufUtil.equals(bytes, Integer.BYTES, PROBE, Integer.BYTES, 2)) {
                 inputs.add(() -> connection.received(link, new Frame.Probe()));
             }
             bytes.release();

@@ -35,7 +35,7 @@ class FanOutTest extends ConnectionFixture {
     private final Map<Integer, SatelliteConnection> connections = new HashMap<>();
     private final List<Integer> all = IntStream.range(0, COUNT).boxed().toList();
     private final List<EmbeddedChannel> wires = all.stream().map(this::connect).toList();
-    private final FanOut fanOut = new FanOut(loop, connections, budget);
+    private final FanOut fanOut = new FanOut(loop, connections, budget, _ -> false);
 
     private EmbeddedChannel connect(int id) {
         EmbeddedChannel own = new EmbeddedChannel();
@@ -192,13 +192,10 @@ class FanOutTest extends ConnectionFixture {
         loop.advanceMillis(1000);
         assertEquals("a", letters(wires.get(7)));
         assertEquals(List.of(), log);
-        SatelliteConnection slow = Objects.requireNonNull(connections.get(7));
-        assertTrue(slow.hasBacklog());
 
         wires.get(7).pipeline().remove(fullSocket);
         unfinished.get(0).setSuccess();
         loop.advanceMillis(1000);
-        assertFalse(slow.hasBacklog());
         assertTrue(letters(wires.get(7)).endsWith(text));
     }
 

@@ -28,6 +28,7 @@ import carousel.satellite.link.LinkSecurity.Standing;
 import carousel.service.satellite.internal.roster.RosterMessage;
 import carousel.service.satellite.internal.roster.RosterMessage.Kind;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -50,7 +51,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import javax.net.ssl.SSLHandshakeException;
 
-/** Real parents in one ring, in simulated time. Their satellites are stand-ins at the end of a faulty network. */
+/** Real parents in one ring, in simulated time. Their satellites stand in for release 0.8.0, over a faulty network. */
 final class ParentCluster {
     static final int FIRST = 1001;
 
@@ -77,7 +78,7 @@ final class ParentCluster {
     /** The fault of each pair of parent and satellite. */
     BiFunction<Integer, Integer, Fault> faults = (parent, satellite) -> Fault.NONE;
 
-    /** Whether the satellites respond to probes, which those of release 0.7.0 do not. */
+    /** Whether the satellites respond to probes. */
     boolean respondsToProbes = true;
 
     /** The token timeout of all parents. */
@@ -371,7 +372,7 @@ final class ParentCluster {
                     respond(new Frame.Ready());
                 });
             }
-            if (respondsToProbes && bytes.equals(PROBE)) {
+            if (respondsToProbes && ByteBufUtil.equals(bytes, Integer.BYTES, PROBE, Integer.BYTES, 2)) {
                 inputs.add(() -> respond(new Frame.Probe()));
             }
             bytes.release();

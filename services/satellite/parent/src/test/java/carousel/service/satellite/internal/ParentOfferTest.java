@@ -197,7 +197,7 @@ class ParentOfferTest {
     }
 
     @Test
-    void staysOkDuringRebalancing() {
+    void staysOkDuringASpread() {
         ParentCluster cluster = new ParentCluster(3, 300);
         cluster.start(1);
         cluster.runSeconds(5);
@@ -205,7 +205,8 @@ class ParentOfferTest {
         cluster.runSeconds(5);
         cluster.start(3);
         cluster.runSeconds(1);
-        cluster.runSeconds(90, () -> assertHealthy(cluster));
+        cluster.parent(1).submit(Kind.SPREAD, 0);
+        cluster.runSeconds(60, () -> assertHealthy(cluster));
         PARENTS.forEach(id -> assertEquals(100, cluster.parent(id).admitted.size()));
         assertEquals(2 * 300 + 16, cluster.openConnections());
     }

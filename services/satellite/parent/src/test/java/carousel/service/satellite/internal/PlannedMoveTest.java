@@ -15,7 +15,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves and drains with faults that no spare connection has shown yet. Node 1 starts with all satellites. */
 class PlannedMoveTest {
@@ -54,7 +53,6 @@ class PlannedMoveTest {
         int id = hasSpare && fault == Fault.DROPPED
                 ? FIRST
                 : cluster.parent(2).offer().missingParts().iterator().next();
-        cluster.respondsToProbes = hasSpare;
         cluster.faults = (parent, satellite) -> parent == 2 && satellite == id ? fault : Fault.NONE;
         String message = outcome(cluster.parent(3).follow(Kind.MOVE, 2, id));
         assertTrue(message.startsWith("1 satellite could not move:\n  " + id + " (s-"), message);
@@ -65,10 +63,8 @@ class PlannedMoveTest {
                 .allMatch(satellite -> satellite.pinnedParentId() == 0));
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void completesWhenTheSatellitesHaveTheirNewParents(boolean respondsToProbes) {
-        cluster.respondsToProbes = respondsToProbes;
+    @Test
+    void completesWhenTheSatellitesHaveTheirNewParents() {
         assertEquals("", outcome(cluster.parent(3).follow(Kind.MOVE, 2, FIRST)));
         assertEquals(2, cluster.parentOf(FIRST));
         assertEquals("", outcome(cluster.parent(3).follow(Kind.DRAIN, 1)));
@@ -107,17 +103,30 @@ class PlannedMoveTest {
     }
 
     @Test
-    void rebalancingTakesNoSatelliteOfADrainedParentOverADeadSpareConnection() {
+    void rebalancingMovesNoSatelliteOfThePreviousRelease() {
         cluster.set("satellites.rebalance", "yes");
         cluster.set("satellites.rebalance_delay", "1");
         cluster.reload();
         cluster.runSeconds(40);
-        int before = cluster.disconnects;
-        cluster.faults =
-                (parent, satellite) -> parent != 1 && cluster.parentOf(satellite) == 1 ? Fault.DROPPED : Fault.NONE;
-        cluster.parent(1).submit(Kind.DRAIN, 1);
-        cluster.runSeconds(20);
-        assertEquals(before, cluster.disconnects);
+        assertEquals(0, cluster.disconnects);
+    }
+
+    @Test
+    void stopWaitsUntilTheSatellitesHaveLeftOrCannot() {
+        cluster.faults = (parent, satellite) -> parent != 1 && satellite == FIRST ? Fault.DROPPED : Fault.NONE;
+        assertFalse(cluster.parent(1).service.prepareStop());
+        for (int second = 0; second < 40 && !cluster.parent(1).service.prepareStop(); second++) {
+            cluster.runSeconds(1);
+        }
+        assertTrue(cluster.parent(1).service.prepareStop());
+        assertEquals(1, load(1));
+    }
+
+    @Test
+    void parentsThatStopTogetherDoNotWaitForEachOther() {
+        List.of(1, 2, 3).forEach(id -> cluster.parent(id).service.prepareStop());
+        cluster.runSeconds(3);
+        assertTrue(Stream.of(1, 2, 3).allMatch(id -> cluster.parent(id).service.prepareStop()));
     }
 
     @Test
@@ -128,16 +137,6 @@ class PlannedMoveTest {
         assertTrue(message.contains("1001 (s-1): no other parent accepts satellites"), message);
         assertTrue(message.contains("and 40 more"), message);
         assertEquals(0, cluster.disconnects);
-    }
-
-    @Test
-    void repeatedRequestsDoNotPostponeTheMoveOfASatelliteThatIgnoresProbes() {
-        cluster.respondsToProbes = false;
-        for (int second = 0; second < 10; second++) {
-            cluster.parent(1).submit(Kind.MOVE, 2, ParentCluster.FIRST);
-            cluster.runSeconds(1);
-        }
-        assertEquals(1, load(2));
     }
 
     @Test

@@ -14,11 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Checks when node 1, which has all four satellites, hands them over. The simulator tests complete moves. */
 class RebalancerTest implements Rebalancer.Owner {
-    private static final Notice.Report READY = new Notice.Report(true, true, Map.of(), Set.of());
+    private static final Notice.Report READY = new Notice.Report(true, true, Map.of(), Set.of(), true);
 
     private final Roster roster = TestRosters.of(3, 4);
     private final List<Integer> released = new ArrayList<>();
@@ -44,6 +45,11 @@ class RebalancerTest implements Rebalancer.Owner {
     @Override
     public boolean release(int satellite, int next) {
         return released.add(satellite);
+    }
+
+    @Override
+    public Map<Integer, Integer> departing() {
+        return released.stream().collect(Collectors.toMap(id -> id, _ -> 2));
     }
 
     private void requestAll(boolean isQuorate) {
@@ -93,6 +99,16 @@ class RebalancerTest implements Rebalancer.Owner {
     }
 
     @Test
+    void pausesWhileAParentRunsThePreviousRelease() {
+        rebalancer.received(3, new Notice.Report(true, true, Map.of(), Set.of(), false));
+        requestAll(true);
+        assertEquals(List.of(), released);
+        assertEquals(
+                "three runs release 0.8.0, whose moves lose messages",
+                rebalancer.status().reason());
+    }
+
+    @Test
     void pausesWithoutQuorum() {
         rebalancer.received(3, READY);
         requestAll(false);
@@ -101,7 +117,7 @@ class RebalancerTest implements Rebalancer.Owner {
 
     @Test
     void isOffIfAnyParentTurnsItOff() {
-        rebalancer.received(3, new Notice.Report(false, true, Map.of(), Set.of()));
+        rebalancer.received(3, new Notice.Report(false, true, Map.of(), Set.of(), true));
         requestAll(true);
         assertEquals(List.of(), released);
     }

@@ -7,10 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.api.cmap.CmapValue;
 import carousel.api.cpg.GroupChange.Reason;
 import carousel.satellite.link.Frame;
-import carousel.satellite.link.FrameCodec;
 import carousel.satellite.link.LinkChannel;
 import carousel.satellite.link.Result;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.ByteBuffer;
@@ -130,18 +128,17 @@ class SatelliteConnectionTest extends ConnectionFixture {
     }
 
     @Test
-    void messagesFromTheSatelliteAreABacklogUntilTheRingHasThem() {
+    void isReadyToMoveOnlyWhenTheRingHasAllItsMessages() {
         begin();
-        ByteBuf frame = FrameCodec.encode(wire.alloc(), message(1, 2, 3));
-        wire.writeInbound(frame.readRetainedSlice(6));
-        assertTrue(connection.hasBacklog(), "a part of the message has arrived");
+        assertTrue(connection.askToMove(3));
+        assertFalse(connection.askToMove(4));
         ringIsFull = true;
-        wire.writeInbound(frame);
-        assertTrue(connection.hasBacklog(), "the message waits for the ring");
+        connection.received(channel, message(1));
+        connection.received(channel, new Frame.Move(3));
+        assertEquals(List.of(), log);
         ringIsFull = false;
         connection.sendQueued();
-        assertEquals(List.of("message 1"), log);
-        assertFalse(connection.hasBacklog());
+        assertEquals(List.of("message 1", "ready to move to 3"), log);
     }
 
     @Test

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 
 /**
  * Follows a request on the node that has sent it. A satellite has moved when the roster shows its new
- * parent, which also holds for parents of release 0.7.0. Use it on the event loop only.
+ * parent. Use it on the event loop only.
  */
 final class MoveOutcome {
     /** The wait ends when no satellite has moved or been given up for this long. */
@@ -102,7 +102,8 @@ final class MoveOutcome {
                     id,
                     roster.holder(id) == 0
                             ? "it has left its parent, and has no new one"
-                            : "it has not reached the new parent within " + TIMEOUT_SECONDS + " s"));
+                            : "it has not reached the new parent within " + TIMEOUT_SECONDS
+                                    + " s. A move that waits for queued messages continues"));
             finish();
         }
     }

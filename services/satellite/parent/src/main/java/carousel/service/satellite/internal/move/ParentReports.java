@@ -78,7 +78,8 @@ public final class ParentReports {
                 settings.isEnabled(),
                 availableSeconds >= settings.backoffSeconds(ownDepartures),
                 departures.counts(),
-                new TreeSet<>(pinnedHere));
+                new TreeSet<>(pinnedHere),
+                true);
     }
 
     /** Returns the parents that may take satellites. */
@@ -102,6 +103,10 @@ public final class ParentReports {
     /** Returns the state of rebalancing, with the given number of moves. */
     public Rebalancing status(long moves, NodeNames names) {
         for (Map.Entry<Integer, Notice.Report> report : reports.entrySet()) {
+            if (!report.getValue().isLossless()) {
+                String reason = names.name(report.getKey()) + " runs release 0.8.0, whose moves lose messages";
+                return new Rebalancing(State.PAUSED, reason, moves);
+            }
             if (!report.getValue().isEnabled()) {
                 return new Rebalancing(State.OFF, "it is turned off on " + names.name(report.getKey()), moves);
             }

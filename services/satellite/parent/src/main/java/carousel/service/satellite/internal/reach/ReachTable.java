@@ -62,11 +62,6 @@ public final class ReachTable {
         return results.bySatellite.getOrDefault(satellite, mostlyFails ? Reach.DOUBTFUL : Reach.UNTESTED);
     }
 
-    /** Returns whether another parent has sent results. Release 0.7.0 sends none. */
-    boolean hasReported(int parent) {
-        return others.containsKey(parent);
-    }
-
     void setOwn(int satellite, Reach reach) {
         if (own.put(satellite, reach)) {
             unsent.put(satellite, reach);

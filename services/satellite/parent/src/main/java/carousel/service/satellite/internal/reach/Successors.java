@@ -51,11 +51,6 @@ public final class Successors {
         return table.of(parent, satellite);
     }
 
-    /** Returns whether another parent takes part in tests of connections, which release 0.7.0 does not. */
-    public boolean testsConnections(int parent) {
-        return table.hasReported(parent);
-    }
-
     public List<Integer> otherAcceptingParents() {
         return roster.parents().stream()
                 .filter(parent -> parent != nodeId && accepts(parent))

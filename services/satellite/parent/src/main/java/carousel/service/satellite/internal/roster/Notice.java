@@ -15,8 +15,14 @@ public sealed interface Notice {
      * @param isReady whether the sender has been available for long enough to take satellites
      * @param departures how often the sender has recently seen each other parent leave
      * @param pinned the satellites that an administrator has moved to the sender
+     * @param isLossless false for release 0.8.0, whose moves lose messages
      */
-    record Report(boolean isEnabled, boolean isReady, Map<Integer, Integer> departures, Set<Integer> pinned)
+    record Report(
+            boolean isEnabled,
+            boolean isReady,
+            Map<Integer, Integer> departures,
+            Set<Integer> pinned,
+            boolean isLossless)
             implements Notice {
         /** Returns whether the sender has started or stopped taking part since its previous report. */
         public boolean changesParticipation(@Nullable Report previous) {
@@ -27,11 +33,20 @@ public sealed interface Notice {
     /** Asks the parents of these satellites to hand them to the sender, which has standby connections to them. */
     record Take(List<Integer> satellites) implements Notice {}
 
-    /** Asks the target to connect to these satellites of the sender, which are to move there by command. */
+    /**
+     * Asks the target to connect to these satellites of the sender, which are to move there. It cancels an earlier
+     * request to any other parent.
+     *
+     * @param target 0 if the satellites are to stay
+     */
     record Prepare(int target, List<Integer> satellites) implements Notice {}
 
-    /** Responds to {@link Prepare}: the sender has working standby connections to these satellites. */
-    record Prepared(List<Integer> satellites) implements Notice {}
+    /**
+     * Responds to {@link Prepare}: the sender has working standby connections to these satellites.
+     *
+     * @param isLossless false for release 0.8.0, which cannot continue at a mark in the ring's order
+     */
+    record Prepared(List<Integer> satellites, boolean isLossless) implements Notice {}
 
     /** Responds to {@link Prepare}: the sender cannot connect to this satellite. */
     record Unprepared(int satellite, String reason) implements Notice {}

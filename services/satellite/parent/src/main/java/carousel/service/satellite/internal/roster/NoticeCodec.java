@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,10 @@ public final class NoticeCodec {
     private static final int PREPARED = 6;
     private static final int UNPREPARED = 7;
     private static final int STAYED = 8;
+
+    // The last byte of a report. Release 0.8.0 has only its padding there, or nothing.
+    private static final int REBALANCING_OFF = 1;
+    private static final int REBALANCING_ON = 2;
 
     /** A state is encoded as its index in this list. */
     private static final List<State> STATES = List.of(State.CONNECTED, State.UNREACHABLE, State.AUTHENTICATION_FAILED);
@@ -62,13 +67,17 @@ public final class NoticeCodec {
     private static void writeBody(Encoder out, Notice notice) {
         if (notice instanceof Notice.Report report) {
             out.putByte(REPORT);
-            out.putBoolean(report.isEnabled());
+            // Parents of release 0.8.0 read that rebalancing is off, so they stop it among themselves too.
+            out.putBoolean(report.isEnabled() && !report.isLossless());
             out.putBoolean(report.isReady());
             writeIds(out, report.departures().keySet());
             for (int count : report.departures().values()) {
                 out.putInt(count);
             }
             writeIds(out, report.pinned());
+            if (report.isLossless()) {
+                out.putByte(report.isEnabled() ? REBALANCING_ON : REBALANCING_OFF);
+            }
         } else if (notice instanceof Notice.Take take) {
             out.putByte(TAKE);
             writeIds(out, take.satellites());
@@ -79,6 +88,7 @@ public final class NoticeCodec {
         } else if (notice instanceof Notice.Prepared prepared) {
             out.putByte(PREPARED);
             writeIds(out, prepared.satellites());
+            out.putBoolean(prepared.isLossless());
         } else if (notice instanceof Notice.Unprepared unprepared) {
             out.putByte(UNPREPARED);
             out.putInt(unprepared.satellite());
@@ -135,7 +145,7 @@ public final class NoticeCodec {
                 case REPORT -> readReport(in);
                 case TAKE -> new Notice.Take(readIds(in));
                 case PREPARE -> new Notice.Prepare(in.getInt(), readIds(in));
-                case PREPARED -> new Notice.Prepared(readIds(in));
+                case PREPARED -> new Notice.Prepared(readIds(in), addedByte(in) != 0);
                 case UNPREPARED -> new Notice.Unprepared(in.getInt(), PeerText.printable(in.getUtf()));
                 case STAYED -> new Notice.Stayed(readIds(in), PeerText.printable(in.getUtf()));
                 case UNPIN -> new Notice.Unpin(in.getInt());
@@ -155,7 +165,16 @@ public final class NoticeCodec {
         for (int parent : readIds(in)) {
             departures.put(parent, in.getInt());
         }
-        return new Notice.Report(isEnabled, isReady, departures, new TreeSet<>(readIds(in)));
+        Set<Integer> pinned = new TreeSet<>(readIds(in));
+        int rebalancing = addedByte(in);
+        return new Notice.Report(
+                isEnabled || rebalancing == REBALANCING_ON, isReady, departures, pinned, rebalancing != 0);
+    }
+
+    /** Returns the byte after the fields of release 0.8.0, or 0 if the notice comes from that release. */
+    private static int addedByte(Decoder in) {
+        ByteBuffer rest = in.rest();
+        return rest.hasRemaining() ? rest.get() : 0;
     }
 
     private static Notice readOutcomes(Decoder in) {

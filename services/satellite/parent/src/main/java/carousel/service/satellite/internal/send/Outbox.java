@@ -16,9 +16,6 @@ public final class Outbox implements Pacer.Task {
     /** A connection also lags with this many buffers, because short messages to many satellites fill the budget. */
     static final int LAG_BUFFERS = 1000;
 
-    private static final int TURN_BYTES =
-            Pacer.MAX_RECORDS_PER_TURN / Pacer.MAX_TASKS_PER_TURN * LinkChannel.RECORD_BYTES;
-
     /** The state that all connections of a parent share. */
     public record Shared(Pacer pacer, Congestion congestion, SendBudget budget) {}
 
@@ -67,11 +64,6 @@ public final class Outbox implements Pacer.Task {
             channel.flush(1);
             update();
         }
-    }
-
-    /** Returns whether more has yet to reach the satellite than one turn usually writes. */
-    public boolean hasBacklog() {
-        return channel.hasBacklog(TURN_BYTES);
     }
 
     /** Returns the heap that the backlog would take if no other satellite shared it. */

@@ -16,11 +16,12 @@ import org.junit.jupiter.api.Test;
 
 class NoticeCodecTest {
     private static final List<Notice> NOTICES = List.of(
-            new Notice.Report(true, false, Map.of(2, 1, -3, 4), Set.of(1001, 1002)),
+            new Notice.Report(true, false, Map.of(2, 1, -3, 4), Set.of(1001, 1002), true),
+            new Notice.Report(false, true, Map.of(), Set.of(), true),
             new Notice.Take(List.of(1003, 1001)),
             new Notice.Unpin(1001),
             new Notice.Prepare(2, List.of(1003, 1001)),
-            new Notice.Prepared(List.of(1001)),
+            new Notice.Prepared(List.of(1001), true),
             new Notice.Unprepared(1003, "Connection refused"),
             new Notice.Stayed(List.of(1003), "no other parent accepts satellites"),
             new Notice.Reaches(
@@ -46,7 +47,7 @@ class NoticeCodecTest {
     void keepsTheFormatOfRelease030() {
         assertFormat(
                 "06000000000100010000000001fffffffd0000000400000001000003e9",
-                new Notice.Report(true, false, Map.of(-3, 4), Set.of(1001)));
+                new Notice.Report(true, false, Map.of(-3, 4), Set.of(1001), false));
         assertFormat("0600000000010100000002000003eb000003e90000", new Notice.Take(List.of(1003, 1001)));
         assertFormat("06000000000102000003e90000", new Notice.Unpin(1001));
         assertFormat(
@@ -57,7 +58,15 @@ class NoticeCodecTest {
     }
 
     @Test
+    void release080ReadsThatRebalancingIsOff() {
+        ByteBuffer report = NoticeCodec.encode(new Notice.Report(true, true, Map.of(), Set.of(), true));
+        ByteBuffer fieldsOf080 = report.slice(0, 17);
+        assertEquals(new Notice.Report(false, true, Map.of(), Set.of(), false), NoticeCodec.decode(fieldsOf080));
+    }
+
+    @Test
     void keepsTheFormatOfRelease080() {
+        assertFormat("0600000000010600000001000003e90000", new Notice.Prepared(List.of(1001), false));
         assertFormat(
                 "060000000001040000000001000003e903",
                 new Notice.Reaches(false, Map.of(1001, Reach.AUTHENTICATION_FAILED)));
@@ -90,7 +99,8 @@ class NoticeCodecTest {
     void rejectsTruncatedNoticesAndOversizedLists() {
         for (Notice notice : NOTICES) {
             ByteBuffer bytes = NoticeCodec.encode(notice);
-            for (int length = 6; length <= bytes.limit() - Integer.BYTES; length++) {
+            // A notice is complete without its padding, and without the last byte that release 0.8.0 lacks.
+            for (int length = 6; length < bytes.limit() - Integer.BYTES; length++) {
                 ByteBuffer truncated = bytes.slice(0, length);
                 assertThrows(IllegalArgumentException.class, () -> NoticeCodec.decode(truncated));
             }
