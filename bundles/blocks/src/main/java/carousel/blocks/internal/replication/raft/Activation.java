@@ -104,7 +104,7 @@ final class Activation {
         RaftLedger.Session session = consensus.session();
         // A follower that was paused can need a snapshot. Its lease shows that its session continues in the meantime.
         boolean isSessionUnknown = roles.isReceivingSnapshot() && !dependsOnLease();
-        if (session == null || mustYield || isCutOff() || isSessionUnknown) {
+        if (session == null || mustYield || !consensus.hasMajority() || isSessionUnknown) {
             deactivate();
         } else if (self == null && barrier == null && roles.hasLeader() && mayActivate(session)) {
             // The group may have removed this member in entries that it has not seen yet.
@@ -112,23 +112,6 @@ final class Activation {
             barrier = started;
             barriers.add(() -> !started.equals(barrier), this::activate);
         }
-    }
-
-    /**
-     * Returns whether this member must become unavailable because it sees no majority. A satellite sees none during
-     * every move to another parent, so there the lease decides: the leader keeps the session until the lease has ended,
-     * whether or not the member is in the process group. That needs a lease that a leader has granted, and not the one
-     * that a period from the ring assumes.
-     */
-    boolean isCutOff() {
-        if (consensus.hasMajority()) {
-            return false;
-        }
-        return self == null
-                || !consensus.isOnSatellite
-                || !dependsOnLease()
-                || !consensus.route.hasHeartbeats()
-                || roles.heartbeats.leaseEndMillis(self.incarnation()) <= consensus.environment.monotonicMillis();
     }
 
     void leaseRenewed() {

@@ -74,9 +74,6 @@ final class Consensus {
     GroupMember address = new GroupMember(0, 0);
     long ringSequence;
 
-    /** Whether this member has seen a ring without its own node, as a satellite does while it has a parent. */
-    boolean isOnSatellite;
-
     /** The voters with which this member would found a lineage (Z-9). */
     Voters founders;
 

@@ -271,10 +271,8 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
         hasJoined = true;
         groupChanged();
         // Review now: a later event of the same batch could hide that the majority was lost.
-        if (activation.self() != null && (!isMember || activation.isCutOff())) {
+        if (activation.self() != null && (!isMember || !consensus.hasMajority())) {
             activation.deactivate();
-        } else if (!consensus.hasMajority()) {
-            commands.resend(); // A satellite's commands in flight are lost with its parent.
         }
         if (!isMember) {
             commands.giveUpSent(Kind.OUTCOME_UNKNOWN, "This member has left its group.");
@@ -285,8 +283,6 @@ final class Engine implements Consensus.Listener, RaftInbox.Listener {
 
     void ringChanged(long sequence, List<Integer> nodes) {
         consensus.ringSequence = sequence;
-        consensus.isOnSatellite |= !nodes.isEmpty()
-                && !nodes.contains(consensus.host.session().self().nodeId());
         consensus.peers.ringChanged(nodes);
         groupChanged();
     }

@@ -217,9 +217,9 @@ final class RaftElection {
     }
 
     /**
-     * Returns whether a satellite can no longer hold a lock of an earlier state (Z-9). Between two parents it is outside
-     * the process group, and would not notice that all voters have restarted without their state. No lease has been
-     * granted since the founders were first seen together without a state.
+     * Returns whether a satellite can no longer hold a lock of an earlier state (Z-9). One whose connection is silent
+     * would not notice that all voters have restarted without their state. No lease has been granted since the founders
+     * were first seen together without a state.
      */
     private boolean haveLostLeasesEnded(Eligibility.Plan founding) {
         CpgSession session = consensus.host.session();

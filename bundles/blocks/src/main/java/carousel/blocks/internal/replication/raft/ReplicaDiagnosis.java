@@ -35,9 +35,6 @@ record ReplicaDiagnosis(State state, String reason) {
     private static final ReplicaDiagnosis AWAITS_OWN_LEASE = new ReplicaDiagnosis(
             State.JOINING,
             "The member waits until the lease of its previous session has ended, because that session may hold locks.");
-    private static final ReplicaDiagnosis UNTIL_LEASE_ENDS = new ReplicaDiagnosis(
-            State.AVAILABLE,
-            "The satellite reaches no majority of the voters, so the member is available only until its lease ends.");
     private static final ReplicaDiagnosis ELECTING =
             new ReplicaDiagnosis(State.JOINING, "The group is electing a leader.");
     private static final String REMEDY = " Call continueAfterLoss() to continue with the newest remaining state.";
@@ -98,9 +95,6 @@ record ReplicaDiagnosis(State state, String reason) {
         List<Integer> present = consensus.peers.presentSeats(latest, consensus.lineage());
         if (present.size() > latest.majority()) {
             return AVAILABLE;
-        }
-        if (present.size() < latest.majority()) {
-            return UNTIL_LEASE_ENDS;
         }
         return new ReplicaDiagnosis(
                 State.AVAILABLE,

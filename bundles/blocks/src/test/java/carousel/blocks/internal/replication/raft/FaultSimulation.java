@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * One seeded run with combined faults: partitions with gaps in the last messages, lost messages, power loss, lost,
  * failing, full and stalled disks, blocked and failing state machines, and changes of the voters and the addresses. Most
  * runs use datagrams, which are also lost, duplicated, reordered and cut off before the ring notices. In half of the
- * runs with a node that does not vote, that node is a satellite and moves between parents.
+ * runs with a node that does not vote, that node is a satellite and fails over between parents.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // The callbacks record the results.
 final class FaultSimulation {
@@ -122,7 +122,7 @@ final class FaultSimulation {
                 pass(random.nextInt(30) == 0 ? 8000 : 300);
             }
             if (satellite != 0 && random.nextInt(6) == 0) {
-                moveSatellite();
+                failOverSatellite();
             }
             check();
         }
@@ -137,12 +137,8 @@ final class FaultSimulation {
         }
     }
 
-    /** Moves the satellite in less or more time than a lease lasts. Any other fault can happen in between. */
-    private void moveSatellite() {
-        BooleanSupplier period = cluster.running().contains(satellite)
-                ? cluster.run(satellite).journal().period()
-                : () -> false;
-        boolean wasAvailable = period.getAsBoolean();
+    /** Leaves the satellite without a parent for less or more time than a lease lasts, with any other fault meanwhile. */
+    private void failOverSatellite() {
         cluster.group.releaseSatellite(satellite);
         useReplica();
         if (random.nextInt(3) == 0) {
@@ -150,9 +146,9 @@ final class FaultSimulation {
         }
         steps(100);
         pass(random.nextInt(random.nextInt(4) == 0 ? 6000 : 500));
-        if (cluster.group.admitSatellite(satellite, 1 + random.nextInt(satellite - 1)) && wasAvailable) {
+        if (cluster.group.admitSatellite(satellite, 1 + random.nextInt(satellite - 1))) {
             steps(400);
-            count(period.getAsBoolean() ? "moved within the lease" : "moved after the lease");
+            count("satellite failed over");
         }
     }
 

@@ -39,8 +39,7 @@ class FaultSimulationTest {
                 "stamps raised",
                 "disk has space again",
                 "voter removed",
-                "moved within the lease",
-                "moved after the lease",
+                "satellite failed over",
                 "continued after a loss");
         assertTrue(!Seeds.areComplete() || counts.keySet().containsAll(expected), counts::toString);
     }

@@ -227,43 +227,6 @@ class LeaseRulesTest {
     }
 
     @Test
-    void Z18_satelliteWithoutAMajorityIsAvailableUntilItsLeaseEnds() {
-        ScriptedMember member = follower(5).activate();
-        member.becomeSatellite();
-
-        member.setPeers();
-
-        assertAvailableFor(LEASE_MILLIS, member);
-    }
-
-    @Test
-    void Z18_satelliteOnTheRingNeedsAMajority() {
-        ScriptedMember member = follower(3).activate();
-        member.becomeSatellite();
-        member.peer(3).hasDatagrams = false;
-        member.peer(3).report();
-
-        member.setPeers();
-
-        assertFalse(member.isAvailable());
-    }
-
-    @Test
-    void Z18_satelliteCannotRelyOnALeaseThatItOnlyAssumes() {
-        ScriptedMember member = follower(3).activate();
-        member.becomeSatellite();
-        member.peer(3).hasDatagrams = false;
-        member.peer(3).report();
-        member.advance(4000);
-        member.setPeers(2);
-        assertTrue(member.isAvailable());
-
-        member.setPeers();
-
-        assertFalse(member.isAvailable());
-    }
-
-    @Test
     void Z18_memberEndsItsAvailabilityWhenItLeavesAndReturnsAsANewProcess() {
         ScriptedMember member = follower(3).activate();
         long process = member.process();

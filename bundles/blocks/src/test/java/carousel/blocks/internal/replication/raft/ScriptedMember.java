@@ -209,12 +209,6 @@ final class ScriptedMember {
                         Stream.concat(Stream.of(1), Stream.of(peerNodes)).toList());
     }
 
-    /** Reports a ring without this member's node. */
-    void becomeSatellite() {
-        listener().ringChanged(new RingId(2, 4), nodes);
-        settle();
-    }
-
     /** Changes only the group. No peer reports. */
     void setGroup(List<GroupChange.Changed> left, Integer... peerNodes) {
         nodes = List.of(peerNodes);

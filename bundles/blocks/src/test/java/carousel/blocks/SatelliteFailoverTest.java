@@ -1,29 +1,23 @@
 package carousel.blocks;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.blocks.internal.host.HostedCoordinator;
-import carousel.common.log.Futures;
 import carousel.itest.doubles.Seeds;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /**
- * Moves a satellite that holds a lock between its parents, which vote. Every step of every test checks that at most one
- * handle of the lock is held.
+ * Disconnects a satellite that holds a lock from its parents, which vote. Every step of every test checks that at most
+ * one handle of the lock is held.
  */
-class SatelliteMoveTest {
+class SatelliteFailoverTest {
     private static final int SATELLITE = 4;
-
-    /** The lease of 3.6 s, less the age of its last renewal and the time for the next one. */
-    private static final long BRIDGED_MILLIS = 3000;
 
     /** Outlasts a lease, the leader's margin and an election. */
     private static final long LONG_MILLIS = 12_000;
@@ -55,91 +49,28 @@ class SatelliteMoveTest {
             });
         }
 
-        void move(long millis, int parent) {
-            group.releaseSatellite(SATELLITE);
-            group.advance(millis);
-            assertTrue(group.admitSatellite(SATELLITE, parent));
-        }
-
         void stop(int node) {
             HostedCoordinator.of(cluster.node(node)).replica().close();
         }
-
-        int leader() {
-            return HostedCoordinator.of(cluster.node(1)).replica().status().leader();
-        }
     }
 
     @Test
-    void movesWithinTheLeaseCostNoLockAndNoEphemeralEntry() {
+    void lockIsLostWithTheParent() {
         for (int seed : Seeds.range(1, 20)) {
             Fleet fleet = new Fleet(seed);
-            fleet.cluster.await(fleet.cluster.map(SATELLITE).putEphemeralAsync("edge", "up"));
 
-            for (long millis : List.of(0L, 100L, BRIDGED_MILLIS, BRIDGED_MILLIS)) {
-                fleet.move(millis, 1 + (int) (millis + seed) % 3);
-                fleet.group.advance(400);
-            }
-
-            fleet.group.advance(LONG_MILLIS);
-            assertTrue(fleet.held.isHeld(), "seed " + seed);
-            assertEquals(
-                    Optional.of("up"), fleet.cluster.await(fleet.cluster.map(2).getAsync("edge")));
-        }
-    }
-
-    @Test
-    void operationsOfAMovingSatelliteComplete() {
-        for (int seed : Seeds.range(1, 20)) {
-            Fleet fleet = new Fleet(seed);
-            DistributedCounter counter = fleet.cluster.node(SATELLITE).counter("count");
-            CompletableFuture<Long> inFlight = counter.addAndGetAsync(1);
-            fleet.group.steps(new Random(seed).nextInt(30));
             fleet.group.releaseSatellite(SATELLITE);
             fleet.group.settle();
-            CompletableFuture<Long> meanwhile = counter.addAndGetAsync(1);
-            Futures.ignore(fleet.cluster.map(1).putAsync("key", "new"));
-            fleet.group.advance(500);
-            CompletableFuture<Optional<String>> read =
-                    fleet.cluster.map(SATELLITE).getAsync("key");
 
-            assertTrue(fleet.group.admitSatellite(SATELLITE, 2));
-
-            assertEquals(1, fleet.cluster.await(inFlight), "seed " + seed);
-            assertEquals(2, fleet.cluster.await(meanwhile), "seed " + seed);
-            assertEquals(Optional.of("new"), fleet.cluster.await(read), "seed " + seed);
-        }
-    }
-
-    @Test
-    void moveAwayFromALeaderThatStopsCostsNoLock() {
-        for (int seed : Seeds.range(1, 20)) {
-            Fleet fleet = new Fleet(seed);
-            int leader = fleet.leader();
-
-            fleet.stop(leader);
-            fleet.move(500, leader % 3 + 1);
-
+            assertFalse(fleet.held.isHeld(), "seed " + seed);
             fleet.group.advance(LONG_MILLIS);
-            assertTrue(fleet.held.isHeld(), "seed " + seed);
-        }
-    }
-
-    @Test
-    void lockPassesOnWhenTheMoveOutlastsTheLease() {
-        for (int seed : Seeds.range(1, 20)) {
-            Fleet fleet = new Fleet(seed);
-
-            fleet.move(5000, 2);
-
             assertTrue(fleet.cluster.await(fleet.next).isHeld(), "seed " + seed);
-            assertTrue(fleet.held.lost().isDone(), "seed " + seed);
         }
     }
 
-    /** The moves end around the end of the lease, and sometimes on a parent that is cut off from the other voters. */
+    /** The outages end around the end of the lease, and sometimes on a parent that is cut off from the other voters. */
     @Test
-    void lockHasOneHolderWhateverTheMovesTake() {
+    void lockHasOneHolderWhateverTheFailoversTake() {
         for (int seed : Seeds.range(1, 60)) {
             Fleet fleet = new Fleet(seed);
             Random random = new Random(seed);
@@ -161,7 +92,7 @@ class SatelliteMoveTest {
     }
 
     @Test
-    void newStateGrantsNoLockWhileAMovingSatelliteHoldsOneOfTheLostState() {
+    void newStateGrantsNoLockWhileADisconnectedSatelliteHoldsOneOfTheLostState() {
         for (int seed : Seeds.range(1, 20)) {
             Fleet fleet = new Fleet(seed);
             fleet.group.releaseSatellite(SATELLITE);
