@@ -14,8 +14,10 @@ import java.util.stream.Stream;
 
 /** Finds what a service holds outside its cgroup, so that an empty cgroup does not show that it has stopped. */
 final class ServiceUnits {
-    private static final Pattern CONTAINER_CLIENT = Pattern.compile(
-            "(^|[\\s/=])(docker|podman|nerdctl|ctr)(-compose|-remote)?\\s(.*\\s)?(run|start|up|play|attach|wait)(\\s|$)");
+    private static final Pattern CONTAINER_CLIENT =
+            Pattern.compile("(^|[\\s/=])(docker|podman|nerdctl|ctr)(-compose|-remote)?\\s"
+                    // After "exec", the word "wait" is an argument of a program in the container.
+                    + "((.*\\s)?(run|start|up|play|attach)|(?!(container |compose )?exec\\s)(.*\\s)?wait)(\\s|$)");
     private static final Pattern KEEPS_CGROUP = Pattern.compile("--cgroups[= ](split|disabled)");
     private static final Pattern LOGIN = Pattern.compile("(^|[\\s=]|bin/)(su\\s|runuser\\s(.*\\s)?(-|-l|--login)\\s)");
     private static final Pattern DEVICE_MOUNT =

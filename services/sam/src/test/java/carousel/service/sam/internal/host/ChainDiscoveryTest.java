@@ -169,6 +169,8 @@ class ChainDiscoveryTest {
             Type=forking  | su - db -c 'nohup server &'           | session_outside_unit
             Type=forking  | su db -c 'nohup server &'             | session_outside_unit
             Type=simple   | exec docker run --rm db               | container_outside_unit
+            Type=simple   | exec docker wait db                   | container_outside_unit
+            Type=simple   | docker exec proxy control wait        |
             Type=simple   | exec su - db -c server                |
             Type=simple   | '# docker run --rm db'                |
             Type=simple   | exec podman run --cgroups=split db    |
