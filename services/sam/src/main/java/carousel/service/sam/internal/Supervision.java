@@ -90,7 +90,7 @@ final class Supervision {
     /** Takes over the previous supervisor's applications, and reports those that were killed without a supervisor. */
     void resume(List<Handover> handovers) {
         supervisor.resume(handovers);
-        updateMarks().forEach(supervisor.kills()::addInterrupted);
+        updateMarks().forEach(supervisor::reportInterrupted);
     }
 
     Supervisor supervisor() {

@@ -483,6 +483,12 @@ final class Supervisor implements ChildAcceptor {
         return running.session();
     }
 
+    /** Reports an application that the node's previous process has not stopped. The guard's record is the same kill. */
+    void reportInterrupted(String name) {
+        var _ = context.host().units().takeKill(name);
+        context.kills().addInterrupted(name);
+    }
+
     KillLog kills() {
         return context.kills();
     }

@@ -249,6 +249,15 @@ class StopRulesTest {
     }
 
     @Test
+    void killThatTheGuardAndTheMarkBothShowIsReportedOnce() {
+        machine.units.kills.put("db", new UnitKill("db.service", UnitKill.Killer.NODE));
+        supervisor.reportInterrupted("db");
+        List<Problem> first = supervisor.kills().problems();
+        configure(db(UNIT));
+        assertEquals(first, supervisor.kills().problems());
+    }
+
+    @Test
     void warningOutlastsTheApplicationAndEndsAfterAnHour() {
         killCommand();
         configure();
@@ -325,7 +334,7 @@ class StopRulesTest {
     @Test
     void killsWithoutASupervisorAppearAfterTheNextStartAndAReboot(@TempDir Path directory) {
         new RunningMarks(directory).set(Set.of("db"));
-        new RunningMarks(directory).set(Set.of()).forEach(supervisor.kills()::addInterrupted);
+        new RunningMarks(directory).set(Set.of()).forEach(supervisor::reportInterrupted);
         assertProblems("NOTE application_killed");
         assertEquals(Set.of(), new RunningMarks(directory).set(Set.of()));
         new KillFile(directory).write(supervisor.kills().problems());
