@@ -217,12 +217,17 @@ final class MaintenanceChanges {
         }
 
         private void awaitSingletons(Setting made, boolean isOverdue) {
-            ChangeOutcome slowest = affected.stream()
+            List<ChangeOutcome> outcomes = affected.stream()
                     .map(name -> ChangeOutcome.of(request, made.revision(), name, placement))
+                    .toList();
+            ChangeOutcome slowest = outcomes.stream()
                     .min(Comparator.comparing(ChangeOutcome::stage))
                     .orElse(ChangeOutcome.DONE);
             long waitedMillis = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - madeNanos);
             boolean hasNewLimit = followLongStop(waitedMillis);
+            boolean hasTimedOut = isOverdue && !hasNewLimit;
+            // A caller may reboot after any result, so one singleton's failure does not end the wait for the others.
+            boolean isAnyMoving = outcomes.stream().anyMatch(outcome -> outcome.stage() == Stage.MOVING);
             if (slowest.stage() == Stage.DONE && !moveFailure.isEmpty()) {
                 throw incomplete("The singleton runs on " + placement.view().describe(request.nodeId())
                         + " instead, which is now its preferred node.");
@@ -231,9 +236,9 @@ final class MaintenanceChanges {
                 affected.forEach(name -> statuses.put(name, placement.status().reported(name)));
                 end();
                 result.complete(statuses);
-            } else if (slowest.stage() == Stage.FAILED) {
+            } else if (slowest.stage() == Stage.FAILED && (!isAnyMoving || hasTimedOut)) {
                 returnOrFail(slowest.explanation(), " The change stays in effect.");
-            } else if (isOverdue && !hasNewLimit) {
+            } else if (hasTimedOut) {
                 returnOrFail(
                         slowest.explanation(),
                         " The command has waited " + waitedMillis / 1000

@@ -358,6 +358,22 @@ class MaintenanceTest {
     }
 
     @Test
+    void standbyWaitsForAStopAlthoughAnotherSingletonIsDown() {
+        for (int nodeId = 1; nodeId <= 3; nodeId++) {
+            cluster.node(nodeId).exit("db", LocalState.ABSENT);
+        }
+        cluster.node(1).exit("db", new LocalState(Availability.UNAVAILABLE, false));
+        cluster.node(1).stops = false;
+        cluster.advance(500);
+        var result = begin(3, Action.STANDBY, 1);
+        cluster.advance(2000);
+        assertFalse(result.isDone());
+        exit(1, READY);
+        assertFails("The singleton db ", result);
+        assertFalse(cluster.owners("web").isEmpty() || cluster.owners("web").contains(1));
+    }
+
+    @Test
     void requestsFailWhenTheOwnerCannotReleaseTheInstance() {
         cluster.node(1).stops = false;
         cluster.node(1).report("web", progress(Phase.STOPPING, 500_000, "The mount is busy.", ""));
