@@ -87,6 +87,15 @@ record ClusterShutdown(
         if (!view.reported().containsKey(view.settings().nodeId())) {
             throw rejection("This node has not joined the supervisors' process group. Try again.");
         }
+        // The first command ends this node without waiting for the result of a second one.
+        for (Map.Entry<Integer, Shutdown> node : view.reported().entrySet()) {
+            if (node.getValue().stage() == Shutdown.Stage.STOPS_CLUSTER) {
+                throw new CorosyncException(
+                        CorosyncStatus.TRY_AGAIN,
+                        "A command on " + view.settings().names().describe(node.getKey())
+                                + " is already stopping the cluster, and will print the result.");
+            }
+        }
         if (!silent(view).isEmpty() && !isForced) {
             throw rejection("These nodes run an older release, Corosync, or no bundle carousel.service.sam: "
                     + view.settings().names().list(silent(view))
