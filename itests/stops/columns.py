@@ -9,10 +9,11 @@ from functools import partial
 from itertools import permutations
 from typing import NamedTuple
 
-from cluster import NODES
-from rows import ALIASED_UNIT, Row
-from stage import UPLINK_DOWN, Stage
+from cluster import NODES, in_parallel
+from rows import ALIASED_UNIT, START_BLOCKER, Row
+from stage import POLL_SECONDS, RETURN_SECONDS, UPLINK_DOWN, Stage
 from store import INTERFACE, Store
+from tasks import Failed
 
 SHUTDOWN_GAP_SECONDS = 3
 
@@ -84,6 +85,21 @@ def stop_unit(stage: Stage, stores: Sequence[Store]) -> Iterator[None]:
     yield
 
 
+def stop_unit_in_start(stage: Stage, stores: Sequence[Store]) -> Iterator[None]:
+    """Stops units whose servers have acknowledged a write, although systemd has not finished their start."""
+    key, units = "during-start", " ".join(store.row.unit for store in stores)
+
+    def have_written() -> bool:
+        states = stage.hosts.run(stage.owner, f"systemctl show --value --property=SubState {units}").split()
+        return set(states) == {"start-post"} and all(store.write_on(stage.owner, key) for store in stores)
+
+    stage.hosts.run(stage.owner, f"touch {START_BLOCKER}; systemctl stop --no-block {units}")
+    stage.tasks.until("the starting servers have a write", have_written, POLL_SECONDS, RETURN_SECONDS)
+    stage.hosts.run(stage.owner, f"systemctl stop --no-block {units}; rm {START_BLOCKER}")
+    yield
+    stage.failed.update(store for store in stores if key not in (store.keys() or ()))
+
+
 def move_without_alias(stage: Stage, stores: Sequence[Store]) -> Iterator[None]:
     stage.hosts.run(stage.owner, f"systemctl disable {ALIASED_UNIT}")
     yield from move(stage, stores)
@@ -106,7 +122,14 @@ def stop_cluster(stage: Stage, stores: Sequence[Store]) -> Iterator[None]:
         state = "systemctl show --property=ActiveState --value corosync"
         return all(stage.hosts.run(node, state) == "inactive" for node in NODES)
 
-    stage.carousel(stage.spares[0], "cluster stop")
+    def stop_again() -> None:
+        log_length = len(stores[0].log())
+        stage.tasks.until("a server saves", lambda: "Saving the final" in stores[0].log()[log_length:], POLL_SECONDS)
+        status, output = stage.cluster.carousel(stage.spares[1], "cluster stop")
+        if status == 0 or "already stopping" not in output:
+            raise Failed(f"a second command was not rejected: {output}")
+
+    in_parallel(lambda step: step(), [stop_again, partial(stage.carousel, stage.spares[0], "cluster stop")])
     stage.tasks.until("all nodes have stopped", have_stopped, 0.5)
     stage.cluster.run_on(NODES, "systemctl start corosync")
     yield
@@ -134,6 +157,7 @@ COLUMNS = [
     Column("bundle-restart", [restart_bundle]),
     Column("node-restart", [restart_node]),
     Column("unit-stop", [stop_unit], lambda row: bool(row.unit)),
+    Column("stop-in-start", [stop_unit_in_start], Row.has_blockable_start),
     Column("alias-disabled", [move_without_alias, move_back_without_alias], lambda row: row.name == "alias"),
     Column("lost-interface", [partial(break_address, f"ip link set {INTERFACE} down", f"ip link set {INTERFACE} up")]),
     Column("failed-check", [partial(break_address, f"touch {UPLINK_DOWN}", f"rm {UPLINK_DOWN}")]),

@@ -25,10 +25,14 @@ su root -c "{SERVE} $1"
 echo "su has exited with status $?."
 """
 
+# A unit with this setting does not finish its start while the file exists.
+START_BLOCKER = "/run/block-starts"
+BLOCKABLE_START = f"ExecStartPost=/bin/sh -c 'while [ -e {START_BLOCKER} ]; do sleep 0.1; done'\n"
+
 RUNUSER_UNIT = f"""[Service]
 ExecStart=/usr/sbin/runuser -u root -- {SERVE} {SHARED}/runuser
 ExecStop=/bin/kill -TERM $MAINPID
-"""
+{BLOCKABLE_START}"""
 
 FORKING_UNIT = f"""[Service]
 Type=forking
@@ -51,6 +55,11 @@ case $1 in
 esac
 """
 
+# su leaves the unit's cgroup empty, and loses its parent. The script's "stop" leaves the server to the node.
+SU_INIT_SCRIPT = f"""#!/bin/sh
+[ "$1" != start ] || su root -c "{SERVE} {SHARED}/su-init" &
+"""
+
 
 def notifying_unit(directory: str) -> str:
     return f"[Service]\nType=notify\nExecStart={SERVE} {SHARED}/{directory} --supervised systemd\n"
@@ -71,10 +80,14 @@ class Row(NamedTuple):
     # A shell script that completes the installation on each host.
     setup: str = ""
 
+    def has_blockable_start(self) -> bool:
+        return any(BLOCKABLE_START in text for text in self.files.values())
+
 
 def simple_unit(name: str, files: Mapping[str, str], command: str, settings: str = "") -> Row:
     unit = f"{name}.service"
-    return Row(name, {**files, f"{UNITS}/{unit}": f"[Service]\nExecStart={command}\n{settings}"}, unit=unit)
+    text = f"[Service]\nExecStart={command}\n{BLOCKABLE_START}{settings}"
+    return Row(name, {**files, f"{UNITS}/{unit}": text}, unit=unit)
 
 
 ROWS = [
@@ -99,4 +112,5 @@ ROWS = [
     simple_unit("piped-unit", *scripted("piped-unit", PIPELINE)),
     simple_unit("su-unit", *scripted("su-unit", SU)),
     Row("runuser", {f"{UNITS}/runuser.service": RUNUSER_UNIT}, unit="runuser.service"),
+    Row("su-init", {"/etc/init.d/by-su": SU_INIT_SCRIPT}, unit="by-su.service", setup="chmod 755 /etc/init.d/by-su"),
 ]

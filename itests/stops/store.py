@@ -106,6 +106,10 @@ class Store:
         keys = [uuid.uuid4().hex for _ in range(KEYS)]
         return {key for key in keys if self._request(self._address, f"SET {key} paid") == ["OK"]}
 
+    def write_on(self, node: str, key: str) -> bool:
+        """Writes without the floating address, and returns whether the server has acknowledged the key."""
+        return self._request(ADDRESSES[node], f"SET {key} paid") == ["OK"]
+
     def log(self) -> str:
         return (self._directory / "redis.log").read_text()
 

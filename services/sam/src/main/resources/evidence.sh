@@ -52,6 +52,7 @@ read_property() {
 }
 
 # systemd reports any name that it does not know as inactive. Only the cgroup then shows whether a process is left.
+# It does not know a cgroup that sessions.pl has recreated either.
 find_cgroup() {
     for hierarchy in /sys/fs/cgroup /sys/fs/cgroup/unified /sys/fs/cgroup/systemd; do
         for found in "$hierarchy"/*.slice/"$unit" "$hierarchy"/*.slice/*.slice/"$unit" \
@@ -63,10 +64,10 @@ find_cgroup() {
 
 read_state() {
     active='' sub='' job='' result='' unit_cgroup='' type='' remains='' where='' main_code='' kill_mode=''
-    stop_outcome=none post_outcome=none has_post='' load_state='' stop_timeout='' is_optional_stop_killed=''
+    stop_outcome=none post_outcome=none has_post='' restarts=0 stop_timeout='' is_optional_stop_killed=''
     main_id=0 kill_signal='' invocation='' main_status='' main_exit_micros=0 stop_micros=0 inactive_micros=0
     properties=$(systemctl show --property=ActiveState,SubState,Job,Result,ControlGroup,Type,RemainAfterExit,Where \
-        --property=ExecMainCode,KillMode,ExecStop,ExecStopPost,LoadState,TimeoutStopUSec \
+        --property=ExecMainCode,KillMode,ExecStop,ExecStopPost,NRestarts,TimeoutStopUSec \
         --property=MainPID,KillSignal,InvocationID,ExecMainStatus,ExecMainExitTimestampMonotonic \
         --property=ActiveExitTimestampMonotonic,InactiveEnterTimestampMonotonic -- "$unit") || return
     while read_property; do
@@ -88,7 +89,7 @@ read_state() {
             KillSignal=*) kill_signal=${property#*=} ;;
             MainPID=*) main_id=${property#*=} ;;
             InvocationID=*) invocation=${property#*=} ;;
-            LoadState=*) load_state=${property#*=} ;;
+            NRestarts=*) restarts=${property#*=} ;;
             TimeoutStopUSec=*) stop_timeout=${property#*=} ;;
             ExecStop=*' ; ignore_errors=yes ; '*' ; code=killed ; '*) is_optional_stop_killed=yes ;;
             ExecStop=*MAINPID*) ;; # It stops a process that the cgroup shows.
@@ -98,7 +99,7 @@ read_state() {
     done << END
 $properties
 END
-    [ "$load_state" != not-found ] || [ -n "$unit_cgroup" ] || find_cgroup
+    [ -n "$unit_cgroup" ] || find_cgroup
 }
 
 is_inactive() {
@@ -119,6 +120,21 @@ read_processes() {
 
 has_no_processes() {
     read_processes && [ -z "$processes" ]
+}
+
+# Moves the unit's processes back from login sessions into its cgroup. Fails if one cannot move yet.
+fetch_from_sessions() {
+    [ "$unit" = "${unit%.mount}" ] && read_processes || return 0
+    # shellcheck disable=SC2086 # one id a word
+    perl "${0%/*}/.sessions.pl" "$unit" "$unit_cgroup" "$main_id" $processes > /dev/null 2>&1
+    fetch_status=$?
+    [ -n "$unit_cgroup" ] || find_cgroup
+    [ $fetch_status != 3 ]
+}
+
+# The cgroup is read first, because a process could otherwise leave it for a session after the search.
+has_no_processes_anywhere() {
+    has_no_processes && fetch_from_sessions && has_no_processes
 }
 
 # Succeeds if a failed unit may have left something outside its cgroup.
@@ -154,7 +170,7 @@ is_released() {
     [ "$active" != active ] || mark active
     [ "$kind" != mount ] || is_unmounted || return
     # An inactive unit can have processes: with KillMode=process, or if they wait for a disk, as the command mount can.
-    is_inactive && ! has_failed_to_stop && has_no_processes || return
+    is_inactive && ! has_failed_to_stop && has_no_processes_anywhere || return
     mark released
     return 0
 }

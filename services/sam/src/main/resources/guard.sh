@@ -78,7 +78,7 @@ request_exit() {
     [ -z "$reaper" ] || kill -s URG "$reaper"
     # The warning at the end of a lease must not wait for the disk.
     if [ -n "$reaper" ] && [ $phase = valid ]; then
-        { perl "${0%/*}/.stop-order.pl" send "$1" "-$2" || send "$1" "$2"; } > /dev/null &
+        { perl "${0%/*}/.stop-order.pl" "$1" "-$2" || send "$1" "$2"; } > /dev/null &
     else
         send "$1" "$2"
     fi

@@ -80,6 +80,9 @@ kill_unit() {
     else
         kill_cgroup_of_unit
         systemctl kill --signal=KILL -- "$unit"
+        # systemd does not know the processes that were fetched from a session after the unit's cgroup had gone.
+        # shellcheck disable=SC2086 # one id a word
+        ! is_inactive || has_no_processes || kill -s KILL $processes
     fi
 } > /dev/null 2>&1
 
@@ -137,8 +140,9 @@ stop_remaining_processes() {
         stop_ticks=$((stop_ticks + 100)) # for the fraction of a second
         [ $((ticks + stop_ticks)) -ge "$kill_at" ] || kill_at=$((ticks + stop_ticks))
         read_processes
-        # shellcheck disable=SC2086 # one id a word
-        [ "$ticks" -ge "$kill_at" ] || kill -s TERM $processes 2> /dev/null
+        # Without a process in the cgroup, a su is still opening its session.
+        [ -n "$processes" ] || has_signalled=''
+        [ "$ticks" -ge "$kill_at" ] || [ -z "$processes" ] || signal_in_order TERM
     fi
     if [ "$ticks" -ge "$kill_at" ]; then
         kill_unit
@@ -155,7 +159,10 @@ stop_service() {
         kill_unit
     elif [ "$kind:$active" != oneshot:activating ] || [ "$ticks" -ge $((grace_end + 100)) ]; then
         [ "$active" != active ] || mark requested
-        [ "$ticks" -ge "$grace_end" ] || take_over_signals
+        if [ "$ticks" -lt "$grace_end" ] && [ "$active" != deactivating ]; then
+            fetch_from_sessions
+            take_over_signals # for a copy that was running before the node's start
+        fi
         request_stop
     fi
 }
@@ -200,6 +207,7 @@ release_part() {
             next_request=$((ticks + 100))
         fi
         polls=$((polls + 1))
+        [ $((polls % 5)) != 0 ] || signal_stopping_parts "$parts"
         if [ $polls -le 20 ]; then sleep 0.03; else sleep 0.2; fi
     done
     note_timeout

@@ -8,9 +8,6 @@
 # it has left. The script uses no module, so that it starts quickly and needs only the interpreter.
 my $PR_SET_CHILD_SUBREAPER = 36;
 my $WNOHANG = 1;
-# The longest interval between two searches for login sessions; see sessions.pl.
-my $MAX_SEARCH_SECONDS = 32;
-
 my $KILLED_STATUS = 137;
 my ($main, $is_terminated, $is_stopping, $is_interrupted, $was_orphan_killed);
 $SIG{TERM} = sub { $is_terminated = 1; kill 'KILL', $main if $main };
@@ -45,22 +42,13 @@ kill 'KILL', $main if $is_terminated;
 $SIG{$_} = 'IGNORE' for qw(PIPE HUP INT QUIT USR1 USR2);
 $SIG{WINCH} = sub { $is_interrupted = 1 };
 $SIG{URG} = sub { $is_stopping = 1 };
-require($0 =~ s/reaper\.pl$/sessions.pl/r);
 syswrite STDERR, "$main\n";
-
-my $search_seconds = 1;
-$SIG{ALRM} = sub {
-    leave_sessions(cgroup_of($$), 0, $$);
-    alarm($search_seconds < $MAX_SEARCH_SECONDS ? $search_seconds *= 2 : $search_seconds);
-};
-alarm $search_seconds;
 
 my $exited;
 do { $exited = waitpid -1, 0 } until $exited == $main || $exited < 0;
 my $status = $? & 127 ? 128 + ($? & 127) : $? >> 8;
 my $main_group = $main;
 undef $main;
-alarm 0;
 
 # Returns the pid and the process group of each child.
 sub children {

@@ -1,8 +1,13 @@
 # Moves the processes of an application back from login sessions, which "su" and "runuser -l" open. In a session, they
 # would be outside the cgroup whose end shows that the application has stopped. A shutdown would also signal them all at
 # once, and su kills its child 2 s after a signal.
-#   sessions.pl CGROUP MAIN PROCESS...   CGROUP is a path as systemd prints it, and MAIN the main process or 0
-# The subreaper and stop-order.pl load this file for its functions. Like them, it uses no module.
+#   sessions.pl UNIT CGROUP MAIN PROCESS...   for one unit. CGROUP is a path as systemd prints it, which may be empty,
+#                                             and MAIN is the main process or 0. Status 3: a su of the unit is still
+#                                             opening its session, and has not been moved
+#   sessions.pl                               for all applications of the host; LoginSessions runs this at a shutdown
+# stop-order.pl loads this file for its functions. Like the subreaper, it uses no module.
+my $OPENING_STATUS = 3;
+my $status = 0;
 
 sub read_proc {
     open my $file, '<', "/proc/$_[0]" or return '';
@@ -28,8 +33,21 @@ sub with_descendants {
     return map { ($_, with_descendants($processes, @{ $processes->{$_}{children} })) } grep { $processes->{$_} } @pids;
 }
 
+sub is_named_su {
+    return $_[0]{name} =~ /^(su|runuser)$/;
+}
+
 sub is_su {
-    return $_[0]{name} =~ /^(su|runuser)$/ && @{ $_[0]{children} };
+    return is_named_su($_[0]) && @{ $_[0]{children} };
+}
+
+# Any user can set a variable, so only the processes of root count.
+sub has_mark {
+    my ($pid, $mark) = @_;
+    return if read_proc("$pid/status") !~ /^Uid:\s+0\s/m;
+    open my $file, '<', "/proc/$pid/environ" or return;
+    local $/ = "\0";
+    return grep { index($_, $mark) == 0 } <$file>;
 }
 
 sub cgroup_of {
@@ -38,25 +56,55 @@ sub cgroup_of {
 
 # Other sessions stay, because they belong to the application's users, as with sshd.
 sub leave_sessions {
-    my ($cgroup, $main, @roots) = @_;
-    my $processes = read_processes();
-    for my $leader (grep { $_ == $main || is_su($processes->{$_}) } with_descendants($processes, $main, @roots)) {
+    my ($processes, $cgroup, $main, @roots) = @_;
+    for my $leader (grep { $_ == $main || is_named_su($processes->{$_}) } with_descendants($processes, $main, @roots)) {
         my $session = cgroup_of($leader);
         my ($parent) = read_proc("$leader/stat") =~ /.*\) \S (\d+)/s;
         next if $session !~ m{/session-[^/]*\.scope$} || $session eq $cgroup || $session eq cgroup_of($parent);
+        # logind would never respond to a su that leaves its session before that is complete.
+        if (is_named_su($processes->{$leader}) && !is_su($processes->{$leader})) {
+            $status = $OPENING_STATUS;
+            next;
+        }
         # A parent moves before its children, so the second pass finds those that it has started meanwhile.
-        move_to($cgroup, $_) for with_descendants($processes, $leader);
-        move_to($cgroup, $_) for with_descendants(read_processes(), $leader);
+        move_to($cgroup, with_descendants($processes, $leader));
+        move_to($cgroup, with_descendants(read_processes(), $leader));
     }
 }
 
+# systemd removes the cgroup of a unit as soon as su has left it empty, so this may have to recreate it.
 sub move_to {
-    my ($cgroup, $pid) = @_;
-    for my $hierarchy ('/sys/fs/cgroup', '/sys/fs/cgroup/unified', '/sys/fs/cgroup/systemd') {
+    my ($cgroup, @pids) = @_;
+    for my $hierarchy (grep { -e "$_/cgroup.procs" } map { "/sys/fs/cgroup$_" } '', '/unified', '/systemd') {
+        mkdir "$hierarchy$cgroup";
         open my $file, '+<', "$hierarchy$cgroup/cgroup.procs" or next;
-        syswrite $file, "$pid\n";
+        syswrite $file, "$_\n" for @pids;
     }
 }
 
-leave_sessions(@ARGV) if !caller;
+# Only the variable from the unit's drop-in identifies a su whose parent has exited.
+sub fetch_unit {
+    my ($processes, $unit, $cgroup, $main, @roots) = @_;
+    push @roots, grep { is_named_su($processes->{$_}) && has_mark($_, "CAROUSEL_SAM_UNIT=$unit\0") } keys %$processes;
+    leave_sessions($processes, $cgroup || "/system.slice/$unit", $main, @roots);
+}
+
+sub fetch_all {
+    my ($processes) = @_;
+    for my $reaper (grep { $processes->{$_}{name} eq 'perl' && has_mark($_, 'CAROUSEL_SAM_REAPER=') } keys %$processes) {
+        leave_sessions($processes, cgroup_of($reaper), 0, $reaper);
+    }
+    my %members;
+    push @{ $members{ cgroup_of($_) } }, $_ for keys %$processes;
+    for my $properties (split /\n\n/, qx(systemctl show --property=Id,ControlGroup,MainPID,Environment '*.service')) {
+        my %unit = $properties =~ /^(\w+)=(.*)$/mg;
+        next if $unit{Environment} !~ /\bCAROUSEL_SAM_UNIT=/;
+        fetch_unit($processes, @unit{qw(Id ControlGroup MainPID)}, @{ $members{ $unit{ControlGroup} } // [] });
+    }
+}
+
+if (!caller) {
+    @ARGV ? fetch_unit(read_processes(), @ARGV) : fetch_all(read_processes());
+    exit $status;
+}
 1;

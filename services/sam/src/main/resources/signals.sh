@@ -1,8 +1,9 @@
 #!/bin/sh
-# Functions that send a unit's stop signals instead of systemd, if systemd's signals would end a process early. That
-# happens in the cases of stop-order.pl, and with KillMode=mixed, which kills the children of a wrapper when it exits.
-# A drop-in replaces the unit's signal by SIGCONT. systemd thus still runs the stop commands, waits for all processes and
-# kills them after TimeoutStopSec. parts.sh calls these functions after read_state.
+# Functions that send a unit's stop signals instead of systemd, whose signals can end a process early. That happens in
+# the cases of stop-order.pl, and with KillMode=mixed, which kills the children of a wrapper when it exits.
+# A drop-in replaces the unit's signal by SIGCONT before the unit starts, so every stop waits for these functions.
+# systemd still runs the stop commands, waits for all processes and kills them after TimeoutStopSec.
+# The callers set "unit" and call read_state first.
 # shellcheck disable=SC2154 # the callers set "record", "unit" and its properties
 
 SIGCONT=18
@@ -12,51 +13,80 @@ signal_drop_in() {
     echo "/run/systemd/system/$unit.d/zz-carousel-stop.conf"
 }
 
-# Fetches the unit's processes back from login sessions, and installs the drop-in if its present processes need it.
+# A singleton's unit already has these settings from UnitDropIns, so that a failover does not wait for a reload.
 take_over_signals() {
-    case $active:$unit in *.mount | inactive:* | failed:* | deactivating:* | :*) return 0 ;; esac
-    [ -n "$unit_cgroup" ] && read_processes || return 0
-    # shellcheck disable=SC2086 # one id a word
-    perl "${0%/*}/.sessions.pl" "$unit_cgroup" "$main_id" $processes
-    [ "$kill_signal" != $SIGCONT ] && [ "$kill_mode" != none ] && read_processes || return 0
-    # shellcheck disable=SC2086 # one id a word
-    set -- $processes
-    [ $# -gt 1 ] || return 0
-    if [ "$kill_mode" = mixed ]; then set -- "$main_id" "$@"; else set -- 0 "$@"; fi
-    perl "${0%/*}/.stop-order.pl" check "$kill_signal" "$@" || return 0
+    [ "$unit" = "${unit%.mount}" ] && { ! has_taken_over_signals || [ "$kill_mode" = mixed ]; } || return 0
     drop_in=$(signal_drop_in)
-    echo "$kill_mode $kill_signal" > "${record%/*}/$unit.signals" && mkdir -p "${drop_in%/*}" &&
+    mkdir -p "${drop_in%/*}" && {
         printf '%s\n' '# Carousel sends the stop signals of this unit while it runs, so that all processes can finish.' \
-            '[Service]' KillMode=control-group KillSignal=SIGCONT > "$drop_in" &&
-        request systemctl daemon-reload
+            '[Service]' Environment=CAROUSEL_SAM_UNIT=%n KillSignal=SIGCONT
+        [ "$kill_mode" != mixed ] || echo KillMode=control-group
+    } > "$drop_in" && request systemctl daemon-reload
 }
 
 has_taken_over_signals() {
-    [ "$kill_signal" = $SIGCONT ] && is_marked signals
+    [ "$kill_signal" = $SIGCONT ]
+}
+
+awaits_signal() {
+    has_taken_over_signals && { [ "$sub" = stop-sigterm ] || [ "$sub" = final-sigterm ]; }
+}
+
+# own_setting KEY DEFAULT: prints the value that the key has in "unit_files" without Carousel's drop-ins.
+own_setting() {
+    value=$(printf '%s\n' "$unit_files" | sed -n -e '\,^# /.*/zz-carousel\(-stop\)\?\.conf$,,/^$/d' \
+        -e "s/^[[:space:]]*$1[[:space:]]*=[[:space:]]*\([^[:space:]]*\)[[:space:]]*\$/\1/p" | tail -n 1)
+    echo "${value:-$2}"
+}
+
+# signal_in_order SIGNAL: signals "processes". The sender outlasts a SIGTERM to this script's process group.
+signal_in_order() {
+    (
+        trap '' TERM
+        # shellcheck disable=SC2086 # one id a word
+        perl "${0%/*}/.stop-order.pl" "$1" $processes || kill -s "$1" $processes
+    ) 9>&- > /dev/null 2>&1 &
 }
 
 # Sends the signals that systemd would have sent by now. Under KillMode=mixed or process, the main process gets the
 # unit's signal first, and the others get SIGTERM after its exit.
 send_stop_signals() {
-    has_taken_over_signals || return 0
-    [ "$sub" = stop-sigterm ] || [ "$sub" = final-sigterm ] || return 0
-    read -r own_mode own_signal < "${record%/*}/$unit.signals"
-    read_processes
-    if [ "$own_mode" = control-group ]; then
+    awaits_signal || return 0
+    stage=" $unit:$invocation:$sub:$main_id "
+    case $sent_signals in *"$stage"*) return 0 ;; esac
+    # The defaults are better than no signal if the unit's files have been deleted.
+    unit_files=$(request systemctl cat -- "$unit" 2> /dev/null)
+    own_signal=$(own_setting KillSignal TERM)
+    fetch_from_sessions
+    read_processes || return 0
+    sent_signals=$sent_signals$stage
+    if [ "$(own_setting KillMode control-group)" = control-group ]; then
         step=all
     elif [ "$main_id" != 0 ]; then
         step=main processes=$main_id
     else
         step=others own_signal=TERM
     fi
-    case $sent_signals in *" $invocation:$step"*) return 0 ;; esac
-    sent_signals="$sent_signals $invocation:$step"
-    # shellcheck disable=SC2086 # one id a word
-    perl "${0%/*}/.stop-order.pl" send "$own_signal" $processes 9>&- > /dev/null 2>&1 &
+    # A second signal makes some servers exit without saving, but the processes of ExecStopPost need their own.
+    step=$step${has_post:+:$sub}
+    case $sent_signals in *" $unit:$invocation:$step "*) return 0 ;; esac
+    sent_signals="$sent_signals $unit:$invocation:$step "
+    signal_in_order "${own_signal#SIG}"
 }
 
-# The mark stays until systemd has forgotten the drop-in, because the unit cannot stop without these functions till then.
+# signal_stopping_parts LIST: serves each part that systemd is stopping, as for "systemctl stop" or a dependency.
+# It overwrites the properties of the current unit.
+signal_stopping_parts() {
+    current_unit=${unit:-}
+    while read -r part_kind unit; do
+        case $part_kind in service | container | oneshot) ! read_state || send_stop_signals ;; esac < /dev/null
+    done << END
+$1
+END
+    unit=$current_unit
+}
+
 return_signals() {
-    is_marked signals || return 0
-    rm -f "$(signal_drop_in)" && request systemctl daemon-reload && rm -f "${record%/*}/$unit.signals"
+    drop_in=$(signal_drop_in)
+    [ ! -e "$drop_in" ] || { rm -f "$drop_in" && request systemctl daemon-reload; }
 }

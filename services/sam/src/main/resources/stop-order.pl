@@ -4,19 +4,18 @@
 #   - A program dies of SIGPIPE when the reader of its output has gone, so a reader waits until its writers have exited.
 #     It then gets the signal only if it has a handler, because it would otherwise lose the input that it has read.
 #
-#   stop-order.pl send SIGNAL TARGET...       exits when all signals are sent. Status 1: no process has got one
-#   stop-order.pl check SIGNAL MAIN TARGET... status 0: the order matters for these processes; 1: it does not
-# SIGNAL is a name or a number. A TARGET is a pid, or a process group with a minus sign. MAIN is 0, or a process whose
-# exit would make systemd kill the others. Like the subreaper, this script uses no module.
+#   stop-order.pl SIGNAL TARGET...   exits when all signals are sent. Status 1: no process has got one
+# SIGNAL is a name or a number. A TARGET is a pid, or a process group with a minus sign. Like the subreaper, this script
+# uses no module.
 require($0 =~ s/stop-order\.pl$/sessions.pl/r);
 
 my %SIGNAL_NUMBERS =
     (HUP => 1, INT => 2, QUIT => 3, ABRT => 6, USR1 => 10, USR2 => 12, ALRM => 14, TERM => 15, WINCH => 28, PWR => 30);
 my $POLL_SECONDS = 0.05;
 
-my ($action, $signal, @targets) = @ARGV;
+my ($signal, @targets) = @ARGV;
 $signal = $SIGNAL_NUMBERS{$signal} // $signal;
-my $main = $action eq 'check' ? shift @targets : 0;
+$signal = ($1 eq 'MIN' ? 34 : 64) + $2 if $signal =~ /^RT(MIN|MAX)([+-]\d+)?$/;
 
 # A process that reads its signals with signalfd or sigwait blocks them.
 sub has_handler {
@@ -58,20 +57,9 @@ sub has_source {
     return !$writers{$pid} || grep { !$seen->{$_}++ && has_source($_, $seen) } @{ $writers{$pid} };
 }
 my %is_waiting = map { $_ => 1 } grep { has_source($_, { $_ => 1 }) } keys %writers;
-my $needs_order = @su || %is_waiting;
-
-# A server that handles the signal stops its own workers. Any other main process may exit before its children.
-sub is_wrapper {
-    my $program = readlink "/proc/$main/exe";
-    return !has_handler($main)
-        || $program =~ /(sh|busybox)( \(deleted\))?$/
-        || grep { (readlink("/proc/$_/exe") // $program) ne $program } @addressed;
-}
-
-exit($needs_order || ($main && is_wrapper()) ? 0 : 1) if $action eq 'check';
 
 # A signal to a group also reaches a process that was just being started.
-exit(kill($signal, @targets) ? 0 : 1) if !$needs_order;
+exit(kill($signal, @targets) ? 0 : 1) if !@su && !%is_waiting;
 
 # After "exec > >(tee)", a plain "wait" in bash also waits for the reader, which in turn waits for bash.
 sub awaits_only_readers {

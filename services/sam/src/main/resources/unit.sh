@@ -22,11 +22,14 @@ FIRST_FAILURE_STATUS=64 NOT_RESERVED_STATUS=63 NOT_RELOADED_STATUS=62 NOT_RECORD
 # Runs a request that can take long, and watches the guard meanwhile.
 await_request() {
     request "$@" &
-    while [ -e "/proc/$!/exe" ]; do
+    requester=$! waits=0
+    while [ -e "/proc/$requester/exe" ]; do
         require_guard
         sleep 0.03
+        waits=$((waits + 1))
+        [ $((waits % 16)) != 0 ] || signal_stopping_parts "$(cat "$record.parts")"
     done
-    wait $!
+    wait $requester
 }
 
 # Sets "lines" to the content of the record of parts.
@@ -117,14 +120,22 @@ check_part() {
         return
     elif is_inactive || [ "${sub#auto-restart}" != "$sub" ]; then
         end_with "$result" "is $active with the result $result"
-    elif [ "$active:$job" = deactivating: ] && has_taken_over_signals; then
+    elif [ -z "$job" ] && awaits_signal; then
         # systemd would now give the other processes the time of a planned stop.
         end_with "$result" "has lost its main process with the result $result"
     elif [ "$sub" = exited ] && [ "$type" != oneshot ]; then
-        [ -n "$job" ] || ! has_no_processes ||
+        [ -n "$job" ] || ! has_no_processes_anywhere ||
             end_with failure "has no processes, and is active only because of RemainAfterExit"
         is_steady=''
     fi
+}
+
+# Exits after a start that has not finished. If a stop has cancelled it, the units get the time of a planned stop.
+end_after_start() {
+    if read_state && [ "$result:$restarts" = success:0 ] && [ "$invocation" != "$earlier_invocation" ]; then
+        end_with success "was stopped during its start"
+    fi
+    end_with failure "has failed to start"
 }
 
 start_part() {
@@ -135,7 +146,9 @@ start_part() {
     systemctl reset-failed -- "$unit" 2> /dev/null
     # A copy of a service that already runs has not got this token.
     [ -n "$is_resumed" ] || is_inactive || [ "$unit" != "${unit%.mount}" ] || verb=restart
-    await_request systemctl $verb -- "$unit" || end_with failure "has failed to start"
+    take_over_signals
+    earlier_invocation=$invocation
+    await_request systemctl $verb -- "$unit" || end_after_start
     mark active
     check_part
 }
@@ -156,16 +169,16 @@ watch_parts() {
         require_guard
         [ -z "$reserved_disks" ] || require_reserver
         # One query is enough while nothing changes.
-        states=$(systemctl show --property=ActiveState,SubState,Job,TasksCurrent -- "$@")
+        states=$(systemctl show --property=ActiveState,SubState,Job,MainPID,InvocationID,TasksCurrent -- "$@")
         seconds=$((seconds + 1))
-        # "systemctl stop" gives no notice, so the processes are examined beforehand. Their number does not show every
-        # change, so that also happens at doubling intervals.
+        # The guard's first kill reaches only the cgroup, so processes do not stay in login sessions until a stop. Their
+        # number does not show every change, so the search also runs at doubling intervals.
         [ $((seconds & (seconds - 1))) != 0 ] || known=''
         if [ -z "$known" ] || [ "$states" != "$known" ]; then
             is_steady=yes index=0
             for unit; do
                 check_part
-                take_over_signals
+                fetch_from_sessions
                 send_stop_signals
                 index=$((index + 1))
             done

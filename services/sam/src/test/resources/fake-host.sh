@@ -1,12 +1,14 @@
 #!/bin/sh
 # Replaces programs for ScriptHost, and records their calls in the file "calls". The properties of a unit are in
-# systemd/UNIT, and after a stop in systemd/UNIT.stopped. A command fails if systemd/COMMAND.fails exists.
+# systemd/UNIT, and after a stop in systemd/UNIT.stopped. Its files are in systemd/UNIT.files. A command fails if
+# systemd/COMMAND.fails exists.
 
 systemctl() {
     echo "systemctl $*" >> calls
     for fake_unit; do :; done
     case $1 in
         show) [ "$2" != --property=Version ] || return 0; cat "systemd/$fake_unit" ;;
+        cat) cat "systemd/$fake_unit.files" ;;
         stop) [ ! -e "systemd/$fake_unit.stopped" ] || cp "systemd/$fake_unit.stopped" "systemd/$fake_unit" ;;
     esac
     [ ! -e "systemd/$1.fails" ]

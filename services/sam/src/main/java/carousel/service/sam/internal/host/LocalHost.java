@@ -91,7 +91,10 @@ public final class LocalHost implements ProcessHost {
         unpack("/mounts.sh", ".mounts.sh");
         unpack("/evidence.sh", ".evidence.sh");
         unpack("/signals.sh", ".signals.sh");
-        unpack("/sessions.pl", ".sessions.pl");
+        Path sessionsScript = unpack("/sessions.pl", ".sessions.pl");
+        if (isRoot && Systemd.isRunning()) {
+            LoginSessions.leaveBeforeShutdown(sessionsScript);
+        }
         unpack("/stop-order.pl", ".stop-order.pl");
         unpack("/disk.sh", DiskScript.FILE);
         unpack("/scsi.sh", ".scsi.sh");

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -153,10 +154,12 @@ final class SystemdUnits implements Units {
         chains.put(name, chain);
         // A node that finds this directory starts its supervisor, which deletes the drop-ins if the section has gone.
         Files.createDirectories(stateDirectory.resolve(name));
+        Map<String, Map<String, String>> loaded = loadedSettings(chain);
         boolean isChanged = false;
         for (Map.Entry<String, String> unit : chain.restricted().entrySet()) {
+            String killMode = loaded.getOrDefault(unit.getKey(), Map.of()).getOrDefault("KillMode", "");
             isChanged |= dropIns.write(
-                    name, unit.getKey(), unit.getValue(), chain.aliases().get(unit.getKey()));
+                    name, unit.getKey(), unit.getValue(), chain.aliases().get(unit.getKey()), killMode);
         }
         for (Map.Entry<String, String> dropIn : dropIns.applications().entrySet()) {
             if (dropIn.getValue().equals(name) && !chain.restricted().containsKey(dropIn.getKey())) {
@@ -164,11 +167,11 @@ final class SystemdUnits implements Units {
                 isChanged = true;
             }
         }
-        if (!isChanged && withoutDropIn(chain).isEmpty()) {
+        if (!isChanged && withoutDropIn(loaded).isEmpty()) {
             return false;
         }
         dropIns.reloadSystemd();
-        Optional<String> unrestricted = withoutDropIn(chain);
+        Optional<String> unrestricted = withoutDropIn(loadedSettings(chain));
         if (unrestricted.isPresent()) {
             throw new IOException("systemd ignores " + UnitDropIns.file(unrestricted.get()));
         }
@@ -192,17 +195,24 @@ final class SystemdUnits implements Units {
         LOG.info("systemd can start {} again without the cluster.", unit);
     }
 
-    /** Returns a restricted unit that systemd has loaded without its drop-in. */
-    private static Optional<String> withoutDropIn(UnitChain chain) throws IOException {
+    /** Returns the properties of each restricted unit that its drop-in concerns. */
+    private static Map<String, Map<String, String>> loadedSettings(UnitChain chain) throws IOException {
         List<String> units = List.copyOf(chain.restricted().keySet());
-        List<Map<String, String>> all = Systemd.properties(units, "LoadState,DropInPaths");
+        List<Map<String, String>> all = Systemd.properties(units, "LoadState,DropInPaths,KillMode");
+        Map<String, Map<String, String>> settings = new LinkedHashMap<>();
         for (int i = 0; i < units.size(); i++) {
-            if ("loaded".equals(all.get(i).get("LoadState"))
-                    && !all.get(i).getOrDefault("DropInPaths", "").contains("/" + UnitDropIns.NAME)) {
-                return Optional.of(units.get(i));
-            }
+            settings.put(units.get(i), all.get(i));
         }
-        return Optional.empty();
+        return settings;
+    }
+
+    /** Returns a restricted unit that systemd has loaded without its drop-in. */
+    private static Optional<String> withoutDropIn(Map<String, Map<String, String>> settings) {
+        return settings.entrySet().stream()
+                .filter(unit -> "loaded".equals(unit.getValue().get("LoadState")))
+                .filter(unit -> !unit.getValue().getOrDefault("DropInPaths", "").contains("/" + UnitDropIns.NAME))
+                .map(Map.Entry::getKey)
+                .findFirst();
     }
 
     @Override

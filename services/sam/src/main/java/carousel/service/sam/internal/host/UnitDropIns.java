@@ -30,6 +30,8 @@ record UnitDropIns(Path stateDirectory, UnitScript script) {
 
     private static final String APPLICATION = "# Application: ";
     private static final String ALIAS = "# Listed as: ";
+    private static final String NO_STOP_SIGNAL = "KillSignal=SIGCONT\n";
+    private static final String WAIT_FOR_ALL = "KillMode=control-group\n";
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     static Path file(String unit) {
@@ -81,9 +83,12 @@ record UnitDropIns(Path stateDirectory, UnitScript script) {
      * Lets a unit start only while {@code listedUnit} may. Returns whether that has changed the file.
      *
      * @param alias the name by which the application lists the unit, or null if that is its real name
+     * @param killMode the unit's present {@code KillMode}
      */
-    boolean write(String application, String unit, String listedUnit, @Nullable String alias) throws IOException {
+    boolean write(String application, String unit, String listedUnit, @Nullable String alias, String killMode)
+            throws IOException {
         Path permit = script.directory().resolve(listedUnit);
+        String present = read(unit);
         String content = header() + application + "\n"
                 + (alias == null ? "" : ALIAS + alias + "\n")
                 + "# On a machine that has left the cluster, disable the unit, delete this file, and reload systemd.\n"
@@ -91,7 +96,12 @@ record UnitDropIns(Path stateDirectory, UnitScript script) {
                 + "CollectMode=inactive\n" // systemd must remember a failed stop
                 + "ConditionPathExists=" + permit + ".env\n"
                 + "ConditionPathExists=!" + permit + ".stopping\n";
-        if (read(unit).equals(content)) {
+        boolean isListedService = unit.equals(listedUnit) && unit.endsWith(".service");
+        // An instance that release 0.8.0 has started relies on the signals of systemd.
+        if (isListedService && (present.contains(NO_STOP_SIGNAL) || !script.hasRecord(application))) {
+            content += signalSettings(killMode.equals("mixed") || present.contains(WAIT_FOR_ALL));
+        }
+        if (present.equals(content)) {
             return false;
         }
         script.createDirectory();
@@ -100,6 +110,15 @@ record UnitDropIns(Path stateDirectory, UnitScript script) {
         runOnHost("install", "-D", "--mode=0644", staged.toString(), file.toString());
         run(List.of("sync", file.toString(), String.valueOf(file.getParent()), UNITS.toString()));
         return true;
+    }
+
+    /** Returns the settings that leave the stop signals to {@code signals.sh}, which otherwise adds them at a start. */
+    private static String signalSettings(boolean isMixed) {
+        return "# The node sends the unit's own stop signal, in an order that lets all processes finish.\n"
+                + "[Service]\n"
+                + "Environment=CAROUSEL_SAM_UNIT=%n\n"
+                + NO_STOP_SIGNAL
+                + (isMixed ? WAIT_FOR_ALL : "");
     }
 
     void delete(String unit) throws IOException {

@@ -110,11 +110,11 @@ class HostCallsTest {
 
         private static void programs() throws IOException {
             UnitDropIns dropIns = new UnitDropIns(HERE, new UnitScript(HERE, HERE));
-            dropIns.write("db", UNIT, UNIT, null);
+            dropIns.write("db", UNIT, UNIT, null, "mixed");
             Path file = UnitDropIns.file(UNIT);
             assertEquals(file + " " + file.getParent() + " /etc/systemd/system\n", Files.readString(Path.of("synced")));
             fake("sync", "exit 1");
-            assertThrows(IOException.class, () -> dropIns.write("db", UNIT, UNIT, null));
+            assertThrows(IOException.class, () -> dropIns.write("db", UNIT, UNIT, null, "mixed"));
 
             assertFalse(Systemd.isAnyInUse(List.of(UNIT)));
             fake("systemctl", "echo ActiveState=inactive; exit 1");

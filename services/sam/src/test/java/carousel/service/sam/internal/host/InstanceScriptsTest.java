@@ -11,8 +11,11 @@ import carousel.service.sam.internal.host.ScriptHost.Bug;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the clocks and exit statuses of the scripts that start and guard an instance. The uptime is 1008 ticks. */
 class InstanceScriptsTest {
@@ -51,7 +54,7 @@ class InstanceScriptsTest {
                     assertEquals(64, host.run(RUN));
                     assertEquals("CAROUSEL_SAM_FENCING_TOKEN=4711\n", host.read("part.env"));
                 },
-                new Bug("unit", "wait $!", "true"),
+                new Bug("unit", "wait $requester", "true"),
                 new Bug("unit", "[ \"$1\" = success ]", "true"),
                 new Bug("unit", "${CAROUSEL_SAM_FENCING_TOKEN:-0}", "0"));
     }
@@ -62,11 +65,43 @@ class InstanceScriptsTest {
                 directory,
                 host -> {
                     guarded(host);
-                    host.write("part.signals", "mixed 15\n");
-                    host.write("systemd/part", "ActiveState=deactivating\nKillSignal=18\nResult=signal\n");
+                    host.write(
+                            "systemd/part",
+                            "ActiveState=deactivating\nSubState=stop-sigterm\nKillSignal=18\nResult=signal\n");
                     assertEquals(64, host.run(RUN));
                 },
-                new Bug("unit", "&& has_taken_over_signals", "&& false"));
+                new Bug("unit", "&& awaits_signal", "&& false"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"control-group, 15, KillSignal=SIGCONT", "mixed, 15, KillMode=control-group", "process, 18,"})
+    void takesOverTheSignalsBeforeTheStart(String killMode, int signal, @Nullable String lastLine) throws Exception {
+        ScriptHost.verify(directory, host -> {
+            guarded(host);
+            host.write("systemd/part", "ActiveState=active\nKillMode=" + killMode + "\nKillSignal=" + signal + "\n");
+            host.write("systemd/restart.fails", "");
+            host.run(RUN);
+            assertEquals(lastLine != null, host.read("calls").contains("systemctl daemon-reload\n" + START));
+            String dropIn = host.read("run/systemd/system/part.d/zz-carousel-stop.conf");
+            assertEquals(
+                    lastLine, dropIn.lines().reduce((earlier, last) -> last).orElse(null));
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"success, 0, new, 0", "exit-code, 0, new, 64", "success, 1, new, 64", "success, 0, '', 64"})
+    void onlyAStopThatCancelsTheStartIsPlanned(String result, int restarts, String invocation, int status)
+            throws Exception {
+        ScriptHost.verify(directory, host -> {
+            guarded(host);
+            host.write("later", "Result=%s\nNRestarts=%d\nInvocationID=%s\n".formatted(result, restarts, invocation));
+            host.define("""
+                    systemctl() {
+                        [ "$1" != restart ] || { mv later systemd/part; return 1; }
+                        [ "$1" != show ] || cat systemd/part
+                    }""");
+            assertEquals(status, host.run(RUN));
+        });
     }
 
     @Test

@@ -163,6 +163,18 @@ class ReleaseScriptsTest {
                     host.write("systemd/part.stopped", stopping + "stop-sigterm\nMainPID=7\n");
                     host.write("main.exited", stopping + "final-sigterm\nMainPID=0\n");
                     host.write("all.exited", INACTIVE);
+                    host.write("systemd/part.files", """
+                            # /lib/systemd/system/part
+                            KillSignal=SIGQUIT
+                            KillMode = mixed
+
+                            # /etc/systemd/system/part.d/override.conf
+                            KillSignal=SIGINT
+
+                            # /run/systemd/system/part.d/zz-carousel-stop.conf
+                            KillSignal=SIGCONT
+                            KillMode=control-group
+                            """);
                     host.define("""
                             sleep() { wait; echo "$((polls + 10)).08 0.00" > proc/uptime; }
                             perl() {
@@ -170,30 +182,80 @@ class ReleaseScriptsTest {
                                 shift
                                 echo "perl $*" >> calls
                                 case $* in
-                                    'send 2 7') cp %s loaded && mv main.exited systemd/part.stopped ;;
-                                    'send TERM 7 8') mv all.exited systemd/part.stopped ;;
+                                    'INT 7') cp %s loaded && mv main.exited systemd/part.stopped ;;
+                                    'TERM 7 8') mv all.exited systemd/part.stopped ;;
                                 esac
-                                [ "$1" = check ] || cp systemd/part.stopped systemd/part
+                                cp systemd/part.stopped systemd/part
                             }""".formatted(dropIn));
                     assertEquals(0, host.run("unit release ./db 1000"));
                     assertEquals(
                             List.of(
-                                    "perl check 2 7 7 8",
                                     "systemctl daemon-reload",
-                                    "perl send 2 7",
-                                    "perl send TERM 7 8",
+                                    "perl INT 7",
+                                    "perl TERM 7 8",
                                     "systemctl daemon-reload"),
                             host.read("calls")
                                     .lines()
                                     .filter(call -> call.matches("perl .*|.*(reload|kill).*"))
                                     .toList());
-                    assertTrue(host.read("loaded").endsWith("KillMode=control-group\nKillSignal=SIGCONT\n"));
+                    assertTrue(host.read("loaded").endsWith("KillSignal=SIGCONT\nKillMode=control-group\n"));
                     assertFalse(Files.exists(host.path(dropIn)));
                 },
-                new Bug("parts", "|| take_over_signals", "|| true"),
+                new Bug("parts", "take_over_signals #", "true #"),
                 new Bug("parts", "return_signals <", "true <"),
                 new Bug("signals", " || [ \"$sub\" = final-sigterm ]", ""),
-                new Bug("signals", "step=main processes=$main_id", "step=main"));
+                new Bug("signals", "step=main processes=$main_id", "step=main"),
+                new Bug("signals", "zz-carousel\\(", "other\\("));
+    }
+
+    @Test
+    void unitThatSystemdStopsOutOfTurnGetsItsSignalEvenWithoutPerl() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    started(host, "service", "ActiveState=active\nKillSignal=18\n");
+                    host.write("db.parts", "service part\nservice other\n");
+                    host.write("systemd/other", "SubState=stop-sigterm\nKillSignal=18\nControlGroup=/other\n");
+                    host.write("sys/fs/cgroup/other/cgroup.procs", "7\n");
+                    host.define("perl() { return 127; }; trap wait EXIT");
+                    assertEquals(3, host.run("unit release ./db 900"));
+                    assertEquals(
+                            1,
+                            host.read("calls")
+                                    .lines()
+                                    .filter("kill -s TERM 7"::equals)
+                                    .count());
+                },
+                new Bug("parts", "|| signal_stopping_parts", "|| true"),
+                new Bug("signals", " || kill -s", " || true"));
+    }
+
+    @Test
+    void suThatIsStillOpeningItsSessionHoldsAUnit() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    started(host, "service", INACTIVE);
+                    host.define("perl() { return 3; }");
+                    assertHeld(host);
+                },
+                new Bug("evidence", "[ $fetch_status != 3 ]", "true"));
+    }
+
+    @Test
+    void processInALoginSessionHoldsAUnitThatHasLostItsCgroup() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    started(host, "service", INACTIVE);
+                    host.write("session/cgroup.procs", "77\n");
+                    host.write("sys/fs/cgroup/system.slice/cgroup.procs", "");
+                    host.define("perl() { mv session sys/fs/cgroup/system.slice/part; }");
+                    assertHeld(host);
+                    assertTrue(host.hasCalled("kill -s KILL 77"));
+                },
+                new Bug("evidence", " && fetch_from_sessions", ""),
+                new Bug("parts", "! is_inactive || ", "true || "));
     }
 
     @Test
@@ -231,13 +293,13 @@ class ReleaseScriptsTest {
         ScriptHost.verify(
                 directory,
                 host -> {
-                    started(host, "service", INACTIVE + "LoadState=not-found\n");
+                    started(host, "service", INACTIVE);
                     host.write("sys/fs/cgroup/system.slice/part/cgroup.procs", "77\n");
                     assertHeld(host);
                     host.write("sys/fs/cgroup/system.slice/part/cgroup.procs", "");
                     assertReleased(host);
                 },
-                new Bug("evidence", " || find_cgroup", ""));
+                new Bug("evidence", "unit_cgroup=${found#", "unused=${found#"));
     }
 
     @Test
@@ -247,9 +309,9 @@ class ReleaseScriptsTest {
                 host -> {
                     started(host, "service", INACTIVE + "SubState=dead\nControlGroup=/part\nTimeoutStopUSec=8s\n");
                     host.write("sys/fs/cgroup/part/cgroup.procs", "77\n");
-                    host.define("kill() { echo \"kill $* at $(cat proc/uptime)\" >> calls; }");
+                    host.define("perl() { echo \"perl $* at $ticks\" >> calls; }; trap wait EXIT");
                     assertEquals(3, host.run("unit release ./db 100000"));
-                    assertTrue(host.hasCalled("kill -s TERM 77 at 10.08 0.00"));
+                    assertTrue(host.hasCalled("perl ./.stop-order.pl TERM 77 at 1008"));
                     assertEquals("22.08 0.00\n", host.read("proc/uptime"));
                     assertEquals("node part\n", host.read("db.kills"));
                 },
@@ -309,7 +371,7 @@ class ReleaseScriptsTest {
                     host.define("grep() { return 2; }");
                     assertHeld(host);
                 },
-                new Bug("evidence", " && has_no_processes", ""),
+                new Bug("evidence", " && has_no_processes_anywhere", ""),
                 new Bug("evidence", "[ $? = 1 ]", "true"));
     }
 
