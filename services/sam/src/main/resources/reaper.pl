@@ -78,6 +78,19 @@ sub ignores_interrupts {
     return $status =~ /^SigIgn:\s*\S*[67ef]$/m; # the bits of SIGINT and SIGQUIT
 }
 
+# The sender is a child too, so the stop also waits for it.
+sub terminate_group {
+    my ($group) = @_;
+    my $sender = fork;
+    return if $sender;
+    if (defined $sender) {
+        open STDERR, '>', '/dev/null';
+        exec $^X, $0 =~ s/reaper\.pl$/stop-order.pl/r, 'TERM', -$group;
+    }
+    kill 'TERM', -$group;
+    exit if defined $sender;
+}
+
 # Waits for the descendants. The stop signal has reached only the main process's group, so each other group gets one.
 sub await_descendants {
     my %is_signalled = ($main_group => 1, getpgrp() => 1);
@@ -87,7 +100,7 @@ sub await_descendants {
     while (!$is_terminated && has_children()) {
         for my $child (children()) {
             my ($pid, $group) = @$child;
-            kill 'TERM', -$group if $group > 1 && !$is_signalled{$group}++;
+            terminate_group($group) if $group > 1 && !$is_signalled{$group}++;
             next if !$is_interrupted || $group != $main_group || !ignores_interrupts($pid);
             # The reader of a pipeline exits after its writer; see stop-order.pl.
             kill 'TERM', $pid if !-p "/proc/$pid/fd/0" && !$is_asked{$pid}++;

@@ -103,6 +103,7 @@ class DescendantsTest {
             TERM : mkfifo log; cat log & exec $server > log
             TERM : exec bash -c "exec > >(cat); trap 'wait; exit' TERM; $server & wait \\$!"
             TERM : sleep 600 | $server
+            TERM : setsid sh -c "$server | cat" & wait
             INT  : $server | cat & wait
             """)
     void plannedStopEndsAPipelineFromItsFirstProcess(String signal, String pipeline) throws Exception {
