@@ -102,7 +102,7 @@ class ManagedUpgradeIT {
         // The older release must read the files that the newer one writes.
         rotateKey(2);
         deployOrders(3);
-        satellites.replaceParent(1, () -> cluster.rollBack(1, home -> installBlocks(releasedBlocks(), home)));
+        satellites.replaceParent(1, () -> cluster.rollBack(1, this::rollBackBlocks));
         assertReturned(1, true);
         rotateKey(1);
         cluster.node(2).shell("ledger:remember brief 1");
@@ -157,6 +157,12 @@ class ManagedUpgradeIT {
         return Path.of(System.getProperty("carousel.program"))
                 .resolveSibling("cnf/released/carousel/carousel.blocks")
                 .resolve(distribution.version() + "/carousel.blocks-" + distribution.version() + ".jar");
+    }
+
+    /** Empties the data directory, as the changelog requires once all members have been upgraded. */
+    private void rollBackBlocks(Path home) throws IOException {
+        installBlocks(releasedBlocks(), home);
+        Files.move(cluster.node(1).state().resolve("ledger"), directory.resolve("upgraded-ledger"));
     }
 
     private boolean hasExpiry() {
