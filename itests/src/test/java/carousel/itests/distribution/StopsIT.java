@@ -24,7 +24,7 @@ class StopsIT {
 
     /** The whole table takes longer than a test may run without progress. */
     @ParameterizedTest
-    @ValueSource(strings = {"[!p]*", "p*"})
+    @ValueSource(strings = {"[a-m]*", "p*", "[!a-mp]*"})
     void everyPlannedStopKeepsTheDataAndHasOneInstance(String columns) throws Exception {
         Packages.assumeInstalled("/usr/bin/python3", "/usr/bin/systemd-nspawn", "/usr/bin/redis-server");
         assumeTrue("root".equals(System.getProperty("user.name")), "skipped: booting containers needs root");
