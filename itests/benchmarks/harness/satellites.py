@@ -49,12 +49,16 @@ class Parents(Cluster):
     def __init__(self, system: System, home: Path, directory: Path, satellites: int) -> None:
         super().__init__(system, len(PARENTS), home, directory)
         self.satellites = satellites
+        self.join_secret = directory / "join-secret"
         self.running = list(PARENTS)
         self.shells: dict[int, Shell] = {}
 
     def up(self, sched_rr: str) -> None:
         self.create("aes256/sha256", sched_rr, "--nodes", RECEIVERS)
-        section = f"satellites {{\ncrowd {{\nnodeid: {FIRST_ID}\naddress: {FIRST_ADDRESS}\ncount: {self.satellites}\n"
+        self.join_secret.touch(0o600)
+        self.join_secret.write_bytes(os.urandom(256))
+        section = f"satellites {{\nsecretfile: {self.join_secret}\n"
+        section += f"crowd {{\nnodeid: {FIRST_ID}\naddress: {FIRST_ADDRESS}\ncount: {self.satellites}\n"
         for node in PARENTS:
             path = self._configuration(node)
             text = re.sub(rf"\tnode \{{\s+name: node{RECEIVERS}.*?\}}\n", "", path.read_text(), flags=re.DOTALL)
@@ -248,7 +252,7 @@ def _schedule_like_parents(receivers: Receivers, parents: Parents) -> None:
 @contextlib.contextmanager
 def swarm(parents: Parents) -> Iterator[Swarm]:
     """Starts all satellites. The parents connect to them while the block begins."""
-    identity = (parents.cluster_name(), "/etc/corosync/authkey", FIRST_ID, FIRST_ADDRESS, PORT, parents.satellites)
+    identity = (parents.cluster_name(), parents.join_secret, FIRST_ID, FIRST_ADDRESS, PORT, parents.satellites)
     with _spawn_java(parents, "Swarm", *identity) as process:
         started = Swarm(process, parents)
         _schedule_like_parents(started, parents)

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
+import carousel.itests.fixture.JoinSecret;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProgramRun;
@@ -104,7 +105,8 @@ class FileIsTheTruthIT {
                 IDS.size(),
                 (started, id) -> {
                     ringSections = Files.readString(started.configuration(id));
-                    Files.writeString(started.configuration(id), ringSections + edit.sections());
+                    Files.writeString(
+                            started.configuration(id), ringSections + JoinSecret.addTo(edit.sections(), directory));
                 },
                 "--token",
                 "5000");
@@ -114,7 +116,7 @@ class FileIsTheTruthIT {
 
     private void write(Edit edit) throws IOException {
         for (int id : IDS) {
-            Files.writeString(ring.configuration(id), ringSections + edit.sections());
+            Files.writeString(ring.configuration(id), ringSections + JoinSecret.addTo(edit.sections(), directory));
         }
     }
 

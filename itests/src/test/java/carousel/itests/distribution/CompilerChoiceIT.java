@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.Doctor;
+import carousel.itests.fixture.JoinSecret;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.SingleNodeCluster;
 import java.io.IOException;
@@ -70,7 +71,7 @@ class CompilerChoiceIT {
         assertFalse(Doctor.text(node).contains(ADVICE));
 
         String satellites = "satellites {\nedge {\nnodeid: 1001\naddress: 127.0.0.21\n}\n}\n";
-        Files.writeString(configuration, Files.readString(configuration) + satellites);
+        Files.writeString(configuration, Files.readString(configuration) + JoinSecret.addTo(satellites, directory));
         node.shell("carousel:reload");
         Await.until("doctor advises a restart", () -> Doctor.text(node).contains("corosync.conf uses satellites"));
         assertTrue(node.log().contains(ADVICE), node::log);

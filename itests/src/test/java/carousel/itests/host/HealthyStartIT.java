@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
+import carousel.itests.fixture.JoinSecret;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeProcess;
 import java.io.IOException;
@@ -86,7 +87,9 @@ class HealthyStartIT {
 
     private NodeProcess startEncrypted(String distribution, List<String> prefix, int nodeId, String address)
             throws IOException, InterruptedException {
-        Path file = Files.writeString(directory.resolve(distribution + ".conf"), encrypted(nodeId, address));
+        String credentials = distribution.equals("satellite") ? JoinSecret.section(directory) : "";
+        Path file =
+                Files.writeString(directory.resolve(distribution + ".conf"), encrypted(nodeId, address) + credentials);
         return start(distribution, prefix, "-c", file.toString(), "--node", "node1");
     }
 
@@ -124,7 +127,7 @@ class HealthyStartIT {
                 directory,
                 0,
                 1,
-                (made, id) -> Files.writeString(made.configuration(id), parent),
+                (made, id) -> Files.writeString(made.configuration(id), JoinSecret.addTo(parent, directory)),
                 "--slots",
                 "1,2");
         try {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.itests.fixture.Await;
+import carousel.itests.fixture.JoinSecret;
 import carousel.itests.fixture.NodeMemory;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.RingOutput;
@@ -164,7 +165,7 @@ class BundleUpdatesIT {
     }
 
     private void start() throws IOException, InterruptedException {
-        SingleNodeCluster.configure(directory, SECTIONS);
+        SingleNodeCluster.configure(directory, JoinSecret.addTo(SECTIONS, directory));
         Path key = Files.writeString(directory.resolve("authkey"), "k".repeat(256));
         Path configuration = directory.resolve("corosync.conf");
         String crypto = "\ncrypto_cipher: aes256\ncrypto_hash: sha256\nknet_compression_model: zstd\nkeyfile: " + key;

@@ -330,9 +330,7 @@ class ConsoleIT {
     @Test
     void listsMovesAndDrainsSatellites() throws Exception {
         page.press("satellites");
-        // As in Corosync, the key from totem.key includes the string's terminator.
-        Path key = Files.writeString(directory.resolve("satellite.key"), KEY + "\0");
-        try (BackgroundRun satellite = ConsoleWorkloads.startSatellite(directory, ring, key)) {
+        try (BackgroundRun satellite = ConsoleWorkloads.startSatellite(directory, ring)) {
             satellite.awaitText("ready");
             page.awaitText("edge 1001 10.77.0.1:5405 \u2713 connected");
             page.awaitText("Actions rack-1 2001 127.0.1.1:5405 \u2715 unreachable");

@@ -3,6 +3,7 @@ package carousel.itests.monitoring;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.itests.fixture.BackgroundRun;
+import carousel.itests.fixture.JoinSecret;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.ProgramRun;
 import java.io.IOException;
@@ -80,13 +81,13 @@ final class ConsoleWorkloads {
     private ConsoleWorkloads() {}
 
     static void configure(Path directory, NamespaceRing ring, int id) throws IOException, InterruptedException {
-        Files.writeString(ring.configuration(id), SECTIONS, StandardOpenOption.APPEND);
+        Files.writeString(ring.configuration(id), JoinSecret.addTo(SECTIONS, directory), StandardOpenOption.APPEND);
         ProgramRun sysctl =
                 ProgramRun.of(directory, inside(ring, id, "sh", "-c", "echo 1 > /proc/sys/net/ipv4/ip_forward"));
         assertEquals(0, sysctl.status(), sysctl::toString);
     }
 
-    static BackgroundRun startSatellite(Path directory, NamespaceRing ring, Path key) throws IOException {
+    static BackgroundRun startSatellite(Path directory, NamespaceRing ring) throws IOException {
         String cluster = ring.node(2).shell("cmapctl -g totem.cluster_name").replaceAll(".*= ", "");
         return new BackgroundRun(
                 directory,
@@ -99,7 +100,7 @@ final class ConsoleWorkloads {
                         System.getProperty("java.class.path"),
                         "carousel.itest.satellites.Swarm",
                         cluster,
-                        key.toString(),
+                        JoinSecret.file(directory).toString(),
                         "1001",
                         "10.77.0.1",
                         "5405",

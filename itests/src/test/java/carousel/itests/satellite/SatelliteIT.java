@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import carousel.itests.clients.PacemakerIT;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.CorosyncCluster;
+import carousel.itests.fixture.JoinSecret;
 import carousel.itests.fixture.NamespaceRing;
 import carousel.itests.fixture.NodeMemory;
 import carousel.itests.fixture.NodeProcess;
@@ -56,7 +57,7 @@ class SatelliteIT {
                 directory,
                 1,
                 2,
-                SatelliteIT::prepare,
+                (made, id) -> prepare(directory, made, id),
                 "--slots",
                 "2,3,4",
                 "--crypto",
@@ -72,19 +73,20 @@ class SatelliteIT {
     }
 
     /** The ring's nodes know the satellite and are none of its place; the satellite knows itself alone. */
-    static void prepare(NamespaceRing made, int id) throws IOException {
+    static void prepare(Path directory, NamespaceRing made, int id) throws IOException {
         rewrite(
                 made,
                 id,
                 "\tnode \\{\\s+name: node4.*?\\}\n\\}",
-                "}\nsatellites {\n\tedge {\n\t\tnodeid: " + ID + "\n\t\taddress: 10.77.0.4\n\t}\n}");
+                "}\nsatellites {\n\tsecretfile: " + JoinSecret.file(directory) + "\n\tedge {\n\t\tnodeid: " + ID
+                        + "\n\t\taddress: 10.77.0.4\n\t\tcmap_read: *\n\t}\n}");
         if (id == 1) {
             rewrite(
                     made,
                     SATELLITE_SLOT,
                     "nodelist \\{.*",
-                    "nodelist {\n\tnode {\n\t\tname: edge\n\t\tnodeid: " + ID
-                            + "\n\t\tring0_addr: 10.77.0.4\n\t}\n}\n");
+                    "nodelist {\n\tnode {\n\t\tname: edge\n\t\tnodeid: " + ID + "\n\t\tring0_addr: 10.77.0.4\n\t}\n}\n"
+                            + JoinSecret.section(directory));
         }
     }
 
@@ -172,8 +174,9 @@ class SatelliteIT {
     @Test
     @Order(3)
     void showsCmapOfParent() throws Exception {
-        tool(SATELLITE_SLOT, "corosync-cmapctl", "-s", "user.key", "str", "hello");
-        assertEquals("user.key (str) = hello\n", tool(parent(), "corosync-cmapctl", "-g", "user.key"));
+        String own = "satellite." + ID + ".greeting";
+        tool(SATELLITE_SLOT, "corosync-cmapctl", "-s", own, "str", "hello");
+        assertEquals(own + " (str) = hello\n", tool(parent(), "corosync-cmapctl", "-g", own));
         tool(parent(), "corosync-cmapctl", "-s", "user.answer", "u32", "42");
         assertEquals("user.answer (u32) = 42\n", tool(SATELLITE_SLOT, "corosync-cmapctl", "-g", "user.answer"));
         assertEquals(

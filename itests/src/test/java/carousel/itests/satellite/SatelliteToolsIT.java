@@ -3,6 +3,7 @@ package carousel.itests.satellite;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -257,10 +258,12 @@ class SatelliteToolsIT {
     @Test
     @Order(4)
     void grantTakesEffectAtTheReload() throws Exception {
-        assertFails("cmapctl -s shop.open u8 1", "CS_ERR_ACCESS");
-        configureParent(VOTEQUORUM, secretFile(PARENT), "cmap_write: shop.");
+        assertPrints(PARENT, "cmapctl -s shop.open u8 1", 0);
+        assertFails("cmapctl -g shop.open", "CS_ERR_ACCESS");
+        configureParent(VOTEQUORUM, secretFile(PARENT), "cmap_read: shop.\ncmap_write: shop.");
         assertPrints(PARENT, "cfgtool -R", 0);
-        await("cmapctl -s shop.open u8 1", 0);
+        await("cmapctl -g shop.open", 0, "= 1");
+        assertFails("cmapctl -s shop.open u8 0", "CS_ERR_ACCESS");
     }
 
     @Test
@@ -284,17 +287,18 @@ class SatelliteToolsIT {
                 () -> parent.shell("satellites --json").matches("(?s).*\"release\": \"\\d+\\.\\d+\\.\\d+\".*"));
     }
 
-    /** Both then use the cluster key, which is given as {@code totem.key}. */
+    /** Both have the same {@code totem.key}. */
     @Test
     @Order(6)
-    void removedSecretOnTheSatelliteDisconnectsTheParent() throws Exception {
+    void clusterKeyDoesNotReplaceARemovedSecret() throws Exception {
         configureSatellite("");
-        assertPrints(SATELLITE, "cfgtool -R", 0);
-        awaitParent(0);
         configureParent(VOTEQUORUM, "", "");
-        assertPrints(PARENT, "cfgtool -R", 0);
-        await("cmapctl -g logging.to_stderr", 0, "yes");
-        assertFails("cmapctl -s logging.logfile str " + directory.resolve("log"), "CS_ERR_ACCESS");
+        for (NodeProcess node : List.of(parent, satellite)) {
+            IOException rejection = assertThrows(IOException.class, () -> node.shell("reload"));
+            assertTrue(rejection.toString().contains("neither secretfile nor certfile"), rejection::toString);
+        }
+        configureSatellite(secretFile(SATELLITE));
+        awaitParent(1);
     }
 
     @Test
@@ -311,7 +315,7 @@ class SatelliteToolsIT {
     @Test
     @Order(8)
     void toolsAnswerWithAParentThatHasNoQuorumProvider() throws Exception {
-        configureParent("", "", "");
+        configureParent("", secretFile(PARENT), "");
         parent.restart();
         await("quorumtool -l", 0, "1 hub");
         assertPrints(SATELLITE, "cmapctl -g satellite.1001.state", 0, "= idle");

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.itests.fixture.Await;
+import carousel.itests.fixture.JoinSecret;
 import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProgramRun;
 import carousel.itests.fixture.ShellConnection;
@@ -78,7 +79,9 @@ class ShellIT {
                 """);
         Path key = Files.writeString(directory.resolve("key"), "k".repeat(128));
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
-        Files.writeString(file, Files.readString(file).replace("totem {", "totem {\nkeyfile: " + key));
+        Files.writeString(
+                file,
+                JoinSecret.addTo(Files.readString(file), directory).replace("totem {", "totem {\nkeyfile: " + key));
         node = new NodeProcess(
                 DISTRIBUTION, directory.resolve("home"), List.of(), "--node", "one", "-c", file.toString());
         node.awaitMembers(1);

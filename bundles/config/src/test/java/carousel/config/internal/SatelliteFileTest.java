@@ -176,9 +176,8 @@ class SatelliteFileTest {
 
     @ParameterizedTest
     @CsvSource({
-        "1001, '', true",
+        "1001, '', false",
         "1, 'satellites.secretfile: /secret', true",
-        "1, '', false",
         "1001, 'quorum.provider: corosync_votequorum', false",
         "2, 'satellites.edge.nodeid: 1001', false"
     })

@@ -25,7 +25,7 @@ public final class LocalSatellites implements SatelliteHost {
         }
     }
 
-    /** Gives stopped satellites the join secret or the certificates of a configuration, instead of the cluster key. */
+    /** Gives stopped satellites the join secret or the certificates of a configuration. */
     public static void useCredentials(List<TestSatellite> satellites, ClusterConfiguration configuration)
             throws IOException, GeneralSecurityException {
         LinkSecurity credentials = LinkSecurity.of(configuration, LinkSecurity.Role.SATELLITE);

@@ -46,7 +46,7 @@ public final class Swarm {
 
     private Swarm() {}
 
-    /** Runs until the input ends. Arguments: cluster, key file, first id, first address, port, count. */
+    /** Runs until the input ends. Arguments: cluster, secret file, first id, first address, port, count. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Swarm swarm = new Swarm();
         swarm.start(

@@ -44,6 +44,7 @@ public final class ClusterPlan {
     private int links = 1;
     private @Nullable String transport;
     private int satellites;
+    private @Nullable Path joinSecret;
     private Duration timeout = Duration.ofSeconds(15);
 
     ClusterPlan(int size) {
@@ -76,6 +77,7 @@ public final class ClusterPlan {
         deployed.addAll(other.deployed);
         shared.addAll(other.shared);
         satelliteKeys.putAll(other.satelliteKeys);
+        joinSecret = other.joinSecret;
         bundles = other.bundles;
         links = other.links;
         transport = other.transport;
@@ -98,6 +100,11 @@ public final class ClusterPlan {
             text.set(key, value);
         }
         return this;
+    }
+
+    /** Names the join secret that applies unless {@link #set} gives the parents other credentials. */
+    void setJoinSecret(Path file) {
+        joinSecret = file;
     }
 
     /**
@@ -332,6 +339,9 @@ public final class ClusterPlan {
         }
         String nodesOnly = text.text(members, linkKeys);
         StringBuilder keys = new StringBuilder();
+        if (joinSecret != null && !satelliteKeys.containsKey("secretfile") && !satelliteKeys.containsKey("certfile")) {
+            keys.append("    secretfile: " + joinSecret + "\n");
+        }
         satelliteKeys.forEach((key, value) -> keys.append("    " + key + ": " + value + "\n"));
         return satellites == 0
                 ? nodesOnly

@@ -20,7 +20,7 @@ public interface SatelliteHost {
     /**
      * Prepares the host. Called once, before {@link #add}.
      *
-     * @param key the cluster key, which all satellites share
+     * @param key the join secret, which all satellites share
      */
     void open(byte[] key);
 

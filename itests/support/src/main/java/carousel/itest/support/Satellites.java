@@ -12,7 +12,7 @@ import java.util.ServiceLoader;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The satellites (nodes outside the ring) of a test cluster, and the key that they share with the ring nodes. */
+/** The satellites (nodes outside the ring) of a test cluster, and the join secret that they share with the ring nodes. */
 final class Satellites {
     private static final int KEY_BYTES = 256;
 
@@ -20,7 +20,7 @@ final class Satellites {
     private final @Nullable SatelliteHost host;
 
     /**
-     * Creates the plan's satellites and sets the key file in the plan.
+     * Creates the plan's satellites and names their join secret in the plan.
      *
      * @param host the result of {@link #host}
      */
@@ -32,9 +32,9 @@ final class Satellites {
         }
         byte[] key = new byte[KEY_BYTES];
         new SecureRandom().nextBytes(key);
-        Path file = directory.resolve("authkey");
+        Path file = directory.resolve("join-secret");
         Files.write(file, key);
-        plan.set("totem.keyfile", file.toString());
+        plan.setJoinSecret(file);
         host.open(key);
         for (int i = 0; i < plan.satellites(); i++) {
             all.add(host.add(new SatelliteHost.Place(

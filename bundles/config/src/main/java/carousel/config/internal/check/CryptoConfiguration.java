@@ -68,8 +68,8 @@ public final class CryptoConfiguration {
     }
 
     /**
-     * Reads the cluster key when the ring is unencrypted. A missing key is not an error here: TLS links and satellites,
-     * which are its only users, report it when they need it.
+     * Reads the cluster key when the ring is unencrypted. A missing key is not an error here: TLS links, which are its
+     * only users, report it when they need it.
      *
      * @param authkey the key file if the configuration names none
      * @param problems receives a shortage of file descriptors. A reload would otherwise take the key from the TLS links

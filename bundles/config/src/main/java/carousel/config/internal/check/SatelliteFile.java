@@ -1,7 +1,6 @@
 package carousel.config.internal.check;
 
 import carousel.api.diagnosis.Problem;
-import carousel.config.internal.keys.NodeKeys;
 import carousel.config.internal.keys.QuorumKeys;
 import carousel.text.net.SatelliteSection;
 import java.util.NavigableMap;
@@ -33,18 +32,13 @@ public final class SatelliteFile {
                         + (isShared ? "a nodelist." : "a quorum provider.")));
     }
 
-    /**
-     * Returns whether the file has only one node, no quorum provider and no satellites. A satellite with the cluster key
-     * names no credentials, so only its id sets it apart from the first node of a new ring.
-     */
+    /** Returns whether the file has only one node and credentials, but no quorum provider and no satellites. */
     private static boolean resemblesOwnFile(NavigableMap<String, String> keys) {
         return has(keys, FIRST_NODE)
                 && !has(keys, SECOND_NODE)
                 && !keys.containsKey(QuorumKeys.PROVIDER.name())
                 && SatelliteSection.subsections(keys).isEmpty()
-                && (has(keys, SatelliteSection.PREFIX)
-                        || !keys.getOrDefault(FIRST_NODE + NodeKeys.NODEID.name(), "1")
-                                .equals("1"));
+                && has(keys, SatelliteSection.PREFIX);
     }
 
     private static boolean has(NavigableMap<String, String> keys, String prefix) {

@@ -95,7 +95,7 @@ final class KnownKeys {
             "satellites",
             "secretfile extra_secretfile certfile keyfile cafile rebalance rebalance_delay rebalance_rate",
             SATELLITE,
-            "nodeid address port count parents cmap_read cmap_write",
+            "nodeid address port count parents cmap_read",
             "nozzle",
             "name ipaddr ipprefix macaddr");
 

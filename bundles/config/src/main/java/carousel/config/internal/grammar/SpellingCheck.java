@@ -22,6 +22,8 @@ final class SpellingCheck {
     /** Matches the paths in the sections that only Carousel reads. */
     private static final Pattern OWN_SECTIONS = Pattern.compile("(sam|satellites|maglev)(\\..*)?");
 
+    private static final Pattern REMOVED_GRANT = Pattern.compile("satellites\\.[^.]+\\.cmap_write");
+
     /** The keys that Carousel adds to Corosync's section {@code totem}. */
     private static final Set<String> OWN_TOTEM_KEYS = Set.of(
             "corosync_release",
@@ -57,6 +59,10 @@ final class SpellingCheck {
                     : placementHint(key);
         }
         String path = section + "." + key;
+        if (REMOVED_GRANT.matcher(path).matches()) {
+            return path + UNKNOWN_TO_CAROUSEL + " since release 0.9.0, because a satellite writes only the keys below"
+                    + " satellite.NODEID. Remove it, and list the prefixes that the satellite reads in cmap_read";
+        }
         String near = Spelling.nearest(key, KnownKeys.keys(section));
         if (near != null) {
             return path + (OWN_TOTEM_KEYS.contains(near) ? " is unknown" : unknownIn(section)) + "; did you mean "

@@ -117,6 +117,15 @@ class SpellingCheckTest {
     }
 
     @Test
+    void explainsTheRemovedGrantOfWrites() {
+        assertEquals(
+                "satellites.edge.cmap_write is unknown to Carousel since release 0.9.0, because a satellite writes only"
+                        + " the keys below satellite.NODEID. Remove it, and list the prefixes that the satellite reads"
+                        + " in cmap_read",
+                SpellingCheck.ofKey("satellites.edge", "cmap_write"));
+    }
+
+    @Test
     void knowsTheKeysThatPcsCrmshAndProxmoxWrite() throws Exception {
         String file = totem(
                         "cluster_name: demo",

@@ -3,11 +3,11 @@ package carousel.satellite.link;
 import carousel.text.value.Key;
 import carousel.text.value.KeyTable;
 
-/** The keys with which parents and satellites authenticate without the cluster key. */
+/** The keys with which parents and satellites authenticate. */
 final class CredentialKeys {
     static final KeyTable TABLE = new KeyTable("satellites", "satellites");
 
-    /** The file with a join secret, which replaces the cluster key. It cannot be combined with {@code certfile}. */
+    /** The file with the join secret, which must not be the cluster key. Set either this key or {@code certfile}. */
     static final Key SECRETFILE = TABLE.add(Key.text("satellites.secretfile"));
 
     /** The file with a further join secret, which this node accepts from its peers during a rotation. */

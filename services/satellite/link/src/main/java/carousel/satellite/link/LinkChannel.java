@@ -199,11 +199,6 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         return session == null ? null : session.peerExpiry();
     }
 
-    /** Returns whether the peer has authenticated with the cluster key, and so could also join the ring. */
-    public boolean hasClusterKey() {
-        return session != null && session.isOf(TrustAnchor.Kind.CLUSTER_KEY);
-    }
-
     TrustedPeers.@Nullable Authentication authentication() {
         return session == null ? null : session.authentication();
     }

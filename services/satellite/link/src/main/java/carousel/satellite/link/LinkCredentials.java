@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a node's cluster key, join secret or certificates in step with its configuration, and warns about certificates
+ * Keeps a node's join secret or certificates in step with its configuration, and warns about certificates
  * that expire. To be used on the event loop only. Files are read on another thread, because a disk can stall.
  */
 public final class LinkCredentials {
@@ -75,7 +75,7 @@ public final class LinkCredentials {
                 Problem.Severity.WARNING,
                 "satellite_credentials",
                 "",
-                "The node could not load its key, join secret or certificates for satellite connections. It still uses"
+                "The node could not load its join secret or certificates for satellite connections. It still uses"
                         + " the previous ones, and accepts the peers that they admit.",
                 "The node's log names the file. Correct it, and reload the configuration."));
     }

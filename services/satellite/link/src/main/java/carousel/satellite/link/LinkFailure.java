@@ -16,7 +16,7 @@ import javax.net.ssl.SSLException;
  */
 public record LinkFailure(String reason, boolean isAuthentication) {
     private static final String REMEDY =
-            "; give both nodes the same cluster key or join secret, or valid certificates of one authority";
+            "; give both nodes the same join secret, or valid certificates of one authority";
 
     /** Netty's native transport puts the name of the failed call before the operating system's message. */
     private static final Pattern NATIVE_CALL = Pattern.compile("^\\w+\\(\\.\\.\\) failed[^:]*: ");

@@ -1,6 +1,7 @@
 package carousel.satellite.link;
 
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.crypto.ClusterSecret;
 import carousel.tls.ClusterTls;
 import carousel.tls.KeyFiles;
 import io.netty.buffer.ByteBufAllocator;
@@ -22,6 +23,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -59,7 +61,7 @@ public final class LinkSecurity {
         CURRENT,
         /** This end has other credentials now. The connection should be replaced. */
         OUTDATED,
-        /** The peer's key, secret or authority is no longer trusted. The connection must be closed. */
+        /** The peer's secret or authority is no longer trusted. The connection must be closed. */
         WITHDRAWN
     }
 
@@ -87,41 +89,39 @@ public final class LinkSecurity {
     private final Function<InetSocketAddress, SSLEngine> engines;
 
     /**
-     * Derives the credentials from the cluster key. It generates a key pair, so it must not be called on the event
-     * loop.
-     *
-     * @param clusterKey the content of the cluster's authkey
+     * Derives the credentials from a join secret. It generates a key pair, so it must not be called on the event loop.
      */
-    public LinkSecurity(byte[] clusterKey, Role role) throws GeneralSecurityException {
+    public LinkSecurity(byte[] joinSecret, Role role) throws GeneralSecurityException {
         this.role = role;
-        identity = fingerprint(clusterKey);
-        engines = presenting(trust(TrustAnchor.Kind.CLUSTER_KEY, clusterKey));
+        identity = fingerprint(joinSecret);
+        engines = presenting(trust(joinSecret));
     }
 
-    /** Reads the files that the keys name. {@code clusterKey} is called only if they name no other credentials. */
-    LinkSecurity(Map<String, String> keys, ClusterKey clusterKey, Role role)
-            throws IOException, GeneralSecurityException {
+    private LinkSecurity(ClusterConfiguration configuration, Role role) throws IOException, GeneralSecurityException {
         this.role = role;
+        Map<String, String> keys = configuration.keys();
         String secretFile = keys.get(JOIN_SECRET);
         boolean hasCertificate = keys.containsKey(OWN) || keys.containsKey(KEY);
         if (secretFile != null && hasCertificate) {
             throw new IOException(JOIN_SECRET + " and certificates are both configured. Remove one of them, or name the"
                     + " secret as " + EXTRA_SECRET + " during a rotation.");
         }
-        String extraFile = keys.get(EXTRA_SECRET);
+        if (secretFile == null && !hasCertificate) {
+            throw new IOException(
+                    "The section satellites has neither secretfile nor certfile, and satellites do not use"
+                            + " the cluster key. Name a join secret as secretfile, or set certfile, keyfile and cafile.");
+        }
         try {
             if (keys.containsKey(AUTHORITY) || hasCertificate) {
                 trustAuthorities(keys);
             }
-            boolean presentsSecret = secretFile != null || anchors.isEmpty();
-            if (extraFile != null) {
-                trust(TrustAnchor.Kind.JOIN_SECRET, KeyFiles.read(Path.of(extraFile)));
+            if (keys.containsKey(EXTRA_SECRET)) {
+                trust(readSecret(configuration, EXTRA_SECRET));
             }
-            if (presentsSecret) {
-                byte[] secret = secretFile == null ? clusterKey.bytes() : KeyFiles.read(Path.of(secretFile));
+            if (secretFile != null) {
+                byte[] secret = readSecret(configuration, JOIN_SECRET);
                 identity = fingerprint(secret);
-                engines = presenting(trust(
-                        secretFile == null ? TrustAnchor.Kind.CLUSTER_KEY : TrustAnchor.Kind.JOIN_SECRET, secret));
+                engines = presenting(trust(secret));
             } else {
                 byte[] own = Certificates.read(keys, OWN);
                 byte[] key = Certificates.read(keys, KEY);
@@ -145,18 +145,25 @@ public final class LinkSecurity {
     }
 
     /**
-     * Uses the certificates or the join secret that the configuration names, or else the cluster key, even if the ring
-     * is unencrypted. Reads files, so it must not be called on the event loop.
+     * Uses the certificates or the join secret that the configuration names. Reads files, so it must not be called on
+     * the event loop.
      *
      * @throws IOException with a message for the user if a file is missing or invalid
      */
     public static LinkSecurity of(ClusterConfiguration configuration, Role role)
             throws IOException, GeneralSecurityException {
-        return new LinkSecurity(configuration.keys(), () -> configuration.key().bytes(), role);
+        return new LinkSecurity(configuration, role);
     }
 
-    interface ClusterKey {
-        byte[] bytes() throws IOException;
+    private byte[] readSecret(ClusterConfiguration configuration, String key) throws IOException {
+        Path file = Path.of(Objects.requireNonNull(configuration.keys().get(key)));
+        byte[] secret = KeyFiles.read(file);
+        // Only a parent knows the ring's key. A satellite may keep its join secret at the default path of that key.
+        if (role == Role.PARENT && configuration.key().equals(ClusterSecret.of(secret))) {
+            throw new IOException(key + " " + file + " contains the cluster key, with which a satellite could join the"
+                    + " ring. Create a separate join secret.");
+        }
+        return secret;
     }
 
     private void trustAuthorities(Map<String, String> keys) throws IOException, GeneralSecurityException {
@@ -178,9 +185,9 @@ public final class LinkSecurity {
     }
 
     /** Accepts the peers that have a secret, and returns the credentials with which this end can prove that it has. */
-    private KeyManager trust(TrustAnchor.Kind kind, byte[] secret) throws GeneralSecurityException {
+    private KeyManager trust(byte[] secret) throws GeneralSecurityException {
         ClusterTls tls = new ClusterTls(secret, role.purpose, role.peer().purpose);
-        anchors.put(new TrustAnchor(kind, fingerprint(secret)), tls.trustManager());
+        anchors.put(new TrustAnchor(TrustAnchor.Kind.JOIN_SECRET, fingerprint(secret)), tls.trustManager());
         return tls.keyManager();
     }
 
@@ -211,7 +218,7 @@ public final class LinkSecurity {
         return HexFormat.of().formatHex(digest.digest());
     }
 
-    /** Returns the keys, secrets and authorities with which peers may authenticate. */
+    /** Returns the secrets and authorities with which peers may authenticate. */
     public Set<TrustAnchor> anchors() {
         return Set.copyOf(anchors.keySet());
     }
@@ -221,7 +228,7 @@ public final class LinkSecurity {
         return identity.equals(other.identity);
     }
 
-    /** Returns whether {@code other} was made from the same keys, secrets and certificates. */
+    /** Returns whether {@code other} was made from the same secrets and certificates. */
     boolean hasSameCredentials(LinkSecurity other) {
         return hasSameIdentity(other) && anchors().equals(other.anchors()) && expiries.equals(other.expiries);
     }

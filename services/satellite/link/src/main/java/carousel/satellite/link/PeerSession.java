@@ -24,7 +24,7 @@ final class PeerSession {
     PeerSession(SSLSession session) throws SSLPeerUnverifiedException {
         authentication = TrustedPeers.of(session);
         expiry = CertificateExpiry.first(session);
-        // A certificate that is derived from a cluster key or join secret never needs renewal.
+        // A certificate that is derived from a join secret never needs renewal.
         peerExpiry = isOf(TrustAnchor.Kind.AUTHORITY) ? CertificateExpiry.firstOfPeer(session) : null;
     }
 
@@ -32,7 +32,7 @@ final class PeerSession {
         return authentication;
     }
 
-    boolean isOf(TrustAnchor.Kind kind) {
+    private boolean isOf(TrustAnchor.Kind kind) {
         return authentication != null && authentication.peer().kind() == kind;
     }
 

@@ -1,13 +1,12 @@
 package carousel.satellite.link;
 
 /**
- * A key, secret or authority with which a peer may authenticate.
+ * A join secret or authority with which a peer may authenticate.
  *
  * @param fingerprint a hash of the secret, or of the authority's name and public key
  */
 public record TrustAnchor(Kind kind, String fingerprint) {
     public enum Kind {
-        CLUSTER_KEY,
         JOIN_SECRET,
         AUTHORITY
     }

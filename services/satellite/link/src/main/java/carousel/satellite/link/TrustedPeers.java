@@ -77,7 +77,11 @@ final class TrustedPeers extends X509ExtendedTrustManager {
             } catch (CertificateException e) {
                 // The error of the authority that has issued the certificate is the informative one.
                 boolean isIssuer = anchor.getKey().kind() == TrustAnchor.Kind.AUTHORITY && !hasOtherIssuer(e);
-                failure = failure == null || isIssuer ? e : failure;
+                if (failure == null || isIssuer) {
+                    failure = anchor.getKey().kind() == TrustAnchor.Kind.AUTHORITY
+                            ? e
+                            : new CertificateException("the peer does not have the join secret");
+                }
             }
         }
         throw failure == null ? new CertificateException("no authority is configured") : failure;

@@ -5,11 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import carousel.api.config.ClusterConfiguration;
-import carousel.api.crypto.ClusterSecret;
 import carousel.itest.doubles.KeyOnlyConfiguration;
 import carousel.itest.doubles.ManualLoop;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -21,8 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LinkCredentialsTest {
-    private static final String CLUSTER_KEY = "changed to a cluster key";
-    private static final String OTHER = "changed to other credentials";
+    private static final String CHANGED = "changed";
 
     @TempDir
     Path directory;
@@ -36,8 +33,7 @@ class LinkCredentialsTest {
             new LinkCredentials.Listener() {
                 @Override
                 public void changed(LinkSecurity security) {
-                    TrustAnchor.Kind kind = security.anchors().iterator().next().kind();
-                    events.add(kind == TrustAnchor.Kind.CLUSTER_KEY ? CLUSTER_KEY : OTHER);
+                    events.add(CHANGED);
                 }
 
                 @Override
@@ -51,13 +47,8 @@ class LinkCredentialsTest {
         return KeyOnlyConfiguration.of(Path.of("corosync.conf"), keys);
     }
 
-    private static ClusterConfiguration clusterKey(String letter) {
-        return configuration(Map.of())
-                .withKey(ClusterSecret.of(letter.repeat(256).getBytes(StandardCharsets.US_ASCII)));
-    }
-
     private ClusterConfiguration joinSecret(String letter) throws IOException {
-        Path file = Files.writeString(directory.resolve("secret"), letter.repeat(256));
+        Path file = Files.writeString(directory.resolve(letter), letter.repeat(256));
         return configuration(Map.of("satellites.secretfile", file.toString()));
     }
 
@@ -77,29 +68,26 @@ class LinkCredentialsTest {
 
     @Test
     void reportsOnlyCredentialsThatDiffer() throws IOException {
-        assertEquals(List.of(CLUSTER_KEY), load(clusterKey("a")));
-        assertEquals(List.of(), load(clusterKey("a")));
-        assertEquals(List.of(CLUSTER_KEY), load(clusterKey("b")));
-        assertEquals(List.of(OTHER), load(joinSecret("b")), "the same bytes as a join secret give fewer rights");
+        assertEquals(List.of(CHANGED), load(joinSecret("b")));
         assertEquals(List.of(), load(joinSecret("b")));
-        assertEquals(List.of(OTHER), load(joinSecret("c")));
+        assertEquals(List.of(CHANGED), load(joinSecret("c")));
     }
 
     @Test
     void noticesCertificateFilesThatWereReplaced() throws Exception {
         Authority authority = new Authority(directory, "ours");
         ClusterConfiguration configuration = configuration(authority.issue("parent", "clientAuth", "127.0.0.1"));
-        assertEquals(List.of(OTHER), load(configuration));
+        assertEquals(List.of(CHANGED), load(configuration));
         assertEquals(List.of(), load(configuration));
         authority.issue("parent", "clientAuth", "127.0.0.1");
-        assertEquals(List.of(OTHER), load(configuration));
+        assertEquals(List.of(CHANGED), load(configuration));
     }
 
     @Test
-    void keepsCurrentCredentialsWhenTheNewOnesCannotBeRead() {
+    void keepsCurrentCredentialsWhenTheNewOnesCannotBeRead() throws IOException {
         ClusterConfiguration broken = configuration(Map.of("satellites.secretfile", directory + "/absent"));
         assertEquals(List.of("missing"), load(broken));
-        assertEquals(List.of(CLUSTER_KEY), load(clusterKey("a")));
+        assertEquals(List.of(CHANGED), load(joinSecret("a")));
         LinkSecurity before = credentials.current();
         assertNotNull(before);
         assertEquals(List.of(), load(broken));
@@ -107,30 +95,31 @@ class LinkCredentialsTest {
     }
 
     @Test
-    void warnsUntilAReloadHasReplacedThePreviousCredentials() {
-        load(clusterKey("a"));
+    void warnsUntilAReloadHasReplacedThePreviousCredentials() throws IOException {
+        load(joinSecret("a"));
         assertEquals(List.of(), credentials.problems());
         load(configuration(Map.of("satellites.secretfile", directory + "/absent")));
         assertEquals("satellite_credentials", credentials.problems().get(0).kind());
-        load(clusterKey("a"));
+        load(joinSecret("a"));
         assertEquals(List.of(), credentials.problems());
     }
 
     @Test
     void stalledReadStartsNoOtherAndTheNewestConfigurationWins() throws IOException {
-        credentials.load(clusterKey("a"));
-        credentials.load(clusterKey("b"));
+        credentials.load(joinSecret("a"));
+        credentials.load(joinSecret("b"));
         credentials.load(joinSecret("c"));
         loop.run();
         assertEquals(1, reads.size());
         assertEquals(List.of(), events);
         finishReads();
-        assertEquals(List.of(OTHER), events);
+        assertEquals(List.of(CHANGED), events);
+        assertEquals(List.of(), load(joinSecret("c")));
     }
 
     @Test
-    void discardsAReadThatFinishesAfterClose() {
-        credentials.load(clusterKey("a"));
+    void discardsAReadThatFinishesAfterClose() throws IOException {
+        credentials.load(joinSecret("a"));
         credentials.close();
         finishReads();
         assertEquals(List.of(), events);

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.crypto.ClusterSecret;
+import carousel.itest.doubles.KeyOnlyConfiguration;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
@@ -331,20 +334,30 @@ class LinkTest {
         assertEquals(LinkSecurity.Standing.OUTDATED, standingAfterReload(early, early, late));
         assertEquals(LinkSecurity.Standing.WITHDRAWN, standingAfterReload(late, early, finished));
         assertEquals(LinkSecurity.Standing.CURRENT, standingAfterReload(late, late, finished));
-        assertRejected("cluster key", meet(finished, early).get(0));
+        assertRejected("does not have the join secret", meet(finished, early).get(0));
     }
 
     @Test
-    void clusterKeyIsAcceptedAsExtraSecretDuringTheChangeToAJoinSecret(@TempDir Path directory) throws Exception {
+    void clusterKeyIsNoCredential(@TempDir Path directory) throws Exception {
         Path clusterKey = Files.write(directory.resolve("authkey"), key(1));
-        Path secret = Files.write(directory.resolve("secret"), key(2));
-        Map<String, String> early = with(Map.of(), "extra_secretfile", secret);
-        Map<String, String> late = with(with(Map.of(), "secretfile", secret), "extra_secretfile", clusterKey);
-        assertEquals(
-                List.of("proved", "proved"),
-                meet(
-                        Authority.security(late, LinkSecurity.Role.PARENT),
-                        new LinkSecurity(early, () -> key(1), LinkSecurity.Role.SATELLITE)));
+        Map<String, String> own = with(Map.of(), "secretfile", Files.write(directory.resolve("secret"), key(2)));
+        for (LinkSecurity.Role role : LinkSecurity.Role.values()) {
+            assertUnusable("neither secretfile nor certfile", Map.of(), role);
+            assertUnusable("neither secretfile nor certfile", with(Map.of(), "extra_secretfile", clusterKey), role);
+        }
+        for (String name : List.of("secretfile", "extra_secretfile")) {
+            assertUnusable(
+                    name + " " + clusterKey + " contains the cluster key",
+                    with(own, name, clusterKey),
+                    LinkSecurity.Role.PARENT);
+        }
+    }
+
+    private static void assertUnusable(String cause, Map<String, String> keys, LinkSecurity.Role role) {
+        ClusterConfiguration configuration =
+                KeyOnlyConfiguration.of(Path.of("corosync.conf"), keys).withKey(ClusterSecret.of(key(1)));
+        IOException rejection = assertThrows(IOException.class, () -> LinkSecurity.of(configuration, role));
+        assertTrue(rejection.toString().contains(cause), rejection::toString);
     }
 
     @Test

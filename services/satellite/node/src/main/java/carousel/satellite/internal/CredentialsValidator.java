@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.List;
 
-/** Validates the key, join secret or certificates of a satellite for {@code carousel check}. */
+/** Validates the join secret or certificates of a satellite for {@code carousel check}. */
 public final class CredentialsValidator implements SectionValidator {
     @Override
     public List<String> validate(ClusterConfiguration configuration) {

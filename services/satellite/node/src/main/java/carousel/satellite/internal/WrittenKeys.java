@@ -3,10 +3,8 @@ package carousel.satellite.internal;
 import carousel.api.CorosyncStatus;
 import carousel.api.cmap.CmapMap;
 import carousel.api.cmap.CmapValue;
-import carousel.common.log.Futures;
 import carousel.satellite.link.Call;
 import carousel.satellite.link.Result;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,11 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Remembers what the satellite's clients have written to cmap, because each parent has a map of its own. The keys below
- * {@code satellite.NODEID.} are copied to every new parent. Any other key is shared with the parent's clients, so it is
- * written only where it still has a value that the satellite has replaced. Use it on the event loop only.
+ * Remembers the keys below {@code satellite.NODEID.} that the satellite's clients have written, and copies them to every
+ * new parent, because each parent has a map of its own. Use it on the event loop only.
  */
 final class WrittenKeys {
+    /** The parent limits the keys that exist, so this limits only the memory of deleted keys. */
     static final int MAX_KEYS = 1024;
 
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
@@ -30,25 +28,15 @@ final class WrittenKeys {
     /** Stays well below the parent's limit of pending requests. */
     private static final int BATCH_KEYS = 256;
 
-    /** These keys control the parent on which they are set, and must not spread to other parents. */
-    private static final List<String> SETTINGS =
-            List.of("totem.", "quorum.", "logging.", "nodelist.", "uidgid.", "maglev.", "runtime.", "config.");
-
     private static final class Key {
-        /** The value that the satellite has left on each parent. */
-        final Map<Integer, Optional<CmapValue>> copies = new HashMap<>();
-
-        /** The number of writes to each parent that are pending, or whose result was lost with the connection. */
-        final Map<Integer, Integer> unconfirmed = new HashMap<>();
-
-        /** The value before the first write. Parents that have the same configuration have it too. */
-        Optional<CmapValue> original = Optional.empty();
-
         @Nullable
         CmapValue latest;
 
         /** The number of the request that gave {@link #latest}, or 0 if none has succeeded. */
         long number;
+
+        /** The number of writes to the current parent that have no result yet. */
+        int pendingWrites;
 
         int lastParentId;
     }
@@ -58,9 +46,6 @@ final class WrittenKeys {
 
     /** In the order of the last write. */
     private final Map<String, Key> keys = new LinkedHashMap<>();
-
-    /** The values that clients have read on each parent since their last write, in the order of the last read. */
-    private final Map<String, Map<Integer, Optional<CmapValue>>> seen = new LinkedHashMap<>();
 
     private long lastNumber;
     private boolean hasAdopted;
@@ -72,40 +57,16 @@ final class WrittenKeys {
 
     /** Sends a client's request to the parent, and learns from the response. */
     CompletableFuture<Result> request(Call call) {
-        if (call instanceof Call.Put put && isRemembered(put.map(), put.key())) {
-            return writeForClient(put.key(), put);
-        }
-        if (call instanceof Call.Adjust adjust && isRemembered(adjust.map(), adjust.key())) {
-            return writeForClient(adjust.key(), adjust);
-        }
-        int parentId = parent.parentId();
-        boolean isGet = call instanceof Call.Get get && get.map() == CmapMap.ICMAP;
-        return (isGet ? read((Call.Get) call) : parent.request(call)).thenApply(result -> {
-            if (isGet && result instanceof Result.Value found) {
-                noteSeen(parentId, ((Call.Get) call).key(), found.value());
-            } else if (call instanceof Call.Entries query
-                    && query.map() == CmapMap.ICMAP
-                    && result instanceof Result.Keys found) {
-                found.entries().forEach((name, value) -> noteSeen(parentId, name, value));
-            }
-            return result;
-        });
+        return switch (call) {
+            case Call.Put put when isOwn(put.map(), put.key()) -> write(put.key(), put);
+            case Call.Adjust adjust when isOwn(adjust.map(), adjust.key()) -> write(adjust.key(), adjust);
+            case Call.Get get when isOwn(get.map(), get.key()) -> read(get);
+            default -> parent.request(call);
+        };
     }
 
-    /** Notes a value that a client has read. A later write replaces it, even if that goes to another parent. */
-    private void noteSeen(int parentId, String name, CmapValue value) {
-        if (isRemembered(CmapMap.ICMAP, name) && !name.startsWith(ownPrefix())) {
-            Map<Integer, Optional<CmapValue>> values = Objects.requireNonNullElseGet(seen.remove(name), HashMap::new);
-            values.put(parentId, Optional.of(value));
-            seen.put(name, values);
-            if (seen.size() > MAX_KEYS) {
-                seen.remove(seen.keySet().iterator().next());
-            }
-        }
-    }
-
-    private boolean isRemembered(CmapMap map, String name) {
-        return parent.isConnected() && map == CmapMap.ICMAP && SETTINGS.stream().noneMatch(name::startsWith);
+    private boolean isOwn(CmapMap map, String name) {
+        return parent.isConnected() && map == CmapMap.ICMAP && name.startsWith(ownPrefix());
     }
 
     private String ownPrefix() {
@@ -114,8 +75,8 @@ final class WrittenKeys {
 
     /** A client that has seen a change by a program on the parent must not get the previous value back either. */
     private CompletableFuture<Result> read(Call.Get get) {
-        Key key = get.key().startsWith(ownPrefix()) ? keys.get(get.key()) : null;
-        if (key == null || key.unconfirmed.containsKey(parent.parentId())) {
+        Key key = keys.get(get.key());
+        if (key == null || key.pendingWrites > 0) {
             return parent.request(get);
         }
         long number = ++lastNumber;
@@ -129,24 +90,11 @@ final class WrittenKeys {
         });
     }
 
-    private CompletableFuture<Result> writeForClient(String name, Call call) {
-        Map<Integer, Optional<CmapValue>> replaced = Objects.requireNonNullElseGet(seen.remove(name), HashMap::new);
-        replaced.remove(parent.parentId());
-        return write(name, call).thenApply(result -> {
-            Key key = keys.get(name);
-            if (key != null && result instanceof Result.Done) {
-                key.copies.putAll(replaced);
-            }
-            return result;
-        });
-    }
-
     private CompletableFuture<Result> write(String name, Call call) {
         Key key = touch(name);
-        int parentId = parent.parentId();
         long number = ++lastNumber;
-        key.lastParentId = parentId;
-        key.unconfirmed.merge(parentId, 1, Integer::sum);
+        key.lastParentId = parent.parentId();
+        key.pendingWrites++;
         return parent.request(call)
                 .thenCompose(result -> {
                     if (!(result instanceof Result.Done)) {
@@ -158,12 +106,12 @@ final class WrittenKeys {
                     return value.thenAccept(written -> record(key, number, written.orElse(null)))
                             .thenApply(nothing -> result);
                 })
-                .thenApply(result -> {
-                    key.unconfirmed.computeIfPresent(parentId, (id, count) -> count > 1 ? count - 1 : null);
-                    if (key.number == 0 && key.unconfirmed.isEmpty()) {
+                .whenComplete((result, failure) -> {
+                    key.pendingWrites--;
+                    // A write whose response was lost may have taken effect, so its key stays known.
+                    if (failure == null && key.number == 0 && key.pendingWrites == 0) {
                         keys.remove(name, key);
                     }
-                    return result;
                 });
     }
 
@@ -171,13 +119,9 @@ final class WrittenKeys {
     private Key touch(String name) {
         Key known = keys.remove(name);
         Key key = known != null ? known : new Key();
-        if (known == null && !name.startsWith(ownPrefix())) {
-            Futures.logFailureAtDebug(
-                    valueOnParent(name).thenAccept(value -> key.original = value), LOG, "Reading a key");
-        }
         if (keys.size() >= MAX_KEYS) {
             keys.remove(keys.entrySet().stream()
-                    .filter(entry -> !entry.getKey().startsWith(ownPrefix()) || entry.getValue().latest == null)
+                    .filter(entry -> entry.getValue().latest == null)
                     .map(Map.Entry::getKey)
                     .findFirst()
                     .orElse(keys.keySet().iterator().next()));
@@ -196,7 +140,6 @@ final class WrittenKeys {
             key.number = number;
             key.latest = value;
             key.lastParentId = parent.parentId();
-            key.copies.put(parent.parentId(), Optional.ofNullable(value));
         }
     }
 
@@ -229,21 +172,15 @@ final class WrittenKeys {
         if (key == null || key.number == 0) {
             return CompletableFuture.completedFuture(null);
         }
-        int parentId = parent.parentId();
-        boolean isOwn = name.startsWith(ownPrefix());
-        boolean isUncertain = key.unconfirmed.remove(parentId) != null;
-        boolean isNewer = present.isPresent() && key.lastParentId == parentId && (isOwn || isUncertain);
-        boolean wasReplaced =
-                present.isPresent() && (isUncertain || present.equals(key.copies.getOrDefault(parentId, key.original)));
+        boolean isNewer = present.isPresent() && key.lastParentId == parent.parentId();
         if (isNewer || Objects.equals(present.orElse(null), key.latest)) {
             record(key, ++lastNumber, present.orElse(null));
-        } else if (isOwn || wasReplaced) {
-            return write(name, new Call.Put(CmapMap.ICMAP, name, key.latest)).thenAccept(result -> {
-                if (result instanceof Result.Failed failed) {
-                    LOG.warn("Cannot write the key {} to the new parent: {}", name, failed.reason());
-                }
-            });
+            return CompletableFuture.completedFuture(null);
         }
-        return CompletableFuture.completedFuture(null);
+        return write(name, new Call.Put(CmapMap.ICMAP, name, key.latest)).thenAccept(result -> {
+            if (result instanceof Result.Failed failed) {
+                LOG.warn("Cannot write the key {} to the new parent: {}", name, failed.reason());
+            }
+        });
     }
 }

@@ -22,8 +22,6 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the values and events of a satellite's cmap clients after outages and moves. */
 class CmapLinkTest {
@@ -202,21 +200,20 @@ class CmapLinkTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {OWN, "shop.state"})
-    void writtenKeyDoesNotReturnToAnOlderValue(String key) {
+    @Test
+    void writtenKeyDoesNotReturnToAnOlderValue() {
         moveTo(one);
-        call(put(key, "busy"));
+        call(put(OWN, "busy"));
         moveTo(two);
-        call(put(key, "idle"));
+        call(put(OWN, "idle"));
 
         current = one;
         one.connect(parent);
-        assertEquals("idle", read(key)); // The request is sent before the parent has responded to anything.
+        assertEquals("idle", read(OWN)); // The request is sent before the parent has responded to anything.
 
-        call(put(key, null));
+        call(put(OWN, null));
         moveTo(two);
-        assertEquals("absent", read(key));
+        assertEquals("absent", read(OWN));
     }
 
     @Test
@@ -247,24 +244,23 @@ class CmapLinkTest {
         assertEquals(Map.of(OWN, CmapValue.unsigned32(2)), two.keys);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {OWN, "shop.state"})
-    void writeWhoseResponseWasLostIsKeptUntilALaterOne(String key) {
+    @Test
+    void writeWhoseResponseWasLostIsKeptUntilALaterOne() {
         moveTo(one);
-        call(put(key, "first"));
-        CompletableFuture<Result> lost = link.request(put(key, "second"));
+        call(put(OWN, "first"));
+        CompletableFuture<Result> lost = link.request(put(OWN, "second"));
         one.handleRequests();
         moveTo(one);
         assertTrue(lost.isCompletedExceptionally());
-        assertEquals("second", read(key));
+        assertEquals("second", read(OWN));
 
-        lost = link.request(put(key, "third"));
+        lost = link.request(put(OWN, "third"));
         one.handleRequests();
         moveTo(two);
         assertTrue(lost.isCompletedExceptionally());
-        call(put(key, "fourth"));
+        call(put(OWN, "fourth"));
         moveTo(one);
-        assertEquals("fourth", read(key));
+        assertEquals("fourth", read(OWN));
     }
 
     @Test
@@ -280,42 +276,25 @@ class CmapLinkTest {
     }
 
     @Test
-    void sharedKeyReplacesOnlyTheValueThatTheSatelliteHasOverwritten() {
-        List.of("shop.same", "shop.newer", "totem.token").forEach(key -> one.set(key, "0"));
-        two.keys.putAll(one.keys);
+    void keyOfOthersDoesNotFollowTheSatellite() {
+        // A parent of release 0.8.0 can still allow such a write.
+        one.set("shop.limit", "0");
+        two.set("shop.limit", "0");
         moveTo(one);
-        List.of("shop.same", "shop.newer", "shop.order", "totem.token").forEach(key -> call(put(key, "1")));
-        two.set("shop.newer", "5");
+        call(put("shop.limit", "1"));
 
         moveTo(two);
 
-        assertEquals(
-                List.of("1", "5", "absent", "0"),
-                List.of(read("shop.same"), read("shop.newer"), read("shop.order"), read("totem.token")));
+        assertEquals("0", read("shop.limit"));
     }
 
     @Test
-    void sharedKeyDoesNotReturnToAValueThatAClientHasRead() {
-        one.set("shop.job", "1");
-        one.set("shop.newer", "1");
-        moveTo(one);
-        assertEquals(List.of("1", "1"), List.of(read("shop.job"), read("shop.newer")));
-        moveTo(two);
-        call(put("shop.job", "2"));
-        call(put("shop.newer", "2"));
-        one.set("shop.newer", "5");
-
-        moveTo(one);
-
-        assertEquals(List.of("2", "5"), List.of(read("shop.job"), read("shop.newer")));
-    }
-
-    @Test
-    void manySharedKeysDoNotDisplaceAnOwnKey() {
+    void manyDeletedKeysDoNotDisplaceAnExistingOne() {
         moveTo(one);
         call(put(OWN, "busy"));
         for (int i = 0; i < 2 * WrittenKeys.MAX_KEYS; i++) {
-            call(put("shop.order" + i, "1"));
+            call(put(OWN + i, "1"));
+            call(put(OWN + i, null));
         }
 
         moveTo(two);

@@ -208,7 +208,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
             Satellite configured = satellites.get(connection.satellite().nodeId());
             if (configured == null) {
                 connection.close(Reason.LEAVE, "it was removed from the configuration");
-            } else if (!configured.grants().equals(connection.satellite().grants())) {
+            } else if (!configured.cmapRead().equals(connection.satellite().cmapRead())) {
                 connection.close(Reason.LEAVE, "its rights changed");
             }
         }
@@ -523,7 +523,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
 
     @Override
     public SatelliteRequestHandler requestHandler(SatelliteConnection connection) {
-        SatelliteRights rights = new SatelliteRights(connection.satellite(), connection.hasClusterKey());
+        SatelliteRights rights = new SatelliteRights(connection.satellite());
         return new SatelliteRequestHandler(node.loop(), services, rights, connection::send, keys::ownKeyWritten);
     }
 

@@ -25,7 +25,7 @@ interface Dialler {
         return true;
     }
 
-    /** Starts to load the key, join secret or certificates that the configuration names. */
+    /** Starts to load the join secret or certificates that the configuration names. */
     default void loadCredentials(ClusterConfiguration configuration) {}
 
     /** Returns whether credentials have been loaded. */
@@ -43,7 +43,7 @@ interface Dialler {
         return LinkSecurity.Standing.CURRENT;
     }
 
-    /** Returns the certificates in this node's files. There are none with a cluster key or join secret. */
+    /** Returns the certificates in this node's files. There are none with a join secret. */
     default List<CertificateExpiry> certificates() {
         return List.of();
     }

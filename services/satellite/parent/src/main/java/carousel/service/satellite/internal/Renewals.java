@@ -150,7 +150,7 @@ final class Renewals {
         Attempt attempt = attemptOf(connection);
         if (attempt != null) {
             attempt.polls = 0;
-            attempt.step = attempt.member.canSwitchTo(connection) ? Step.ASKING : Step.TESTING;
+            attempt.step = attempt.member.hasVersion(Frame.SWITCH_VERSION) ? Step.ASKING : Step.TESTING;
             if (attempt.step == Step.ASKING) {
                 connection.ask(
                         new Frame.Replacement(nodeId, connection.satellite().nodeId()));

@@ -225,11 +225,6 @@ final class SatelliteConnection implements LinkChannel.Listener {
         state = State.ARRIVING;
     }
 
-    /** Returns whether the satellite can continue on a standby connection, with the rights that it has now. */
-    boolean canSwitchTo(SatelliteConnection standby) {
-        return hasVersion(Frame.SWITCH_VERSION) && hasClusterKey() == standby.hasClusterKey();
-    }
-
     /** Starts to move to the socket of a standby connection, which receives the old socket. */
     void switchTo(SatelliteConnection standby) {
         if (channel != null && standby.channel != null) {
@@ -241,10 +236,6 @@ final class SatelliteConnection implements LinkChannel.Listener {
     @Nullable
     LinkChannel channel() {
         return channel;
-    }
-
-    boolean hasClusterKey() {
-        return channel != null && channel.hasClusterKey();
     }
 
     Satellite satellite() {

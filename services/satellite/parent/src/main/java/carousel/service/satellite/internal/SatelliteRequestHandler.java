@@ -69,7 +69,7 @@ final class SatelliteRequestHandler {
     private final OwnKeyListener ownKeys;
     private final Map<Integer, CmapTrack> tracks = new HashMap<>();
     private final LogLimiter deniedWrites = ConnectionLog.newLimiter();
-    private CompletableFuture<Void> lastLimitedWrite = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Void> lastWrite = CompletableFuture.completedFuture(null);
     private int pendingRequests;
 
     /** @param satellite sends a frame to the satellite; called on the event loop */
@@ -196,19 +196,11 @@ final class SatelliteRequestHandler {
         return new Result.Keys(readable);
     }
 
-    /** Applies a cmap write. Writes under a quota run one at a time, so that each check sees the previous write. */
+    /** Applies a cmap write. Writes run one at a time, so that each check of the quota sees the previous write. */
     private CompletableFuture<Result> write(String key, Supplier<CompletableFuture<Void>> change) {
-        CompletableFuture<Void> written;
-        if (rights.hasQuota(key)) {
-            written = lastLimitedWrite.exceptionally(failure -> null).thenCompose(previous -> change.get());
-            lastLimitedWrite = written;
-        } else {
-            written = change.get();
-        }
-        return written.thenApply(nothing -> {
-            if (key.startsWith(rights.ownPrefix())) {
-                loop.tryExecute(() -> ownKeys.written(rights.satellite().nodeId(), key));
-            }
+        lastWrite = lastWrite.exceptionally(failure -> null).thenCompose(previous -> change.get());
+        return lastWrite.thenApply(nothing -> {
+            loop.tryExecute(() -> ownKeys.written(rights.satellite().nodeId(), key));
             return new Result.Done();
         });
     }
@@ -217,9 +209,6 @@ final class SatelliteRequestHandler {
         CmapValue value = put.value();
         if (value == null) {
             return cmap.delete(put.map(), put.key());
-        }
-        if (!rights.hasQuota(put.key())) {
-            return cmap.set(put.map(), put.key(), value);
         }
         return cmap.entries(CmapMap.ICMAP, rights.ownPrefix()).thenCompose(present -> {
             rights.checkQuota(present, put.key(), value);

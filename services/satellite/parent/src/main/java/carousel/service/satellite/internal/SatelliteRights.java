@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 /**
  * Decides what one satellite may request from its parent. A request that is not allowed here is denied. Immutable.
  *
- * <p>The protocol has no requests that set votes, operate a quorum device, or kill, stop or reload a node. The cmap is
- * therefore a satellite's only means to change its parent.
+ * <p>The protocol has no requests that set votes, operate a quorum device, or kill, stop or reload a node. In the cmap, a
+ * satellite writes only its own keys.
  */
 final class SatelliteRights {
     static final int MAX_OWN_KEYS = 256;
@@ -41,43 +41,17 @@ final class SatelliteRights {
     private static final List<String> SECRETS = List.of(
             "totem.key", "maglev.hash_key", "maglev.command.", "satellites.", "sam.", "quorum.device.heuristics.");
 
-    /**
-     * Keys that name or trigger a program, a file or a recovery action. No satellite may write them. They include
-     * {@code quorum.device.}, because corosync-qdevice runs the heuristics commands that it finds there.
-     */
-    private static final List<String> LOCAL_ONLY = List.of(
-            "resources.",
-            "sam.",
-            "maglev.hook",
-            "maglev.command.",
-            "nozzle.",
-            "quorum.device.",
-            "system.",
-            "satellites.",
-            "totem.key");
-
-    private static final List<String> ALL_KEYS = List.of("");
-
     private final Satellite satellite;
-    private final boolean hasClusterKey;
     private final String ownPrefix;
-    private final List<String> writable;
     private final ReadablePrefixes readable;
 
-    /** @param hasClusterKey whether the satellite authenticated with the cluster key, and so could join the ring */
-    SatelliteRights(Satellite satellite, boolean hasClusterKey) {
+    SatelliteRights(Satellite satellite) {
         this.satellite = satellite;
-        this.hasClusterKey = hasClusterKey;
         ownPrefix = "satellite." + Integer.toUnsignedString(satellite.nodeId()) + ".";
-        writable = hasClusterKey
-                ? ALL_KEYS
-                : Stream.concat(Stream.of(ownPrefix), satellite.grants().write().stream())
-                        .toList();
-        readable = new ReadablePrefixes(
-                Stream.of(READABLE_BY_ALL, satellite.grants().read(), writable)
-                        .flatMap(List::stream)
-                        .distinct()
-                        .toList());
+        readable = new ReadablePrefixes(Stream.of(READABLE_BY_ALL, satellite.cmapRead(), List.of(ownPrefix))
+                .flatMap(List::stream)
+                .distinct()
+                .toList());
     }
 
     Satellite satellite() {
@@ -125,8 +99,8 @@ final class SatelliteRights {
         return readable.includesPartOf(map, prefix) && !isWithheld(prefix);
     }
 
-    private boolean isWithheld(String key) {
-        return !hasClusterKey && startsWithAny(key, SECRETS);
+    private static boolean isWithheld(String key) {
+        return SECRETS.stream().anyMatch(key::startsWith);
     }
 
     private void checkRead(String key, boolean isAllowed) {
@@ -135,31 +109,15 @@ final class SatelliteRights {
                     "read",
                     key,
                     isWithheld(key)
-                            ? "only a satellite with the cluster key may access secrets"
-                            : "add a prefix to cmap_read" + whereToGrant());
+                            ? "no satellite may read secrets"
+                            : "add a prefix to cmap_read in the satellite's section of the parent's corosync.conf");
         }
     }
 
     private void checkWrite(String key) {
-        if (startsWithAny(key, LOCAL_ONLY) || (key.startsWith("logging.") && key.endsWith("logfile"))) {
-            throw denial(
-                    "write", key, "keys that name programs, files or recovery actions cannot be set from a satellite");
+        if (!key.startsWith(ownPrefix)) {
+            throw denial("write", key, "it may write only keys that begin with \"" + ownPrefix + "\"");
         }
-        if (isWithheld(key)) {
-            throw denial("write", key, "only a satellite with the cluster key may access secrets");
-        }
-        if (!startsWithAny(key, writable)) {
-            throw denial(
-                    "write", key, "use a key below " + ownPrefix + " or add a prefix to cmap_write" + whereToGrant());
-        }
-    }
-
-    private static String whereToGrant() {
-        return " in the satellite's section of the parent's corosync.conf";
-    }
-
-    private static boolean startsWithAny(String key, List<String> prefixes) {
-        return prefixes.stream().anyMatch(key::startsWith);
     }
 
     private CorosyncException denial(String action, String object, String reason) {
@@ -167,11 +125,6 @@ final class SatelliteRights {
                 CorosyncStatus.ACCESS,
                 "Satellite " + satellite + " may not " + action + " \"" + PeerText.printable(object) + "\": " + reason
                         + ".");
-    }
-
-    /** Returns whether a write of this key must pass {@link #checkQuota}. */
-    boolean hasQuota(String key) {
-        return !hasClusterKey && key.startsWith(ownPrefix);
     }
 
     /**

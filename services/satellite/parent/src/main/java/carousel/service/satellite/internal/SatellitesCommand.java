@@ -6,6 +6,7 @@ import carousel.api.node.Node;
 import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.SatelliteStatus;
 import carousel.common.log.Futures;
+import carousel.satellite.link.LinkSecurity;
 import carousel.service.satellite.internal.config.SatelliteSettings;
 import carousel.service.satellite.internal.config.SharedFile;
 import carousel.service.satellite.internal.roster.RosterMessage;
@@ -13,6 +14,8 @@ import carousel.service.satellite.internal.roster.RosterMessage.Kind;
 import carousel.text.Json.JsonObject;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -134,6 +137,12 @@ public final class SatellitesCommand {
         if (SatelliteSettings.of(configuration).satellites().isEmpty()) {
             throw new CommandFailure(
                     "This node has no satellites. Add them to the section satellites of the ring first.");
+        }
+        try {
+            LinkSecurity.of(configuration, LinkSecurity.Role.PARENT);
+        } catch (IOException | GeneralSecurityException e) {
+            // The file would name no credentials, or tell the administrator to copy the cluster key.
+            throw new CommandFailure("This node cannot be a parent: " + e.getMessage());
         }
         return SharedFile.of(configuration.keys(), configuration.totem().tokenMillis());
     }

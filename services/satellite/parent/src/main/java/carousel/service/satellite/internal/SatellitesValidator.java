@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Validates a parent's {@code satellites} section and its key or certificates for {@code carousel check}. */
+/** Validates a parent's {@code satellites} section and its join secret or certificates for {@code carousel check}. */
 public final class SatellitesValidator implements SectionValidator {
     private static final int TESTED_SATELLITES = 5000;
     private static final int TESTED_SATELLITES_PER_PARENT = 2500;
@@ -92,7 +92,6 @@ public final class SatellitesValidator implements SectionValidator {
         before.anchors().stream()
                 .filter(anchor -> !kept.contains(anchor))
                 .map(anchor -> switch (anchor.kind()) {
-                    case CLUSTER_KEY -> "the previous cluster key";
                     case JOIN_SECRET -> "the removed join secret";
                     case AUTHORITY -> "a certificate of a removed authority";
                 })
@@ -113,7 +112,7 @@ public final class SatellitesValidator implements SectionValidator {
                     Satellite now = after.get(old.nodeId());
                     return now == null
                             || !now.address().equals(old.address())
-                            || !now.grants().equals(old.grants());
+                            || !now.cmapRead().equals(old.cmapRead());
                 })
                 .map(Satellite::name)
                 .toList();

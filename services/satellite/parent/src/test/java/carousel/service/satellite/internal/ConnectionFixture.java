@@ -112,7 +112,7 @@ abstract class ConnectionFixture {
             return new SatelliteRequestHandler(
                     new ManualLoop(),
                     new SatelliteRequestHandler.Services() {},
-                    new SatelliteRights(asking.satellite(), false),
+                    new SatelliteRights(asking.satellite()),
                     asking::send,
                     (id, key) -> {});
         }

@@ -31,23 +31,22 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SatelliteRightsTest {
     private static final CmapValue VALUE = CmapValue.of("value");
     private static final int ADDED = CmapEvent.Kind.ADD.number();
-    private static final Satellite.Grants EVERYTHING = new Satellite.Grants(List.of(""), List.of(""));
+    private static final List<String> EVERYTHING = List.of("");
 
     private final ManualLoop loop = new ManualLoop();
     private final FakeCmap cmap = new FakeCmap();
     private final List<Frame> sent = new ArrayList<>();
-    private final SatelliteRequestHandler restricted = satellite(false, Satellite.Grants.NONE);
+    private final SatelliteRequestHandler restricted = satellite(List.of());
 
-    private SatelliteRequestHandler satellite(boolean hasClusterKey, Satellite.Grants grants) {
-        Satellite satellite = new Satellite(1001, "edge", new InetSocketAddress(0), List.of(), grants);
+    private SatelliteRequestHandler satellite(List<String> cmapRead) {
+        Satellite satellite = new Satellite(1001, "edge", new InetSocketAddress(0), List.of(), cmapRead);
         SatelliteRequestHandler.Services services = new SatelliteRequestHandler.Services() {
             @Override
             public Cmap cmap() {
                 return cmap;
             }
         };
-        return new SatelliteRequestHandler(
-                loop, services, new SatelliteRights(satellite, hasClusterKey), sent::add, (id, key) -> {});
+        return new SatelliteRequestHandler(loop, services, new SatelliteRights(satellite), sent::add, (id, key) -> {});
     }
 
     private Result request(SatelliteRequestHandler answers, Call call) {
@@ -145,14 +144,11 @@ class SatelliteRightsTest {
                 "satellite.1002.state",
                 "satellite.10011.state"
             })
-    void otherKeysNeedTheClusterKeyOrAGrant(String key) {
+    void otherKeysAreReadableWithAGrantAndNeverWritable(String key) {
         assertNotReadable(restricted, key);
         assertNotWritable(restricted, key);
-        for (SatelliteRequestHandler answers :
-                List.of(satellite(true, Satellite.Grants.NONE), satellite(false, EVERYTHING))) {
-            assertReadable(answers, key);
-            assertWritable(answers, key);
-        }
+        assertReadable(satellite(EVERYTHING), key);
+        assertNotWritable(satellite(EVERYTHING), key);
     }
 
     @Test
@@ -164,11 +160,9 @@ class SatelliteRightsTest {
 
     @Test
     void grantsCoverOnlyTheirPrefixes() {
-        SatelliteRequestHandler granted = satellite(false, new Satellite.Grants(List.of("shop."), List.of("orders.")));
+        SatelliteRequestHandler granted = satellite(List.of("shop."));
         assertReadable(granted, "shop.name");
         assertNotWritable(granted, "shop.name");
-        assertReadable(granted, "orders.count");
-        assertWritable(granted, "orders.count");
         assertNotReadable(granted, "shopping.list");
         Result.Value published =
                 assertInstanceOf(Result.Value.class, request(granted, new Call.Get(ICMAP, ReadablePrefixes.KEY)));
@@ -182,35 +176,8 @@ class SatelliteRightsTest {
         cmap.stats.put("stats.ipcs.global.active", VALUE);
         assertFails(CorosyncStatus.ACCESS, restricted, new Call.Entries(STATS, ""));
         assertFails(CorosyncStatus.ACCESS, restricted, new Call.Track(1, STATS, "", true, ADDED));
-        SatelliteRequestHandler granted = satellite(false, new Satellite.Grants(List.of("stats.srp."), List.of()));
+        SatelliteRequestHandler granted = satellite(List.of("stats.srp."));
         assertEquals(Set.of("stats.srp.mcast_tx"), iterate(granted, STATS));
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "logging.logfile",
-                "logging.to_logfile",
-                "logging.logger_subsys.QUORUM.logfile",
-                "logging.logging_daemon.corosync.logfile",
-                "resources.watchdog_device",
-                "resources.process.1.recovery",
-                "resources.process.1.state",
-                "resources.system.memory_used.max",
-                "sam.application.0.command",
-                "maglev.hook",
-                "maglev.command.web",
-                "nozzle.name",
-                "quorum.device.heuristics.exec_check",
-                "system.state_dir",
-                "satellites.cafile",
-                "totem.keyfile"
-            })
-    void noSatelliteNamesProgramsFilesOrRecoveryActions(String key) {
-        assertNotWritable(restricted, key);
-        assertNotWritable(satellite(false, EVERYTHING), key);
-        assertNotWritable(satellite(false, new Satellite.Grants(List.of(), List.of(key))), key);
-        assertNotWritable(satellite(true, EVERYTHING), key);
     }
 
     @ParameterizedTest
@@ -223,11 +190,11 @@ class SatelliteRightsTest {
                 "satellites.secretfile",
                 "quorum.device.heuristics.exec_check"
             })
-    void secretsRequireTheClusterKey(String key) {
+    void noGrantCoversSecrets(String key) {
         assertNotReadable(restricted, key);
-        assertNotReadable(satellite(false, EVERYTHING), key);
-        assertNotWritable(satellite(false, EVERYTHING), key);
-        assertReadable(satellite(true, Satellite.Grants.NONE), key);
+        assertNotReadable(satellite(EVERYTHING), key);
+        assertNotReadable(satellite(List.of(key)), key);
+        assertNotWritable(satellite(EVERYTHING), key);
     }
 
     @Test

@@ -9,19 +9,15 @@ import java.util.List;
  * @param nodeId its id, which no ring node has
  * @param address the address on which it listens
  * @param parents its preferred parents; empty if it has no preference
- * @param grants its rights in addition to the default rights of every satellite
+ * @param cmapRead the cmap prefixes that it may read beyond the default ones. The empty prefix stands for all keys
  */
-public record Satellite(int nodeId, String name, InetSocketAddress address, List<Integer> parents, Grants grants)
+public record Satellite(
+        int nodeId, String name, InetSocketAddress address, List<Integer> parents, List<String> cmapRead)
         implements Comparable<Satellite> {
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
-    /** The cmap prefixes of {@code cmap_read} and {@code cmap_write}. The empty prefix stands for all keys. */
-    public record Grants(List<String> read, List<String> write) {
-        public static final Grants NONE = new Grants(List.of(), List.of());
-    }
-
     public Satellite(int nodeId, String name, InetSocketAddress address, List<Integer> parents) {
-        this(nodeId, name, address, parents, Grants.NONE);
+        this(nodeId, name, address, parents, List.of());
     }
 
     /**

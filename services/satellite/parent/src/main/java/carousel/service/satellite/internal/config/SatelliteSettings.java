@@ -29,7 +29,6 @@ import java.util.stream.Collectors;
  *         port: 5405
  *         parents: node1 node2
  *         cmap_read: stats. shop.
- *         cmap_write: shop.orders.
  *     }
  * }
  * </pre>
@@ -48,9 +47,6 @@ public record SatelliteSettings(
 
     /** Prefixes of cmap keys that the satellite may read beyond its default rights. {@code *} means all keys. */
     private static final Key CMAP_READ = SATELLITE_KEYS.add(Key.list("cmap_read"));
-
-    /** Prefixes of cmap keys that the satellite may write beyond its default rights. {@code *} means all keys. */
-    private static final Key CMAP_WRITE = SATELLITE_KEYS.add(Key.list("cmap_write"));
 
     static final KeyTable REBALANCE_KEYS = new KeyTable("satellites", "satellites");
 
@@ -122,9 +118,9 @@ public record SatelliteSettings(
         List<SatelliteSection.Entry> entries = SatelliteSection.entries(name, keys);
         ValueReader<IllegalArgumentException> section = SatelliteSection.reader(SECTION + name + ".", keys);
         List<Integer> parents = section.has(PARENTS) ? parents(section.text(PARENTS)) : List.of();
-        Satellite.Grants grants = new Satellite.Grants(prefixes(section, CMAP_READ), prefixes(section, CMAP_WRITE));
+        List<String> cmapRead = prefixes(section, CMAP_READ);
         return entries.stream()
-                .map(entry -> new Satellite(entry.nodeId(), entry.name(), entry.address(), parents, grants))
+                .map(entry -> new Satellite(entry.nodeId(), entry.name(), entry.address(), parents, cmapRead))
                 .toList();
     }
 

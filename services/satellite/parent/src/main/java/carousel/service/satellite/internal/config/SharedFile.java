@@ -15,7 +15,6 @@ public final class SharedFile {
     private static final String EXTRA_SECRETFILE = "satellites.extra_secretfile";
     private static final String CERTFILE = "satellites.certfile";
     private static final String CAFILE = "satellites.cafile";
-    private static final String CLUSTER_KEYFILE = "totem.keyfile";
 
     private final NavigableMap<String, String> keys;
     private final List<String> lines = new ArrayList<>();
@@ -43,10 +42,6 @@ public final class SharedFile {
         lines.add(INDENT + "version: 2");
         copy(INDENT, "totem.cluster_name");
         lines.add(INDENT + "token: " + tokenMillis);
-        if (!keys.containsKey(SECRETFILE) && !keys.containsKey(CAFILE)) {
-            lines.add(INDENT + "# Copy the cluster key to this file.");
-            lines.add(INDENT + "keyfile: " + keys.getOrDefault(CLUSTER_KEYFILE, "/etc/corosync/authkey"));
-        }
         lines.add("}");
     }
 
@@ -58,7 +53,7 @@ public final class SharedFile {
             lines.add(INDENT + "# Put each satellite's own certificate and key, and the authority, into these files.");
             lines.add(INDENT + "certfile: /etc/corosync/satellite.pem");
             lines.add(INDENT + "keyfile: /etc/corosync/satellite.key");
-        } else if (keys.containsKey(SECRETFILE)) {
+        } else {
             lines.add(INDENT + "# Copy the join secret to this file.");
             copy(INDENT, SECRETFILE);
         }

@@ -44,7 +44,7 @@ public final class ParentHealth {
                 WARNING,
                 UNREACHABLE_KIND,
                 "",
-                "The node is not a parent of the satellites, because it could not load its key, join secret or"
+                "The node is not a parent of the satellites, because it could not load its join secret or"
                         + " certificates.",
                 "The node's log names the file. Correct it, and reload the configuration.");
         return isWitness ? ServiceReport.NONE : new ServiceReport(List.of(problem), List.of(), List.of());

@@ -40,7 +40,7 @@ class KeyDefinitionsTest {
         if (row.type().kind() == Key.Kind.LIST) {
             Satellite satellite = List.copyOf(omitted.satellites().values()).get(0);
             assertEquals(List.of(), satellite.parents());
-            assertEquals(Satellite.Grants.NONE, satellite.grants());
+            assertEquals(List.of(), satellite.cmapRead());
         } else if (!isRequired) {
             String value = row.name().equals("count") ? "1" : row.defaultValue();
             assertEquals(omitted, parse(row.name(), value));

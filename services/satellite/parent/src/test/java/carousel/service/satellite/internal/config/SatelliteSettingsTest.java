@@ -47,17 +47,21 @@ class SatelliteSettingsTest {
 
     @Test
     void grantsApplyToEverySatelliteOfTheSection() {
-        SatelliteSettings settings = read(
-                "rack.nodeid=1001", "rack.address=e[1-2]", "rack.cmap_read=*", "rack.cmap_write=shop., orders.open");
-        assertEquals(
-                new Satellite.Grants(List.of(""), List.of("shop.", "orders.open")),
-                satellite(settings, 1002).grants());
+        SatelliteSettings settings = read("rack.nodeid=1001", "rack.address=e[1-2]", "rack.cmap_read=shop., *");
+        assertEquals(List.of("shop.", ""), satellite(settings, 1002).cmapRead());
     }
 
     @Test
     void emptyGrantAllowsNothing() {
-        SatelliteSettings settings = read("edge.nodeid=1001", "edge.address=10.1.0.9", "edge.cmap_write=");
-        assertEquals(Satellite.Grants.NONE, satellite(settings, 1001).grants());
+        SatelliteSettings settings = read("edge.nodeid=1001", "edge.address=10.1.0.9", "edge.cmap_read=");
+        assertEquals(List.of(), satellite(settings, 1001).cmapRead());
+    }
+
+    @Test
+    void sectionWithTheRemovedKeyForWritesKeepsItsSatellite() {
+        SatelliteSettings settings = read("edge.nodeid=1001", "edge.address=10.1.0.9", "edge.cmap_write=*");
+        assertEquals(List.of(), settings.problems());
+        assertEquals(List.of(), satellite(settings, 1001).cmapRead());
     }
 
     @Test
@@ -84,7 +88,7 @@ class SatelliteSettingsTest {
                 "edge.nodeid=65535 edge.count=2 edge.address=10.1.0.9 | satellites.edge: nodeid and count give the last satellite the id 65536, expected at most 65535",
                 "edge.nodeid=9 edge.address=10.1.0.9 edge.parents=9999999999"
                         + " | satellites.edge: parents is \"9999999999\", expected names or ids of nodes",
-                "edge.nodeid=9 edge.address=10.1.0.9 edge.cmap_write=a., | satellites.edge: cmap_write is \"a.,\", expected prefixes of cmap keys such as \"shop.\", or * for all keys",
+                "edge.nodeid=9 edge.address=10.1.0.9 edge.cmap_read=a., | satellites.edge: cmap_read is \"a.,\", expected prefixes of cmap keys such as \"shop.\", or * for all keys",
                 "edge.nodeid=9 edge.address=10.1.0.9 edge.cmap_read=a.* | satellites.edge: cmap_read is \"a.*\", expected prefixes of cmap keys such as \"shop.\", or * for all keys",
                 "a.nodeid=9 a.address=10.1.0.9 b.nodeid=9 b.address=10.1.0.8 | satellites.b: nodeid 9 is already used by satellite a",
             })

@@ -19,7 +19,7 @@ class SharedFileTest {
                 "satellites.rack.nodeid", "2001",
                 "satellites.rack.address", "10.1.0.1",
                 "satellites.rack.count", "300",
-                "satellites.rack.cmap_write", "shop."));
+                "satellites.rack.cmap_read", "shop."));
         keys.putAll(credentials);
         return SharedFile.of(keys, 3650);
     }
@@ -43,11 +43,6 @@ class SharedFileTest {
                         count: 300
                     }
                 }""", file(Map.of("satellites.secretfile", "/etc/join")));
-    }
-
-    @Test
-    void namesTheClusterKeyOnlyIfSatellitesUseIt() {
-        assertTrue(file(Map.of()).contains("keyfile: /etc/ring.key\n"));
     }
 
     @Test
