@@ -162,6 +162,16 @@ class SatelliteFileTest {
     }
 
     @Test
+    void rejectsARepeatedSubsection() throws IOException {
+        String second = "satellites {\nedge {\nnodeid: 1002\naddress: 10.0.0.22\n}\n}\n";
+        for (String text : List.of(SHARED.replace("six {", "edge {"), SHARED + second)) {
+            Files.writeString(fixture.file(), text);
+            String error = rejection(new FakeHost("any").local("10.1.0.1")).toString();
+            assertTrue(error.contains("The section satellites.edge occurs twice"), error);
+        }
+    }
+
+    @Test
     void reloadsAfterTheFleetHasGrownAndItsAddressHasAppeared() throws Exception {
         FakeHost host = new FakeHost("edge").local("10.9.0.1");
         ClusterConfiguration running = read(host, null);

@@ -145,7 +145,12 @@ final class KnownKeys {
     }
 
     private static String withPlaceholder(String path) {
-        return NAMED_SATELLITE.matcher(path).matches() ? SATELLITE : path;
+        return isSatellite(path) ? SATELLITE : path;
+    }
+
+    /** Returns whether the section is a subsection of {@code satellites}. */
+    static boolean isSatellite(String path) {
+        return NAMED_SATELLITE.matcher(path).matches();
     }
 
     /** Returns whether the section is known. The empty path, for the top level, is known. */

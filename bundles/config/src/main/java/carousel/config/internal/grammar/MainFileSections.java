@@ -1,6 +1,8 @@
 package carousel.config.internal.grammar;
 
 import carousel.config.internal.host.HostSystem;
+import java.util.HashSet;
+import java.util.Set;
 
 /** Selects the handler for each section of the main file by its dotted path. */
 public final class MainFileSections {
@@ -12,6 +14,8 @@ public final class MainFileSections {
 
     private int applicationCount;
 
+    private final Set<String> satellites = new HashSet<>();
+
     public MainFileSections(ConfigurationKeys keys, HostSystem host) {
         this.keys = keys;
         this.host = host;
@@ -22,7 +26,12 @@ public final class MainFileSections {
         return new KeySection("");
     }
 
-    private SectionHandler open(String path) {
+    private SectionHandler open(String path) throws InvalidLineException {
+        // Unlike "node" and "application", these subsections are not numbered, so the second would replace the first.
+        if (KnownKeys.isSatellite(path) && !satellites.add(path)) {
+            throw new InvalidLineException(
+                    "The section " + path + " occurs twice. Give each subsection of satellites its own name");
+        }
         return switch (path) {
             case "totem.interface" -> new InterfaceSection(keys);
             case "nodelist" -> {
@@ -51,7 +60,7 @@ public final class MainFileSections {
         }
 
         @Override
-        public SectionHandler child(String childPath) {
+        public SectionHandler child(String childPath) throws InvalidLineException {
             return open(childPath);
         }
     }

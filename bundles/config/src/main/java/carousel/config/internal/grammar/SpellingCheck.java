@@ -22,8 +22,6 @@ final class SpellingCheck {
     /** Matches the paths in the sections that only Carousel reads. */
     private static final Pattern OWN_SECTIONS = Pattern.compile("(sam|satellites|maglev)(\\..*)?");
 
-    private static final Pattern REMOVED_GRANT = Pattern.compile("satellites\\.[^.]+\\.cmap_write");
-
     /** The keys that Carousel adds to Corosync's section {@code totem}. */
     private static final Set<String> OWN_TOTEM_KEYS = Set.of(
             "corosync_release",
@@ -59,7 +57,7 @@ final class SpellingCheck {
                     : placementHint(key);
         }
         String path = section + "." + key;
-        if (REMOVED_GRANT.matcher(path).matches()) {
+        if (KnownKeys.isSatellite(section) && key.equals("cmap_write")) {
             return path + UNKNOWN_TO_CAROUSEL + " since release 0.9.0, because a satellite writes only the keys below"
                     + " satellite.NODEID. Remove it, and list the prefixes that the satellite reads in cmap_read";
         }
