@@ -175,6 +175,7 @@ class ShellIT {
         prints("diag carousel.service.cfg", "It was stopped");
         prints("felix:start carousel.service.cfg; lb | grep service.cfg", "Active");
         prints("bundle:restart carousel.service.cfg; diag carousel.service.cfg", "No problem found.");
+        prints("diag carousel.shell", "No problem found.");
         prints("headers carousel.knet | grep SymbolicName", "carousel.knet");
         prints("scr:list carousel.engine", "NodeComponent");
         prints("inspect cap service carousel.service.cpg", "carousel.api.cpg.Cpg");

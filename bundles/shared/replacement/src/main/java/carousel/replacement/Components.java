@@ -26,6 +26,9 @@ import org.osgi.service.component.runtime.dto.UnsatisfiedReferenceDTO;
 record Components(BundleContext context, ServiceComponentRuntime runtime) {
     static final String HEADER = "Service-Component";
 
+    /** The property of a component that is meant to run only in the distributions that have its services. */
+    private static final String OPTIONAL = "carousel.optional";
+
     /** Returns one part for each instance of a component, and for each descriptor that the runtime could not read. */
     List<BundlePart> of(Bundle bundle) {
         Collection<ComponentDescriptionDTO> components = runtime.getComponentDescriptionDTOs(bundle);
@@ -93,7 +96,9 @@ record Components(BundleContext context, ServiceComponentRuntime runtime) {
             return unconfigured(component);
         }
         if (instance.state == ComponentConfigurationDTO.UNSATISFIED_REFERENCE) {
-            return unsatisfied(component, instance.unsatisfiedReferences);
+            return component.properties.containsKey(OPTIONAL)
+                    ? working(component)
+                    : unsatisfied(component, instance.unsatisfiedReferences);
         }
         if (instance.state == ComponentConfigurationDTO.FAILED_ACTIVATION) {
             return failed(component.name, rootCause(String.valueOf(instance.failure)));

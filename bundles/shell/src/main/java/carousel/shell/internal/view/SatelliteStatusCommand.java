@@ -27,7 +27,8 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
             "osgi.command.scope=carousel",
             "osgi.command.function=cluster",
             // With a mandatory reference, bnd would make every distribution need the satellite's bundle.
-            "satellite.cardinality.minimum:Integer=1"
+            "satellite.cardinality.minimum:Integer=1",
+            "carousel.optional=true"
         })
 public final class SatelliteStatusCommand {
     private static final String USAGE = """
