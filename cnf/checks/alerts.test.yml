@@ -107,11 +107,11 @@ tests:
         values: "0x65"
       - series: 'carousel_satellite_parent{instance="b",satellite="1001",name="edge"}'
         values: "2x17 0x47"
-      # Both certificates expire 30 days and 5 minutes after the start.
-      - series: 'carousel_satellite_certificate_expiry_seconds{instance="a",satellite="1001",name="edge"}'
-        values: "2592300x65"
-      - series: 'carousel_parent_certificate_expiry_seconds{instance="a",certificate="ca"}'
-        values: "2592300x65"
+      # Both certificates need renewal from 5 minutes after the start.
+      - series: 'carousel_satellite_certificate_warning_seconds{instance="a",satellite="1001",name="edge"}'
+        values: "300x65"
+      - series: 'carousel_parent_certificate_warning_seconds{instance="a",certificate="ca"}'
+        values: "300x65"
     alert_rule_test:
       - {eval_time: 4m, alertname: SatelliteWithoutParent}
       - {eval_time: 4m, alertname: SatelliteCertificateExpiring}
@@ -128,13 +128,13 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, satellite: "1001", name: edge}
             exp_annotations:
-              summary: "The certificate of satellite edge has less than 30 days left"
+              summary: "The certificate of satellite edge needs renewal"
       - eval_time: 6m
         alertname: ParentCertificateExpiring
         exp_alerts:
           - exp_labels: {severity: warning, instance: a, certificate: ca}
             exp_annotations:
-              summary: "a: the certificate ca has less than 30 days left"
+              summary: "a: the certificate ca needs renewal"
   - interval: 10s
     input_series:
       - series: 'carousel_problem{instance="a",level="critical",kind="singleton_down",subject="web"}'

@@ -136,15 +136,15 @@ groups:
           summary: "Satellite {{ $labels.satellite }} ({{ $labels.name }}) has no parent"
           description: "Run carousel satellites on a parent to see the reason."
       - alert: SatelliteCertificateExpiring
-        expr: max without (instance) (carousel_satellite_certificate_expiry_seconds) - time() < 30 * 86400
+        expr: max without (instance) (carousel_satellite_certificate_warning_seconds) < time()
         labels: {severity: warning}
         annotations:
-          summary: "The certificate of satellite {{ $labels.name }} has less than 30 days left"
+          summary: "The certificate of satellite {{ $labels.name }} needs renewal"
       - alert: ParentCertificateExpiring
-        expr: carousel_parent_certificate_expiry_seconds - time() < 30 * 86400
+        expr: carousel_parent_certificate_warning_seconds < time()
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }}: the certificate {{ $labels.certificate }} has less than 30 days left"
+          summary: "{{ $labels.instance }}: the certificate {{ $labels.certificate }} needs renewal"
   - name: load-balancing
     rules:
       - alert: BackendDown

@@ -8,7 +8,6 @@ import { mayAct, nameOf } from './state.js';
 
 const TONES = { connected: 'good', connecting: 'warn', moving: 'warn' };
 const DAY_MILLIS = 86400000;
-const WARNING_DAYS = 30;
 
 /** Every parent knows all satellites, so this asks one node after the other until it finds a parent. */
 export function satellites(view) {
@@ -25,10 +24,11 @@ export function satellites(view) {
   ];
 }
 
-/** Returns the tone and the description of a certificate's expiry. */
-function validity(view, expiryMillis) {
+/** Returns the tone and the description of a certificate's expiry. A node of release 0.8.0 sends no warning time. */
+function validity(view, { expiryMillis, warningMillis }) {
+  const isNear = view.epochMillis >= (warningMillis || expiryMillis - 30 * DAY_MILLIS);
   const days = Math.floor((expiryMillis - view.epochMillis) / DAY_MILLIS);
-  return days < 0 ? ['bad', 'has expired'] : [days < WARNING_DAYS ? 'warn' : 'good', `expires in ${days} d`];
+  return days < 0 ? ['bad', 'has expired'] : [isNear ? 'warn' : 'good', `expires in ${days} d`];
 }
 
 function summary(view, { node, data }) {
@@ -45,9 +45,9 @@ function summary(view, { node, data }) {
       h('dl.figures', {}, figures.map(([name, value]) => h('div', {}, h('dt', {}, name), h('dd', {}, value)))),
       h('p.line', {}, badge({ on: 'good', paused: 'warn' }[data.rebalancing] ?? 'idle',
         [`Automatic rebalancing: ${data.rebalancing}`, h('br'), muted(data.rebalancingReason)])),
-      data.certificates.map(({ description, expiryMillis }) => {
-        const [tone, words] = validity(view, expiryMillis);
-        return tone !== 'good' && h('p.line', {}, badge(tone, `A certificate of ${node.name} ${words}: ${description}`));
+      data.certificates.map(certificate => {
+        const [tone, words] = validity(view, certificate);
+        return tone !== 'good' && h('p.line', {}, badge(tone, `A certificate of ${node.name} ${words}: ${certificate.description}`));
       })),
     card('Parents', mayAct() && button('Spread evenly', () => propose('SPREAD_SATELLITES', node.id)),
       table(['Parent', 'State', 'Satellites', mayAct() && 'Action'], data.parents.map(parentRow))));
@@ -55,7 +55,7 @@ function summary(view, { node, data }) {
 
 function satelliteList(view, { node, data }) {
   const stateTone = satellite => TONES[satellite.state] ?? 'bad';
-  const urgency = satellite => satellite.parent && satellite.expiryMillis ? validity(view, satellite.expiryMillis)[0] : stateTone(satellite);
+  const urgency = satellite => satellite.parent && satellite.expiryMillis ? validity(view, satellite)[0] : stateTone(satellite);
   const hasCertificates = data.satellites.some(satellite => satellite.expiryMillis);
   return searchCard({
     title: 'Satellites',
@@ -66,7 +66,7 @@ function satelliteList(view, { node, data }) {
       satellite.address,
       badge(stateTone(satellite), [satellite.state.replace('_', ' '), satellite.reason && [h('br'), muted(satellite.reason)]]),
       [satellite.parent ? nameOf(satellite.parent) : muted('none'), satellite.pinnedParent !== 0 && tag('pinned')],
-      satellite.expiryMillis ? badge(...validity(view, satellite.expiryMillis)) : null,
+      satellite.expiryMillis ? badge(...validity(view, satellite)) : null,
       h('div.tools', {}, satelliteActions(node, data.parents, satellite)),
     ]),
     empty: 'No satellites are configured.',

@@ -26,6 +26,15 @@ class SatelliteTrustIT {
     private static final String CHANGED = "certificates for satellite connections have changed";
     private static final String REPLACED = "The connection to the parent was replaced";
 
+    /** Issues the satellite's certificate again, with one of its ten days left. */
+    private static final String NEAR_EXPIRY = """
+            printf '[ca]\\ndefault_ca=own\\n[own]\\ndatabase=index\\nserial=serial\\nnew_certs_dir=.\\n' > ca.cnf
+            printf 'policy=any\\ndefault_md=sha256\\ncopy_extensions=copy\\n[any]\\ncommonName=supplied\\n' >> ca.cnf
+            : > index
+            openssl req -new -key edge.key -subj /CN=edge -addext subjectAltName=DNS:localhost -out request
+            openssl ca -batch -notext -config ca.cnf -rand_serial -in request -cert ca.pem -keyfile ca.key \\
+                -startdate "$(date -u -d '-9 days' +%Y%m%d%H%M%SZ)" -days 1 -out edge.pem""";
+
     @TempDir
     Path directory;
 
@@ -118,18 +127,14 @@ class SatelliteTrustIT {
 
     @Test
     void acceptsParentWithCertificatesFromTheManual() throws Exception {
-        String commands = commandsOfTheManual();
-        make(commands);
+        make(commandsOfTheManual().replace("-days 3650", "-days 10"));
         NodeProcess satellite = start("satellite", 1001, certificates("edge"));
         NodeProcess parent = start("full", 1, certificates("parent"));
         awaitHeld(parent);
         assertFalse((parent.log() + satellite.log()).contains("expires"), parent::log);
+        assertFalse(parent.shell("carousel:satellites status").contains("Warning"));
 
-        String shortLived = commands.lines()
-                .filter(line -> line.contains("new()") || line.contains("new edge"))
-                .collect(Collectors.joining("\n"))
-                .replace("-days 3650", "-days 10");
-        make(shortLived);
+        make(NEAR_EXPIRY);
         satellite.shell("carousel:cfgtool -R");
         Await.untilAsserted("both warn about the new certificate", () -> {
             assertTrue(satellite.log().contains("edge.pem expires at"), satellite::log);
@@ -217,7 +222,15 @@ class SatelliteTrustIT {
         String second = secret("b");
         Pair pair = new Pair(first);
 
-        pair.rotate(holder -> first + "\nextra_" + second, holder -> second + "\nextra_" + first, holder -> second);
+        pair.reload(pair.parent, first + "\nextra_" + second);
+        pair.reload(pair.satellite, first + "\nextra_" + second);
+        pair.renew(pair.parent, second + "\nextra_" + first);
+        String status = "carousel:satellites status";
+        awaitOutput(pair.parent, status, "present the extra secret " + directory.resolve("a") + ": 1001 (edge)");
+        pair.renew(pair.satellite, second + "\nextra_" + first);
+        awaitOutput(pair.parent, status, "present " + directory.resolve("b") + ": 1001 (edge)");
+        pair.reload(pair.parent, second);
+        pair.reload(pair.satellite, second);
         pair.assertNeverDisconnected();
 
         pair.rotate(
@@ -226,7 +239,7 @@ class SatelliteTrustIT {
                 this::certificates);
         pair.assertNeverDisconnected();
 
-        make(commands.replace("new ca\n", "\n").replace("-days 3650", "-days 10"));
+        make(commands.replace("new ca\n", "\n").replace("-days 3650", "-days 10") + "\n" + NEAR_EXPIRY);
         pair.renew(pair.parent, certificates("parent"));
         pair.renew(pair.satellite, certificates("edge"));
         pair.parent.awaitProblem("The certificate of satellite 1001 expires at");

@@ -117,7 +117,7 @@ final class Signatures {
         context.registerService(
                 UnaryOperator.class, check, FrameworkUtil.asDictionary(Map.of("carousel.check", "signature")));
         if (signatures != null) {
-            Supplier<CompletionStage<Map<String, Instant>>> source =
+            Supplier<CompletionStage<Map<String, Map.Entry<Instant, Instant>>>> source =
                     () -> CompletableFuture.completedFuture(signatures.expiries());
             String advice = "The node rejects such a bundle at its next start after that time. Sign the bundle again,"
                     + " or add that certificate to the keystore of " + SIGNERS + ".";
@@ -176,15 +176,17 @@ final class Signatures {
                 : limits.stream().flatMap(Optional::stream).max(BY_EXPIRY);
     }
 
-    /** Returns when the certificates expire without which an accepted jar would be rejected, by description. */
-    Map<String, Instant> expiries() {
-        Map<String, Instant> expiries = new HashMap<>();
+    /** Returns the start and expiry of each certificate without which an accepted jar would be rejected. */
+    Map<String, Map.Entry<Instant, Instant>> expiries() {
+        Map<String, Map.Entry<Instant, Instant>> expiries = new HashMap<>();
         dependencies.forEach((jar, certificate) -> {
             if (Files.exists(jar)) {
                 expiries.merge(
                         "\"" + certificate.getSubjectX500Principal().getName() + "\" of a bundle's signer",
-                        certificate.getNotAfter().toInstant(),
-                        BinaryOperator.minBy(Comparator.naturalOrder()));
+                        Map.entry(
+                                certificate.getNotBefore().toInstant(),
+                                certificate.getNotAfter().toInstant()),
+                        BinaryOperator.minBy(Map.Entry.comparingByValue()));
             }
         });
         return expiries;

@@ -18,7 +18,7 @@ public record SatelliteOverview(
         Rebalancing rebalancing,
         List<Certificate> certificates) {
 
-    /** How long before a certificate expires the node starts to warn. */
+    /** The longest time before an expiry at which the node warns. It warns only in the last quarter of a lifetime. */
     public static final Duration CERTIFICATE_WARNING_PERIOD = Duration.ofDays(30);
 
     /** Copies the lists. */
@@ -39,8 +39,14 @@ public record SatelliteOverview(
      * A certificate of this node.
      *
      * @param description its subject and file
+     * @param start the start of its validity
      */
-    public record Certificate(String description, Instant expiry) {}
+    public record Certificate(String description, Instant expiry, Instant start) {
+        /** Creates a certificate whose start is unknown, and therefore {@link Instant#EPOCH}. */
+        public Certificate(String description, Instant expiry) {
+            this(description, expiry, Instant.EPOCH);
+        }
+    }
 
     /**
      * The state of automatic rebalancing.

@@ -15,6 +15,10 @@ import org.jspecify.annotations.Nullable;
  *     is unknown or certificates are not used
  * @param release the release with which it last connected, such as {@code 0.8.0} or {@code 0.7.0 or older}. It is empty
  *     if that is unknown, as with a parent of release 0.7.0
+ * @param certificateStart the start of the validity that ends at {@code certificateExpiry}, or {@link Instant#EPOCH} if
+ *     that is unknown
+ * @param credentials the join secret or authority with which it last connected, named for an administrator. It is empty
+ *     if that is unknown, as with a parent of release 0.8.0
  */
 public record SatelliteStatus(
         int nodeId,
@@ -25,7 +29,34 @@ public record SatelliteStatus(
         String reason,
         int pinnedParentId,
         @Nullable Instant certificateExpiry,
-        String release) {
+        String release,
+        Instant certificateStart,
+        String credentials) {
+
+    /** Creates the state of a satellite whose credentials are unknown. */
+    public SatelliteStatus(
+            int nodeId,
+            String name,
+            String address,
+            int parentId,
+            State state,
+            String reason,
+            int pinnedParentId,
+            @Nullable Instant certificateExpiry,
+            String release) {
+        this(
+                nodeId,
+                name,
+                address,
+                parentId,
+                state,
+                reason,
+                pinnedParentId,
+                certificateExpiry,
+                release,
+                Instant.EPOCH,
+                "");
+    }
 
     /** Creates the state of a satellite whose release is unknown. */
     public SatelliteStatus(

@@ -1,7 +1,7 @@
 /** Satellites: nodes outside the ring that use the cluster through a parent, which is a ring member. */
 @Export
 @NullMarked
-@Version("1.1.0")
+@Version("1.2.0")
 package carousel.api.satellite;
 
 import org.jspecify.annotations.NullMarked;

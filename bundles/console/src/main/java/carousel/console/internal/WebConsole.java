@@ -105,8 +105,8 @@ public final class WebConsole {
                     names,
                     new ConsoleServlet(console, new RequestAuthenticator(settings, names, logins)));
             LOG.info("The console is at {}", server.url());
-            if (names.hasTls()) {
-                certificateWatch.start(names.expiry(), InstantSource.system());
+            if (names.validity() != null) {
+                certificateWatch.start(names.validity(), InstantSource.system());
             }
             return new Serving(server, logins, registerCertificate(context, names));
         } catch (RuntimeException e) {
@@ -117,8 +117,11 @@ public final class WebConsole {
     }
 
     private static ServiceRegistration<?> registerCertificate(BundleContext context, ServerNames names) {
-        Map<String, Instant> expiries = names.hasTls() ? Map.of("of the console", names.expiry()) : Map.of();
-        Supplier<CompletionStage<Map<String, Instant>>> source = () -> CompletableFuture.completedFuture(expiries);
+        Map<String, Map.Entry<Instant, Instant>> expiries = names.validity() != null
+                ? Map.of("of the console", names.validity().toEntry())
+                : Map.of();
+        Supplier<CompletionStage<Map<String, Map.Entry<Instant, Instant>>>> source =
+                () -> CompletableFuture.completedFuture(expiries);
         return context.registerService(
                 Supplier.class,
                 source,

@@ -21,23 +21,25 @@ final class CertificateCollector implements MultiCollector {
 
     static final List<Metric> METRICS = List.of(EXPIRY);
 
-    private final Supplier<List<Supplier<CompletionStage<Map<String, Instant>>>>> sources;
+    private final Supplier<List<Supplier<CompletionStage<Map<String, Map.Entry<Instant, Instant>>>>>> sources;
 
-    CertificateCollector(Supplier<List<Supplier<CompletionStage<Map<String, Instant>>>>> sources) {
+    CertificateCollector(Supplier<List<Supplier<CompletionStage<Map<String, Map.Entry<Instant, Instant>>>>>> sources) {
         this.sources = sources;
     }
 
     @Override
     public MetricSnapshots collect() {
-        Map<String, Instant> all = new TreeMap<>();
+        Map<String, Map.Entry<Instant, Instant>> all = new TreeMap<>();
         for (var source : sources.get()) {
-            Map<String, Instant> expiries = MonitoringQueries.await(source.get().toCompletableFuture(), "certificates");
+            Map<String, Map.Entry<Instant, Instant>> expiries =
+                    MonitoringQueries.await(source.get().toCompletableFuture(), "certificates");
             if (expiries != null) {
                 all.putAll(expiries);
             }
         }
         GaugeSnapshot.Builder gauge = EXPIRY.newGauge();
-        all.forEach((name, expiry) -> gauge.dataPoint(point(EXPIRY.labels(name), (double) expiry.getEpochSecond())));
+        all.forEach((name, expiry) -> gauge.dataPoint(
+                point(EXPIRY.labels(name), (double) expiry.getValue().getEpochSecond())));
         return all.isEmpty() ? MetricSnapshots.of() : MetricSnapshots.of(gauge.build());
     }
 }

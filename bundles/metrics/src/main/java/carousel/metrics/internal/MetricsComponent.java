@@ -47,7 +47,7 @@ public final class MetricsComponent {
     volatile @Nullable Satellites satellites;
 
     @Reference(service = Supplier.class, target = "(carousel.certificates=*)", policy = ReferencePolicy.DYNAMIC)
-    volatile List<Supplier<CompletionStage<Map<String, Instant>>>> certificates = List.of();
+    volatile List<Supplier<CompletionStage<Map<String, Map.Entry<Instant, Instant>>>>> certificates = List.of();
 
     private final List<HttpExporter> exporters;
     private final @Nullable StatisticsBeans beans;
@@ -93,7 +93,7 @@ public final class MetricsComponent {
             Supplier<@Nullable Quorum> quorum,
             Supplier<@Nullable Votequorum> votequorum,
             Supplier<@Nullable SatelliteOverview> satellites,
-            Supplier<List<Supplier<CompletionStage<Map<String, Instant>>>>> certificates) {
+            Supplier<List<Supplier<CompletionStage<Map<String, Map.Entry<Instant, Instant>>>>>> certificates) {
         return List.of(
                 new MapCollector(cmap),
                 new DiagnosisCollector(node),

@@ -3,6 +3,7 @@ package carousel.metrics.internal;
 import static carousel.metrics.internal.SnapshotBuilders.count;
 import static carousel.metrics.internal.SnapshotBuilders.point;
 
+import carousel.api.internal.CertificateValidity;
 import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.SatelliteStatus;
 import io.prometheus.metrics.model.registry.MultiCollector;
@@ -15,6 +16,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,11 @@ final class SatelliteCollector implements MultiCollector {
             "Unix time at which the satellite's certificate expires",
             "satellite",
             "name");
+    private static final Metric SATELLITE_WARNING = Metric.gauge(
+            "carousel_satellite_certificate_warning_seconds",
+            "Unix time from which the satellite's certificate needs renewal",
+            "satellite",
+            "name");
     private static final Metric LOAD =
             Metric.gauge("carousel_parent_satellites", "Satellites that are connected to the parent", "node");
     private static final Metric DRAINING =
@@ -40,11 +47,24 @@ final class SatelliteCollector implements MultiCollector {
             "carousel_parent_certificate_expiry_seconds",
             "Unix time at which a certificate of this parent expires",
             "certificate");
+    private static final Metric PARENT_WARNING = Metric.gauge(
+            "carousel_parent_certificate_warning_seconds",
+            "Unix time from which a certificate of this parent needs renewal",
+            "certificate");
     private static final Metric MOVES = Metric.counter(
             "carousel_parent_rebalance_moves", "Satellites that this parent has handed over automatically");
 
-    static final List<Metric> METRICS =
-            List.of(STATES, PARENT, DISCONNECTED, SATELLITE_EXPIRY, LOAD, DRAINING, PARENT_EXPIRY, MOVES);
+    static final List<Metric> METRICS = List.of(
+            STATES,
+            PARENT,
+            DISCONNECTED,
+            SATELLITE_EXPIRY,
+            SATELLITE_WARNING,
+            LOAD,
+            DRAINING,
+            PARENT_EXPIRY,
+            PARENT_WARNING,
+            MOVES);
 
     private final Supplier<@Nullable SatelliteOverview> source;
 
@@ -74,6 +94,7 @@ final class SatelliteCollector implements MultiCollector {
         GaugeSnapshot.Builder parents = PARENT.newGauge();
         GaugeSnapshot.Builder reasons = DISCONNECTED.newGauge();
         GaugeSnapshot.Builder expiries = SATELLITE_EXPIRY.newGauge();
+        GaugeSnapshot.Builder warnings = SATELLITE_WARNING.newGauge();
         for (SatelliteStatus satellite : satellites) {
             String id = Integer.toString(satellite.nodeId());
             parents.dataPoint(point(PARENT.labels(id, satellite.name()), Integer.toUnsignedLong(satellite.parentId())));
@@ -83,12 +104,17 @@ final class SatelliteCollector implements MultiCollector {
                                 id, satellite.name(), satellite.state().label()),
                         1));
             }
-            Instant expiry = satellite.certificateExpiry();
-            if (expiry != null) {
-                expiries.dataPoint(point(SATELLITE_EXPIRY.labels(id, satellite.name()), expiry.getEpochSecond()));
+            CertificateValidity dates = CertificateValidity.of(satellite);
+            if (dates != null) {
+                expiries.dataPoint(point(
+                        SATELLITE_EXPIRY.labels(id, satellite.name()),
+                        dates.expiry().getEpochSecond()));
+                warnings.dataPoint(point(
+                        SATELLITE_WARNING.labels(id, satellite.name()),
+                        dates.warningTime().getEpochSecond()));
             }
         }
-        return Stream.of(states.build(), parents.build(), reasons.build(), expiries.build());
+        return Stream.of(states.build(), parents.build(), reasons.build(), expiries.build(), warnings.build());
     }
 
     private static Stream<MetricSnapshot> parents(SatelliteOverview overview) {
@@ -99,16 +125,29 @@ final class SatelliteCollector implements MultiCollector {
             loads.dataPoint(point(LOAD.labels(id), parent.satelliteCount()));
             draining.dataPoint(point(DRAINING.labels(id), parent.draining() ? 1 : 0));
         }
-        // While an authority is being renewed, a file has two certificates with one subject. Labels must be unique.
-        Map<String, Long> earliest = new TreeMap<>();
-        for (SatelliteOverview.Certificate certificate : overview.certificates()) {
-            earliest.merge(certificate.description(), certificate.expiry().getEpochSecond(), Math::min);
-        }
-        GaugeSnapshot.Builder expiries = PARENT_EXPIRY.newGauge();
-        earliest.forEach((name, seconds) -> expiries.dataPoint(point(PARENT_EXPIRY.labels(name), seconds)));
         CounterSnapshot moves = MOVES.newCounter()
                 .dataPoint(count(Labels.EMPTY, overview.rebalancing().moves()))
                 .build();
-        return Stream.of(loads.build(), draining.build(), expiries.build(), moves);
+        return Stream.of(
+                loads.build(),
+                draining.build(),
+                certificates(overview, PARENT_EXPIRY, CertificateValidity::expiry),
+                certificates(overview, PARENT_WARNING, CertificateValidity::warningTime),
+                moves);
+    }
+
+    private static MetricSnapshot certificates(
+            SatelliteOverview overview, Metric metric, Function<CertificateValidity, Instant> time) {
+        // While an authority is being renewed, a file has two certificates with one subject. Labels must be unique.
+        Map<String, Long> earliest = new TreeMap<>();
+        for (SatelliteOverview.Certificate certificate : overview.certificates()) {
+            earliest.merge(
+                    certificate.description(),
+                    time.apply(CertificateValidity.of(certificate)).getEpochSecond(),
+                    Math::min);
+        }
+        GaugeSnapshot.Builder gauge = metric.newGauge();
+        earliest.forEach((name, seconds) -> gauge.dataPoint(point(metric.labels(name), seconds)));
+        return gauge.build();
     }
 }

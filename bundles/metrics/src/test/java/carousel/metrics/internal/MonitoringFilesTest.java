@@ -86,6 +86,7 @@ class MonitoringFilesTest {
                 () -> quorum,
                 () -> quorum,
                 () -> SatelliteCollectorTest.OVERVIEW,
-                () -> List.of(() -> CompletableFuture.completedFuture(Map.of("of the console", Instant.EPOCH))));
+                () -> List.of(() -> CompletableFuture.completedFuture(
+                        Map.of("of the console", Map.entry(Instant.EPOCH, Instant.EPOCH)))));
     }
 }

@@ -51,6 +51,15 @@ class SatelliteCollectorTest {
     }
 
     @Test
+    void shortLivedCertificatesNeedRenewalInTheirLastQuarter() {
+        assertEquals(
+                Map.of(Labels.of("satellite", "1001", "name", "a"), 3750.0),
+                values("carousel_satellite_certificate_warning_seconds"));
+        assertEquals(
+                Map.of(Labels.of("certificate", "ca"), 5250.0), values("carousel_parent_certificate_warning_seconds"));
+    }
+
+    @Test
     void reportsNothingOnOtherNodes() {
         assertEquals(0, new SatelliteCollector(() -> null).collect().size());
     }

@@ -1,10 +1,9 @@
 package carousel.console.internal.query;
 
+import carousel.api.internal.CertificateValidity;
 import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.SatelliteStatus;
-import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 
 /** A {@link SatelliteOverview} as consoles exchange it. */
 record SatelliteTopic(
@@ -16,7 +15,7 @@ record SatelliteTopic(
     /** The response of a node that is not a parent. */
     static final SatelliteTopic NONE = new SatelliteTopic(List.of(), List.of(), "", "", List.of());
 
-    /** A satellite. The parents and the certificate's expiry are 0 if there are none. */
+    /** A satellite. The parents and the certificate's times are 0 if there are none. */
     record Satellite(
             int id,
             String name,
@@ -25,11 +24,12 @@ record SatelliteTopic(
             int pinnedParent,
             String state,
             String reason,
-            long expiryMillis) {}
+            long expiryMillis,
+            long warningMillis) {}
 
     record Parent(int id, int satelliteCount, boolean draining) {}
 
-    record Certificate(String description, long expiryMillis) {}
+    record Certificate(String description, long expiryMillis, long warningMillis) {}
 
     static SatelliteTopic of(SatelliteOverview overview) {
         return new SatelliteTopic(
@@ -40,12 +40,15 @@ record SatelliteTopic(
                 overview.rebalancing().state().label(),
                 overview.rebalancing().reason(),
                 overview.certificates().stream()
-                        .map(one ->
-                                new Certificate(one.description(), one.expiry().toEpochMilli()))
+                        .map(one -> new Certificate(
+                                one.description(),
+                                one.expiry().toEpochMilli(),
+                                CertificateValidity.of(one).warningTime().toEpochMilli()))
                         .toList());
     }
 
     private static Satellite satellite(SatelliteStatus status) {
+        CertificateValidity dates = CertificateValidity.of(status);
         return new Satellite(
                 status.nodeId(),
                 status.name(),
@@ -54,7 +57,7 @@ record SatelliteTopic(
                 status.pinnedParentId(),
                 status.state().label(),
                 status.reason(),
-                Objects.requireNonNullElse(status.certificateExpiry(), Instant.EPOCH)
-                        .toEpochMilli());
+                dates == null ? 0 : dates.expiry().toEpochMilli(),
+                dates == null ? 0 : dates.warningTime().toEpochMilli());
     }
 }

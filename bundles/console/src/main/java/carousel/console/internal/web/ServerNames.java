@@ -1,6 +1,7 @@
 package carousel.console.internal.web;
 
 import carousel.api.config.AddressText;
+import carousel.api.internal.CertificateValidity;
 import carousel.api.os.FileErrors;
 import carousel.console.internal.support.ConsoleException;
 import java.io.IOException;
@@ -15,23 +16,25 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The names under which the console is served.
  *
  * @param certified the host names and IP addresses in the server's certificate, in lower case; empty without TLS
- * @param expiry when the first certificate of its chain expires; {@link Instant#MAX} without TLS
+ * @param validity the dates of the certificate of its chain that expires first; null without TLS
  */
-public record ServerNames(boolean hasTls, List<String> certified, Instant expiry) {
+public record ServerNames(
+        boolean hasTls, List<String> certified, @Nullable CertificateValidity validity) {
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|\\[[0:]+1]");
     private static final Pattern IP_ADDRESS = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}|\\[[^]]*]");
     private static final Pattern COMMON_NAME = Pattern.compile("(?:^|,)CN=([\\w.*-]+)(?=,|$)");
@@ -43,17 +46,17 @@ public record ServerNames(boolean hasTls, List<String> certified, Instant expiry
     public static ServerNames of(ConsoleSettings settings) {
         Path keystore = settings.keystore();
         if (keystore == null) {
-            return new ServerNames(false, List.of(), Instant.MAX);
+            return new ServerNames(false, List.of(), null);
         }
         List<String> names = new ArrayList<>();
-        List<Instant> expiries = new ArrayList<>();
+        List<CertificateValidity> expiries = new ArrayList<>();
         try (InputStream file = Files.newInputStream(keystore)) {
             KeyStore store = KeyStore.getInstance("PKCS12");
             store.load(file, settings.keystorePassword().toCharArray());
             for (String alias : Collections.list(store.aliases())) {
                 if (store.isKeyEntry(alias) && store.getCertificate(alias) instanceof X509Certificate certificate) {
                     for (Certificate each : store.getCertificateChain(alias)) {
-                        expiries.add(((X509Certificate) each).getNotAfter().toInstant());
+                        expiries.add(CertificateValidity.of((X509Certificate) each));
                     }
                     names.addAll(namesIn(certificate));
                 }
@@ -66,7 +69,9 @@ public record ServerNames(boolean hasTls, List<String> certified, Instant expiry
             throw ConsoleSettings.invalid("tls.keystore " + keystore + " has no private key");
         }
         return new ServerNames(
-                true, names.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList(), Collections.min(expiries));
+                true,
+                names.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList(),
+                Collections.min(expiries, Comparator.comparing(CertificateValidity::expiry)));
     }
 
     private static List<String> namesIn(X509Certificate certificate) throws CertificateParsingException {

@@ -5,13 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetAddress;
-import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ServerNamesTest {
     private final ServerNames tls =
-            new ServerNames(true, List.of("*.nodes.example", "gone.example", "one.example"), Instant.MAX);
+            new ServerNames(true, List.of("*.nodes.example", "gone.example", "one.example"), null);
 
     private static InetAddress address(String text) {
         return ServerNames.resolve(text).get(0);
@@ -44,7 +43,7 @@ class ServerNamesTest {
 
     @Test
     void plainHttpAllowsOnlyLoopback() {
-        ServerNames plain = new ServerNames(false, List.of(), Instant.MAX);
+        ServerNames plain = new ServerNames(false, List.of(), null);
         assertTrue(plain.allows("[::1]:9665"));
         assertFalse(plain.allows("192.0.2.1"));
     }

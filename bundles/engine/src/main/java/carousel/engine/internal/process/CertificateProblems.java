@@ -2,7 +2,7 @@ package carousel.engine.internal.process;
 
 import carousel.api.diagnosis.Problem;
 import carousel.api.diagnosis.ProblemSource;
-import carousel.api.satellite.SatelliteOverview;
+import carousel.api.internal.CertificateValidity;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +19,8 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 /**
  * Reports the certificates that expire soon or have expired.
  *
- * <p>A part of the node that depends on certificates registers a {@link Supplier} of their expiry times, by description.
- * Its property {@code carousel.certificates} holds the advice for their renewal. The metrics read the same services.
+ * <p>A part of the node that depends on certificates registers a {@link Supplier} of their starts and expiries, by
+ * description. Its property {@code carousel.certificates} holds the advice for their renewal. The metrics read the same services.
  * These use only the JDK's types, because the launcher has one.
  */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = ProblemSource.class, immediate = true)
@@ -28,8 +28,9 @@ public final class CertificateProblems implements ProblemSource {
     private static final String ADVICE = "carousel.certificates";
 
     @Reference(service = Supplier.class, target = "(" + ADVICE + "=*)", policy = ReferencePolicy.DYNAMIC)
-    private volatile List<Map.Entry<Map<String, Object>, Supplier<CompletionStage<Map<String, Instant>>>>> sources =
-            List.of();
+    private volatile List<
+                    Map.Entry<Map<String, Object>, Supplier<CompletionStage<Map<String, Map.Entry<Instant, Instant>>>>>>
+            sources = List.of();
 
     @Override
     public CompletionStage<List<Problem>> problems() {
@@ -44,19 +45,24 @@ public final class CertificateProblems implements ProblemSource {
         return all;
     }
 
-    static List<Problem> of(Map<String, Instant> expiries, String advice, Instant now) {
-        Instant horizon = now.plus(SatelliteOverview.CERTIFICATE_WARNING_PERIOD);
+    static List<Problem> of(Map<String, Map.Entry<Instant, Instant>> expiries, String advice, Instant now) {
         return new TreeMap<>(expiries)
                 .entrySet().stream()
-                        .filter(expiry -> expiry.getValue().isBefore(horizon))
-                        .map(expiry -> new Problem(
-                                Problem.Severity.WARNING,
-                                "certificate_expiring",
-                                expiry.getKey(),
-                                "The certificate " + expiry.getKey()
-                                        + (expiry.getValue().isBefore(now) ? " expired at " : " expires at ")
-                                        + expiry.getValue() + ".",
-                                advice))
+                        .filter(expiry -> new CertificateValidity(
+                                        expiry.getValue().getKey(),
+                                        expiry.getValue().getValue())
+                                .needsRenewal(now))
+                        .map(expiry ->
+                                problem(expiry.getKey(), expiry.getValue().getValue(), advice, now))
                         .toList();
+    }
+
+    private static Problem problem(String name, Instant expiry, String advice, Instant now) {
+        return new Problem(
+                Problem.Severity.WARNING,
+                "certificate_expiring",
+                name,
+                "The certificate " + name + (expiry.isBefore(now) ? " expired at " : " expires at ") + expiry + ".",
+                advice);
     }
 }

@@ -16,7 +16,7 @@ final class CredentialKeys {
     /** This node's certificate, in a PEM file of at most 1 MiB. It requires {@code keyfile} and {@code cafile}. */
     static final Key CERTFILE = TABLE.add(Key.text("satellites.certfile"));
 
-    /** The certificate's private key, in a PEM file of at most 1 MiB. */
+    /** The certificate's private key, in an unencrypted PEM file of at most 1 MiB: PKCS #8, PKCS #1 or SEC 1. */
     static final Key KEYFILE = TABLE.add(Key.text("satellites.keyfile"));
 
     /** The certificates of the authorities, in a PEM file of at most 1 MiB. */

@@ -199,6 +199,11 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         return session == null ? null : session.peerExpiry();
     }
 
+    /** Returns the join secret or authority with which the peer has authenticated, or null until then. */
+    public @Nullable TrustAnchor peerAnchor() {
+        return session == null ? null : session.authentication().peer();
+    }
+
     TrustedPeers.@Nullable Authentication authentication() {
         return session == null ? null : session.authentication();
     }

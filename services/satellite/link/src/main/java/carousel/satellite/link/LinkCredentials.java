@@ -7,6 +7,7 @@ import carousel.api.loop.LoopTimer;
 import carousel.api.process.ThreadPools;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -29,6 +30,11 @@ public final class LinkCredentials {
 
         /** Reports that loading failed and that there are no earlier credentials. The reason has been logged. */
         default void missing() {}
+
+        /** Returns whether it is a fault that this node has no credentials. */
+        default boolean needsCredentials() {
+            return true;
+        }
     }
 
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
@@ -130,7 +136,10 @@ public final class LinkCredentials {
     }
 
     private void failed(String problem) {
-        if (current == null) {
+        if (current == null && !listener.needsCredentials()) {
+            LOG.info("This node is not a parent of satellites: {}", problem);
+            listener.missing();
+        } else if (current == null) {
             LOG.error(
                     "{}: {} Correct this and reload the configuration.",
                     role == LinkSecurity.Role.PARENT
@@ -153,14 +162,18 @@ public final class LinkCredentials {
             return;
         }
         Instant now = Instant.now();
+        Duration delay = CertificateExpiry.WARNING_INTERVAL;
         for (CertificateExpiry expiry : security.expiries()) {
             if (expiry.hasPassed(now)) {
                 LOG.error("A certificate for satellite connections is not valid: {}", expiry.describe(now));
             } else if (expiry.isNear(now)) {
                 LOG.warn("A certificate for satellite connections expires soon: {}", expiry.describe(now));
+            } else if (expiry.isNear(now.plus(delay))) {
+                // A short-lived certificate could expire before the next daily check.
+                delay = Duration.between(now, expiry.validity().warningTime());
             }
         }
-        expiryCheck.start(CertificateExpiry.WARNING_INTERVAL.toNanos());
+        expiryCheck.start(delay.toNanos());
     }
 
     /** Stops the certificate expiry warnings and discards the result of a load in progress. */

@@ -2,19 +2,17 @@ package carousel.satellite.link;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.crypto.ClusterSecret;
+import carousel.satellite.link.pem.Certificates;
+import carousel.satellite.link.pem.HostNames;
+import carousel.satellite.link.pem.OwnCertificate;
 import carousel.tls.ClusterTls;
 import carousel.tls.KeyFiles;
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.SslProvider;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyException;
 import java.security.MessageDigest;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -24,16 +22,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** TLS between a parent and a satellite of the same cluster. */
@@ -59,7 +53,7 @@ public final class LinkSecurity {
     /** How the credentials of an open connection relate to the current ones. */
     public enum Standing {
         CURRENT,
-        /** This end has other credentials now. The connection should be replaced. */
+        /** This end has other credentials now, or a new certificate of the authority. The connection should be replaced. */
         OUTDATED,
         /** The peer's secret or authority is no longer trusted. The connection must be closed. */
         WITHDRAWN
@@ -80,21 +74,19 @@ public final class LinkSecurity {
     private static final int NO_RESUMPTION_TIMEOUT_SECONDS = 8 * 24 * 60 * 60;
 
     private final Role role;
-    private final Map<TrustAnchor, X509TrustManager> anchors = new LinkedHashMap<>();
+    private final Map<TrustAnchor, TrustedPeers.Trust> anchors = new LinkedHashMap<>();
     private final List<CertificateExpiry> expiries = new ArrayList<>();
 
-    /** The fingerprint of the credentials that this end presents. */
-    private final String identity;
-
-    private final Function<InetSocketAddress, SSLEngine> engines;
+    private final TrustedPeers.Identity identity;
+    private final SSLContext context;
 
     /**
      * Derives the credentials from a join secret. It generates a key pair, so it must not be called on the event loop.
      */
     public LinkSecurity(byte[] joinSecret, Role role) throws GeneralSecurityException {
         this.role = role;
-        identity = fingerprint(joinSecret);
-        engines = presenting(trust(joinSecret));
+        identity = new TrustedPeers.Identity(fingerprint(joinSecret), null);
+        context = presenting(trust("the join secret", joinSecret));
     }
 
     private LinkSecurity(ClusterConfiguration configuration, Role role) throws IOException, GeneralSecurityException {
@@ -111,37 +103,36 @@ public final class LinkSecurity {
                     "The section satellites has neither secretfile nor certfile, and satellites do not use"
                             + " the cluster key. Name a join secret as secretfile, or set certfile, keyfile and cafile.");
         }
-        try {
-            if (keys.containsKey(AUTHORITY) || hasCertificate) {
-                trustAuthorities(keys);
-            }
-            if (keys.containsKey(EXTRA_SECRET)) {
-                trust(readSecret(configuration, EXTRA_SECRET));
-            }
-            if (secretFile != null) {
-                byte[] secret = readSecret(configuration, JOIN_SECRET);
-                identity = fingerprint(secret);
-                engines = presenting(trust(secret));
-            } else {
-                byte[] own = Certificates.read(keys, OWN);
-                byte[] key = Certificates.read(keys, KEY);
-                identity = fingerprint(own, key);
-                engines = presenting(new ByteArrayInputStream(own), new ByteArrayInputStream(key));
-                List<X509Certificate> chain = Certificates.parse(own);
-                if (!Certificates.isKeyOf(chain.get(0), key)) {
-                    throw new IOException("The key in " + keys.get(KEY)
-                            + " does not belong to the first certificate in " + keys.get(OWN) + ".");
-                }
-                expiries.addAll(0, expiriesOf(chain, keys.get(OWN)));
-            }
-        } catch (IllegalArgumentException | CertificateException e) {
-            String expected = hasCertificate
-                    ? keys.get(OWN) + " and " + keys.get(AUTHORITY) + ", and an unencrypted PKCS #8 key in "
-                            + keys.get(KEY) + ", all"
-                    : keys.get(AUTHORITY) + ",";
-            throw new IOException(
-                    "Expected certificates in " + expected + " in PEM format (ASCII): " + e.getMessage(), e);
+        List<X509Certificate> authorities =
+                keys.containsKey(AUTHORITY) || hasCertificate ? trustAuthorities(keys) : List.of();
+        if (keys.containsKey(EXTRA_SECRET)) {
+            trust("the extra secret " + keys.get(EXTRA_SECRET), readSecret(configuration, EXTRA_SECRET));
         }
+        if (secretFile != null) {
+            byte[] secret = readSecret(configuration, JOIN_SECRET);
+            identity = new TrustedPeers.Identity(fingerprint(secret), null);
+            context = presenting(trust(secretFile, secret));
+        } else {
+            byte[] certificatePem = Certificates.read(keys, OWN);
+            byte[] keyPem = Certificates.read(keys, KEY);
+            OwnCertificate own;
+            try {
+                own = OwnCertificate.of(certificatePem, keyPem);
+            } catch (KeyException e) {
+                throw unusable(keys, KEY, e);
+            } catch (IllegalArgumentException | CertificateException e) {
+                throw unusable(keys, OWN, e);
+            }
+            List<X509Certificate> chain = own.chainTo(authorities);
+            identity = new TrustedPeers.Identity(
+                    fingerprint(certificatePem, keyPem), CertificateExpiry.first(chain, "of this node"));
+            context = presenting(own);
+            expiries.addAll(0, expiriesOf(chain, keys.get(OWN)));
+        }
+    }
+
+    private static IOException unusable(Map<String, String> keys, String key, Exception cause) {
+        return new IOException(key + " " + keys.get(key) + " is unusable: " + cause.getMessage() + ".", cause);
     }
 
     /**
@@ -166,16 +157,33 @@ public final class LinkSecurity {
         return secret;
     }
 
-    private void trustAuthorities(Map<String, String> keys) throws IOException, GeneralSecurityException {
-        List<X509Certificate> authorities = Certificates.parse(Certificates.read(keys, AUTHORITY));
+    private List<X509Certificate> trustAuthorities(Map<String, String> keys)
+            throws IOException, GeneralSecurityException {
+        List<X509Certificate> authorities;
+        try {
+            authorities = Certificates.parseAuthorities(Certificates.read(keys, AUTHORITY));
+        } catch (IllegalArgumentException | CertificateException e) {
+            throw unusable(keys, AUTHORITY, e);
+        }
         for (X509Certificate authority : authorities) {
             // An authority whose certificate is issued again for the same key stays the same.
             String fingerprint = fingerprint(
                     authority.getSubjectX500Principal().getEncoded(),
                     authority.getPublicKey().getEncoded());
-            anchors.put(new TrustAnchor(TrustAnchor.Kind.AUTHORITY, fingerprint), Certificates.trustManager(authority));
+            anchors.put(
+                    new TrustAnchor(TrustAnchor.Kind.AUTHORITY, fingerprint),
+                    new TrustedPeers.Trust(describe(authority), Certificates.trustManager(authority), authority));
         }
         expiries.addAll(expiriesOf(authorities, keys.get(AUTHORITY)));
+        return authorities;
+    }
+
+    /** The old and the new authority often have one name, so this adds the start of OpenSSL's SHA-256 fingerprint. */
+    private static String describe(X509Certificate authority) throws GeneralSecurityException {
+        byte[] hash = MessageDigest.getInstance("SHA-256").digest(authority.getEncoded());
+        return "a certificate of the authority \""
+                + PeerText.printable(authority.getSubjectX500Principal().getName()) + "\" (SHA-256 "
+                + HexFormat.ofDelimiter(":").withUpperCase().formatHex(hash, 0, Integer.BYTES) + ")";
     }
 
     private static List<CertificateExpiry> expiriesOf(List<X509Certificate> certificates, @Nullable String file) {
@@ -185,29 +193,20 @@ public final class LinkSecurity {
     }
 
     /** Accepts the peers that have a secret, and returns the credentials with which this end can prove that it has. */
-    private KeyManager trust(byte[] secret) throws GeneralSecurityException {
+    private KeyManager trust(String description, byte[] secret) throws GeneralSecurityException {
         ClusterTls tls = new ClusterTls(secret, role.purpose, role.peer().purpose);
-        anchors.put(new TrustAnchor(TrustAnchor.Kind.JOIN_SECRET, fingerprint(secret)), tls.trustManager());
+        anchors.put(
+                new TrustAnchor(TrustAnchor.Kind.JOIN_SECRET, fingerprint(secret)),
+                new TrustedPeers.Trust(description, tls.trustManager(), null));
         return tls.keyManager();
     }
 
     /** Uses the JDK directly, because Netty's context costs a small satellite several megabytes. */
-    private Function<InetSocketAddress, SSLEngine> presenting(KeyManager own) throws GeneralSecurityException {
-        SSLContext context = SSLContext.getInstance(VERSION);
-        context.init(new KeyManager[] {own}, new TrustManager[] {new TrustedPeers(anchors, identity)}, null);
-        context.getServerSessionContext().setSessionTimeout(NO_RESUMPTION_TIMEOUT_SECONDS);
-        return satellite -> context.createSSLEngine(satellite.getHostString(), satellite.getPort());
-    }
-
-    private Function<InetSocketAddress, SSLEngine> presenting(InputStream certificate, InputStream key)
-            throws SSLException {
-        SslContextBuilder builder = role == Role.PARENT
-                ? SslContextBuilder.forClient().keyManager(certificate, key)
-                : SslContextBuilder.forServer(certificate, key).sessionTimeout(NO_RESUMPTION_TIMEOUT_SECONDS);
-        SslContext context = builder.trustManager(new TrustedPeers(anchors, identity))
-                .sslProvider(SslProvider.JDK)
-                .build();
-        return satellite -> context.newEngine(ByteBufAllocator.DEFAULT, satellite.getHostString(), satellite.getPort());
+    private SSLContext presenting(KeyManager own) throws GeneralSecurityException {
+        SSLContext created = SSLContext.getInstance(VERSION);
+        created.init(new KeyManager[] {own}, new TrustManager[] {new TrustedPeers(anchors, identity)}, null);
+        created.getServerSessionContext().setSessionTimeout(NO_RESUMPTION_TIMEOUT_SECONDS);
+        return created;
     }
 
     private static String fingerprint(byte[]... contents) throws GeneralSecurityException {
@@ -218,14 +217,16 @@ public final class LinkSecurity {
         return HexFormat.of().formatHex(digest.digest());
     }
 
-    /** Returns the secrets and authorities with which peers may authenticate. */
-    public Set<TrustAnchor> anchors() {
-        return Set.copyOf(anchors.keySet());
+    /** Returns the secrets and authorities with which peers may authenticate, each with its name for an administrator. */
+    public Map<TrustAnchor, String> anchors() {
+        Map<TrustAnchor, String> descriptions = new LinkedHashMap<>();
+        anchors.forEach((anchor, trust) -> descriptions.put(anchor, trust.description()));
+        return descriptions;
     }
 
     /** Returns whether this end presents the same credentials with {@code other}. */
     public boolean hasSameIdentity(LinkSecurity other) {
-        return identity.equals(other.identity);
+        return identity.fingerprint().equals(other.identity.fingerprint());
     }
 
     /** Returns whether {@code other} was made from the same secrets and certificates. */
@@ -236,10 +237,15 @@ public final class LinkSecurity {
     /** Judges a connection that may have been made with earlier credentials. An unfinished handshake is withdrawn. */
     public Standing standing(LinkChannel link) {
         TrustedPeers.Authentication proof = link.authentication();
-        if (proof == null || !anchors.containsKey(proof.peer())) {
+        TrustedPeers.Trust trust = proof == null ? null : anchors.get(proof.peer());
+        if (proof == null || trust == null) {
             return Standing.WITHDRAWN;
         }
-        return identity.equals(proof.identity()) ? Standing.CURRENT : Standing.OUTDATED;
+        // A connection ends with the certificate of the authority that it was made with.
+        return identity.fingerprint().equals(proof.identity().fingerprint())
+                        && Objects.equals(trust.authority(), proof.trust().authority())
+                ? Standing.CURRENT
+                : Standing.OUTDATED;
     }
 
     /** Returns the expiry of each certificate in this node's files. */
@@ -249,15 +255,16 @@ public final class LinkSecurity {
 
     /** Creates the TLS handler for one connection to or from the satellite that listens on this address. */
     public SslHandler newHandler(InetSocketAddress satellite) {
-        SSLEngine engine = engines.apply(satellite);
+        SSLEngine engine = context.createSSLEngine(satellite.getHostString(), satellite.getPort());
         engine.setUseClientMode(role == Role.PARENT);
         SSLParameters parameters = engine.getSSLParameters();
         parameters.setProtocols(new String[] {VERSION});
-        if (role == Role.PARENT) {
-            // A certificate must name the satellite's address, so that one satellite cannot impersonate another.
-            parameters.setEndpointIdentificationAlgorithm("HTTPS");
-        } else {
+        if (role == Role.SATELLITE) {
             parameters.setNeedClientAuth(true);
+        } else if (!HostNames.isRejectedByJdk(satellite.getHostString())) {
+            // A certificate must name the satellite's address, so that one satellite cannot impersonate another.
+            // Without this setting, TrustedPeers checks the name.
+            parameters.setEndpointIdentificationAlgorithm("HTTPS");
         }
         engine.setSSLParameters(parameters);
         SslHandler handler = new SslHandler(engine, false, Handshakes.executor());

@@ -1,12 +1,16 @@
 package carousel.satellite.link;
 
 import io.netty.util.concurrent.EventExecutor;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -16,32 +20,36 @@ final class PeerSession {
     /** Certificate expiry is rechecked at least this often, because the wall clock can jump. */
     private static final long MAX_CHECK_INTERVAL_MILLIS = 60_000;
 
-    private final TrustedPeers.@Nullable Authentication authentication;
+    private final TrustedPeers.Authentication authentication;
     private final @Nullable CertificateExpiry expiry;
-    private final @Nullable CertificateExpiry peerExpiry;
     private @Nullable Future<?> check;
 
     PeerSession(SSLSession session) throws SSLPeerUnverifiedException {
-        authentication = TrustedPeers.of(session);
-        expiry = CertificateExpiry.first(session);
-        // A certificate that is derived from a join secret never needs renewal.
-        peerExpiry = isOf(TrustAnchor.Kind.AUTHORITY) ? CertificateExpiry.firstOfPeer(session) : null;
+        TrustedPeers.Authentication proof = TrustedPeers.of(session);
+        if (proof == null) {
+            throw new SSLPeerUnverifiedException("the peer's certificate was not checked");
+        }
+        authentication = proof;
+        X509Certificate authority = authentication.trust().authority();
+        expiry = Stream.of(
+                        authentication.peerExpiry(),
+                        authentication.identity().expiry(),
+                        authority == null ? null : CertificateExpiry.of(authority, "in cafile"))
+                .filter(Objects::nonNull)
+                .min(Comparator.comparing(CertificateExpiry::notAfter))
+                .orElse(null);
     }
 
-    TrustedPeers.@Nullable Authentication authentication() {
+    TrustedPeers.Authentication authentication() {
         return authentication;
-    }
-
-    private boolean isOf(TrustAnchor.Kind kind) {
-        return authentication != null && authentication.peer().kind() == kind;
     }
 
     @Nullable
     CertificateExpiry peerExpiry() {
-        return peerExpiry;
+        return authentication.peerExpiry();
     }
 
-    /** Reports when a certificate of either end expires. TLS itself checks expiry only during the handshake. */
+    /** Reports when a certificate of either end or the peer's authority expires. TLS checks only during the handshake. */
     void watchExpiry(EventExecutor thread, InstantSource clock, Consumer<String> onExpired) {
         if (expiry == null) {
             return;

@@ -199,7 +199,7 @@ class LinkTest {
     }
 
     @Test
-    void expiryOfOwnCertificateAndAuthorityIsNearThirtyDaysBefore(@TempDir Path directory) throws Exception {
+    void expiryOfOwnCertificateAndAuthorityIsNearInTheLastQuarter(@TempDir Path directory) throws Exception {
         Map<String, String> keys = new Authority(directory, "ours").issue("edge", "serverAuth", "127.0.0.1");
         List<CertificateExpiry> expiries =
                 Authority.security(keys, LinkSecurity.Role.SATELLITE).expiries();
@@ -207,8 +207,8 @@ class LinkTest {
                 List.of("\"CN=edge\" in " + directory + "/edge.pem", "\"CN=ours\" in " + directory + "/ours.pem"),
                 expiries.stream().map(CertificateExpiry::certificate).toList());
         CertificateExpiry own = expiries.get(0);
-        assertFalse(own.isNear(own.notAfter().minus(Duration.ofDays(31))));
-        assertTrue(own.isNear(own.notAfter().minus(Duration.ofDays(29))));
+        assertFalse(own.isNear(own.notAfter().minus(Duration.ofHours(7))));
+        assertTrue(own.isNear(own.notAfter().minus(Duration.ofHours(5))));
     }
 
     @Test
@@ -368,7 +368,7 @@ class LinkTest {
                 with(ours.issue("edge", "serverAuth", "127.0.0.1"), "keyfile", directory.resolve("other.key"));
         IOException rejection =
                 assertThrows(IOException.class, () -> Authority.security(keys, LinkSecurity.Role.SATELLITE));
-        assertTrue(rejection.toString().contains("does not belong to the first certificate"), rejection::toString);
+        assertTrue(rejection.toString().contains("does not belong to any certificate"), rejection::toString);
     }
 
     @Test
@@ -391,7 +391,7 @@ class LinkTest {
                 assertThrows(IOException.class, () -> Authority.security(keys, LinkSecurity.Role.SATELLITE))
                         .getMessage());
         Path key = Files.writeString(directory.resolve("edge.key"), "nonsense");
-        assertTrue(problem.get().contains("unencrypted PKCS #8 key in " + key), problem);
+        assertTrue(problem.get().contains(key + " is unusable: it has no private key"), problem);
         Files.delete(key);
         assertTrue(problem.get().startsWith("satellites.keyfile " + key + " cannot be read"), problem);
         keys.remove("satellites.keyfile");

@@ -18,7 +18,6 @@ import carousel.satellite.link.LinkSockets;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +43,7 @@ import org.osgi.service.component.annotations.Reference;
         property = "carousel.certificates=Replace it, and reload the configuration.",
         immediate = true)
 public final class ParentAcceptorService extends AbstractClusterService
-        implements LocalService, ProblemSource, Supplier<CompletionStage<Map<String, Instant>>> {
+        implements LocalService, ProblemSource, Supplier<CompletionStage<Map<String, Map.Entry<Instant, Instant>>>> {
     /** Reuses cmap's service id, which is free: a satellite does not run cmap, and third parties cannot use it. */
     private static final int SERVICE_ID = 0;
 
@@ -54,7 +53,7 @@ public final class ParentAcceptorService extends AbstractClusterService
 
     private volatile @Nullable LinkCredentials credentials;
     private @Nullable ParentAcceptor acceptor;
-    private volatile Map<String, Instant> expiries = Map.of();
+    private volatile Map<String, Map.Entry<Instant, Instant>> expiries = Map.of();
 
     @Activate
     public ParentAcceptorService(
@@ -93,7 +92,7 @@ public final class ParentAcceptorService extends AbstractClusterService
 
     /** Returns when this satellite's certificates expire. Thread-safe. */
     @Override
-    public CompletionStage<Map<String, Instant>> get() {
+    public CompletionStage<Map<String, Map.Entry<Instant, Instant>>> get() {
         return CompletableFuture.completedFuture(expiries);
     }
 
@@ -108,8 +107,8 @@ public final class ParentAcceptorService extends AbstractClusterService
         expiries = security.expiries().stream()
                 .collect(Collectors.toMap(
                         CertificateExpiry::certificate,
-                        CertificateExpiry::notAfter,
-                        BinaryOperator.minBy(Comparator.naturalOrder())));
+                        expiry -> expiry.validity().toEntry(),
+                        BinaryOperator.minBy(Map.Entry.comparingByValue())));
         if (acceptor != null) {
             acceptor.replaceSecurity(security);
             return;

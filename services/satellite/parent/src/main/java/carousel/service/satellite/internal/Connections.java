@@ -227,6 +227,7 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
     /** Closes the connections that are no longer trusted or still in their handshake, and starts to replace others. */
     void credentialsChanged() {
         overview = null;
+        list.setAnchors(dialler.anchors());
         standbys.credentialsChanged(roster.satellites().keySet());
         renewals.credentialsChanged(connections.values());
         log.reset();
@@ -518,7 +519,10 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
     private void reportConnected(SatelliteConnection connection) {
         CertificateExpiry expiry = connection.expiry();
         list.connected(
-                connection.satellite().nodeId(), expiry == null ? null : expiry.notAfter(), connection.release());
+                connection.satellite().nodeId(),
+                expiry == null ? null : expiry.validity(),
+                connection.anchorId(),
+                connection.release());
     }
 
     @Override
@@ -586,6 +590,11 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
         return renewals.remaining() + standbys.outdatedCount();
     }
 
+    /** Returns whether this node accepts several join secrets or authorities, as during a rotation. */
+    boolean hasSeveralAnchors() {
+        return dialler.anchors().size() > 1;
+    }
+
     /** Returns the configuration of a satellite, or null if there is none with this id. */
     @Nullable
     Satellite satellite(int nodeId) {
@@ -601,7 +610,10 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
         Rebalancing rebalancing = rebalancer.status();
         if (overview == null || !overview.rebalancing().equals(rebalancing)) {
             List<SatelliteOverview.Certificate> certificates = dialler.certificates().stream()
-                    .map(expiry -> new SatelliteOverview.Certificate(expiry.certificate(), expiry.notAfter()))
+                    .map(expiry -> new SatelliteOverview.Certificate(
+                            expiry.certificate(),
+                            expiry.notAfter(),
+                            expiry.validity().start()))
                     .toList();
             overview = new SatelliteOverview(
                     list.satellites(rebalancer.pins()), list.parents(), rebalancing, certificates);

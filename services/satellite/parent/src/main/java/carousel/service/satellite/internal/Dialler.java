@@ -6,9 +6,11 @@ import carousel.api.loop.EventLoop;
 import carousel.satellite.link.CertificateExpiry;
 import carousel.satellite.link.LinkCredentials;
 import carousel.satellite.link.LinkSecurity;
+import carousel.satellite.link.TrustAnchor;
 import carousel.service.satellite.internal.config.Satellite;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Connects to satellites. Event loop only. The default methods are for a dialler that needs no credentials. */
@@ -46,6 +48,11 @@ interface Dialler {
     /** Returns the certificates in this node's files. There are none with a join secret. */
     default List<CertificateExpiry> certificates() {
         return List.of();
+    }
+
+    /** Returns the join secrets and authorities that this node accepts, each with its name. */
+    default Map<TrustAnchor, String> anchors() {
+        return Map.of();
     }
 
     /** Stops loading credentials and checking their expiry. */

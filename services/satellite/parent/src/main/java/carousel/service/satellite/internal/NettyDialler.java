@@ -12,6 +12,7 @@ import carousel.satellite.link.LinkCredentials;
 import carousel.satellite.link.LinkFailure;
 import carousel.satellite.link.LinkSecurity;
 import carousel.satellite.link.LinkSockets;
+import carousel.satellite.link.TrustAnchor;
 import carousel.service.satellite.internal.config.Satellite;
 import carousel.service.satellite.internal.send.Outbox;
 import io.netty.bootstrap.Bootstrap;
@@ -24,6 +25,7 @@ import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +74,12 @@ record NettyDialler(NettyEventLoop loop, LinkCredentials credentials, NameLookup
     public List<CertificateExpiry> certificates() {
         LinkSecurity security = credentials.current();
         return security == null ? List.of() : security.expiries();
+    }
+
+    @Override
+    public Map<TrustAnchor, String> anchors() {
+        LinkSecurity security = credentials.current();
+        return security == null ? Map.of() : security.anchors();
     }
 
     @Override

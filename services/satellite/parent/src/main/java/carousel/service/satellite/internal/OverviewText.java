@@ -1,11 +1,13 @@
 package carousel.service.satellite.internal;
 
+import carousel.api.internal.CertificateValidity;
 import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.SatelliteStatus;
 import carousel.text.Json.JsonObject;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -15,6 +17,8 @@ record OverviewText(SatelliteOverview overview, Instant now) {
     /** Certificates that were issued together expire together, and thousands of warnings would bury the status. */
     private static final int MAX_WARNINGS = 10;
 
+    private static final int MAX_NAMES = 10;
+
     /** Lists the satellites. A line names the release only if it differs from that of this parent. */
     String list(String ownRelease) {
         StringJoiner lines = new StringJoiner("\n").setEmptyValue("there are no satellites");
@@ -22,8 +26,9 @@ record OverviewText(SatelliteOverview overview, Instant now) {
             String parent = satellite.parentId() == 0
                     ? " has no parent: " + satellite.reason()
                     : " parent " + Integer.toUnsignedString(satellite.parentId());
-            Instant expiry = satellite.certificateExpiry();
-            String warning = expiry != null && isNear(expiry) ? "; its certificate " + describe(expiry) : "";
+            CertificateValidity dates = CertificateValidity.of(satellite);
+            String warning =
+                    dates != null && dates.needsRenewal(now) ? "; its certificate " + describe(dates.expiry()) : "";
             boolean differs =
                     !satellite.release().isEmpty() && !satellite.release().equals(ownRelease);
             lines.add(name(satellite) + parent + (differs ? "; release " + satellite.release() : "") + warning);
@@ -56,14 +61,17 @@ record OverviewText(SatelliteOverview overview, Instant now) {
         lines.add("Rebalancing: " + overview.rebalancing().state().label()
                 + (reason.isEmpty() ? "" : " (" + reason + ")"));
         for (SatelliteOverview.Certificate certificate : overview.certificates()) {
-            lines.add((isNear(certificate.expiry()) ? "Warning: the certificate " : "Certificate: ")
+            lines.add((CertificateValidity.of(certificate).needsRenewal(now)
+                            ? "Warning: the certificate "
+                            : "Certificate: ")
                     + certificate.description() + " " + describe(certificate.expiry()));
         }
         List<String> warnings = new ArrayList<>();
         for (SatelliteStatus satellite : satellites) {
-            Instant expiry = satellite.certificateExpiry();
-            if (expiry != null && isNear(expiry)) {
-                warnings.add("Warning: the certificate of satellite " + name(satellite) + " " + describe(expiry));
+            CertificateValidity dates = CertificateValidity.of(satellite);
+            if (dates != null && dates.needsRenewal(now)) {
+                warnings.add(
+                        "Warning: the certificate of satellite " + name(satellite) + " " + describe(dates.expiry()));
             }
         }
         warnings.stream().limit(MAX_WARNINGS).forEach(lines::add);
@@ -74,12 +82,34 @@ record OverviewText(SatelliteOverview overview, Instant now) {
         return lines.toString();
     }
 
-    private static String name(SatelliteStatus satellite) {
-        return satellite.nodeId() + " (" + satellite.name() + ")";
+    /** Names the satellites that present each join secret or authority. */
+    String credentials() {
+        StringJoiner lines = new StringJoiner("\n");
+        byCredentials(overview.satellites())
+                .forEach((credentials, satellites) -> lines.add(
+                        satellites.size() + " of " + overview.satellites().size() + " satellites "
+                                + (credentials.isEmpty() ? "have unknown credentials" : "present " + credentials) + ": "
+                                + names(satellites)));
+        return lines.toString();
     }
 
-    private boolean isNear(Instant expiry) {
-        return now.plus(SatelliteOverview.CERTIFICATE_WARNING_PERIOD).isAfter(expiry);
+    static Map<String, List<SatelliteStatus>> byCredentials(List<SatelliteStatus> satellites) {
+        return satellites.stream()
+                .collect(Collectors.groupingBy(SatelliteStatus::credentials, TreeMap::new, Collectors.toList()));
+    }
+
+    /** Names the first satellites, and counts the others. */
+    static String names(List<SatelliteStatus> satellites) {
+        String first =
+                satellites.stream().limit(MAX_NAMES).map(OverviewText::name).collect(Collectors.joining(", "));
+        return satellites.size() <= MAX_NAMES
+                ? first
+                : first + " and " + (satellites.size() - MAX_NAMES)
+                        + " more, which \"carousel satellites --json\" lists";
+    }
+
+    private static String name(SatelliteStatus satellite) {
+        return satellite.nodeId() + " (" + satellite.name() + ")";
     }
 
     private String describe(Instant expiry) {
@@ -127,6 +157,9 @@ record OverviewText(SatelliteOverview overview, Instant now) {
         }
         if (!satellite.release().isEmpty()) {
             json.with("release", satellite.release());
+        }
+        if (!satellite.credentials().isEmpty()) {
+            json.with("credentials", satellite.credentials());
         }
         Instant expiry = satellite.certificateExpiry();
         return expiry == null ? json : json.with("certificate_expiry", expiry.toString());

@@ -1,5 +1,6 @@
 package carousel.service.satellite.internal;
 
+import carousel.api.internal.CertificateValidity;
 import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.Satellites;
 import java.time.Instant;
@@ -15,12 +16,12 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
 
-/** Supplies the expiry times of this parent's certificates, and of the satellites' that expire first. */
+/** Supplies the expiry times of this parent's certificates, and of the satellites' that need renewal first. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = Supplier.class,
         property = "carousel.certificates=Replace it, and reload the configuration of the node that has it.")
-public final class ParentCertificates implements Supplier<CompletionStage<Map<String, Instant>>> {
+public final class ParentCertificates implements Supplier<CompletionStage<Map<String, Map.Entry<Instant, Instant>>>> {
     /** Thousands of satellites can expire on one day. The command and the metrics of the satellites show them all. */
     private static final int MAX_SATELLITES = 5;
 
@@ -32,24 +33,27 @@ public final class ParentCertificates implements Supplier<CompletionStage<Map<St
     }
 
     @Override
-    public CompletionStage<Map<String, Instant>> get() {
+    public CompletionStage<Map<String, Map.Entry<Instant, Instant>>> get() {
         // The query fails on a node that is no parent.
         return satellites.overview().handle((overview, failure) -> overview == null ? Map.of() : expiries(overview));
     }
 
-    static Map<String, Instant> expiries(SatelliteOverview overview) {
-        Map<String, Instant> expiries = new HashMap<>();
+    static Map<String, Map.Entry<Instant, Instant>> expiries(SatelliteOverview overview) {
+        Map<String, Map.Entry<Instant, Instant>> expiries = new HashMap<>();
         overview.certificates()
                 .forEach(own -> expiries.merge(
-                        own.description(), own.expiry(), BinaryOperator.minBy(Comparator.naturalOrder())));
+                        own.description(),
+                        CertificateValidity.of(own).toEntry(),
+                        BinaryOperator.minBy(Map.Entry.comparingByValue())));
         overview.satellites().stream()
                 .filter(satellite -> satellite.certificateExpiry() != null)
                 .map(satellite -> Map.entry(
                         "of satellite " + Integer.toUnsignedString(satellite.nodeId()),
-                        Objects.requireNonNull(satellite.certificateExpiry())))
-                .sorted(Map.Entry.comparingByValue())
+                        Objects.requireNonNull(CertificateValidity.of(satellite))))
+                .sorted(Map.Entry.comparingByValue(Comparator.comparing(CertificateValidity::warningTime)))
                 .limit(MAX_SATELLITES)
-                .forEach(expiry -> expiries.put(expiry.getKey(), expiry.getValue()));
+                .forEach(expiry ->
+                        expiries.put(expiry.getKey(), expiry.getValue().toEntry()));
         return expiries;
     }
 }

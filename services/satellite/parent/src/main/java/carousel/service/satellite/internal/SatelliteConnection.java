@@ -11,6 +11,7 @@ import carousel.satellite.link.LinkChannel;
 import carousel.satellite.link.PeerText;
 import carousel.satellite.link.Result;
 import carousel.satellite.link.Switchover;
+import carousel.satellite.link.TrustAnchor;
 import carousel.service.satellite.internal.config.Satellite;
 import carousel.service.satellite.internal.send.Outbox;
 import carousel.service.satellite.internal.send.SendBudget;
@@ -275,6 +276,12 @@ final class SatelliteConnection implements LinkChannel.Listener {
     @Nullable
     CertificateExpiry expiry() {
         return channel == null ? null : channel.peerExpiry();
+    }
+
+    /** Returns the id of the join secret or authority with which the satellite has authenticated, or 0. */
+    long anchorId() {
+        TrustAnchor anchor = channel == null ? null : channel.peerAnchor();
+        return anchor == null ? 0 : anchor.id();
     }
 
     /** Counts one periodic check, and returns whether the connection setup has timed out. */

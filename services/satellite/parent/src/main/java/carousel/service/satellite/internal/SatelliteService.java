@@ -5,6 +5,7 @@ import carousel.api.config.ReloadPlan;
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.GroupRelay;
 import carousel.api.internal.ServiceReport;
+import carousel.api.loop.EventLoop;
 import carousel.api.service.AbstractClusterService;
 import carousel.api.service.LocalService;
 import carousel.api.service.ServiceContext;
@@ -16,6 +17,7 @@ import carousel.service.satellite.internal.config.SatelliteSettings;
 import carousel.service.satellite.internal.reach.ParentHealth;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,9 +99,12 @@ final class SatelliteService extends AbstractClusterService implements LocalServ
 
     @Override
     public void changed(LinkSecurity security) {
-        SatellitesValidator.setCredentialsInUse(security);
-        if (connections != null) {
-            connections.credentialsChanged();
+        Connections parent = connections;
+        if (parent != null && node != null) {
+            EventLoop loop = node.loop();
+            parent.credentialsChanged();
+            SatellitesValidator.setRunningParent(new SatellitesValidator.RunningParent(
+                    security, () -> CompletableFuture.supplyAsync(parent::overview, loop)));
         }
     }
 
@@ -114,6 +119,12 @@ final class SatelliteService extends AbstractClusterService implements LocalServ
         return connections == null || connections.prepareStop();
     }
 
+    /** A witness is not installed to serve satellites, and is not given their join secret. */
+    @Override
+    public boolean needsCredentials() {
+        return !isWitness;
+    }
+
     @Override
     public void detach() {
         node = null;
@@ -123,7 +134,7 @@ final class SatelliteService extends AbstractClusterService implements LocalServ
     private void stopParent() {
         Connections parent = connections;
         connections = null;
-        SatellitesValidator.setCredentialsInUse(null);
+        SatellitesValidator.setRunningParent(null);
         if (parent != null) {
             parent.close();
         }

@@ -1,10 +1,12 @@
 package carousel.service.satellite.internal;
 
+import carousel.api.internal.CertificateValidity;
 import carousel.api.node.NodeNames;
 import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.SatelliteStatus;
 import carousel.api.satellite.SatelliteStatus.State;
 import carousel.satellite.link.PeerText;
+import carousel.satellite.link.TrustAnchor;
 import carousel.service.satellite.internal.config.Satellite;
 import carousel.service.satellite.internal.roster.Notice;
 import carousel.service.satellite.internal.roster.Notice.Outcome;
@@ -16,6 +18,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -24,13 +27,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the satellites with their state. Only the parent that connects to a satellite learns why that fails, its
- * release and its certificate's expiry, so the parents exchange these outcomes. Use it on the event loop only.
+ * release and its credentials, so the parents exchange these outcomes. Use it on the event loop only.
  */
 final class SatelliteStatuses {
     /** Limits the size of the one notice per second, to about 20 KiB with typical reasons. */
     private static final int MAX_OUTCOMES_PER_NOTICE = 200;
 
+    private static final Outcome UNKNOWN = new Outcome(State.CONNECTING, "", null, "");
+
     private final Roster roster;
+    private final Map<Long, String> anchorNames = new HashMap<>();
     private final Supplier<NodeNames> names;
     private final Map<Integer, Outcome> outcomes = new HashMap<>();
     /** The satellites whose outcome all present parents have received. */
@@ -43,23 +49,31 @@ final class SatelliteStatuses {
         this.names = names;
     }
 
-    /** Records that a satellite is connected to this parent. */
-    void connected(int satellite, @Nullable Instant certificateExpiry, String release) {
-        if (certificateExpiry == null && release.isEmpty()) {
-            unsent.remove(satellite);
+    /** Records that a satellite is connected to this parent. {@code anchorId} is 0 for a connection without TLS. */
+    void connected(int satellite, @Nullable CertificateValidity certificate, long anchorId, String release) {
+        if (certificate != null) {
+            unsent.put(
+                    satellite,
+                    new Outcome(State.CONNECTED, "", certificate.expiry(), release, certificate.start(), anchorId));
+        } else if (anchorId != 0 || !release.isEmpty()) {
+            unsent.put(satellite, new Outcome(State.CONNECTED, "", null, release, Instant.EPOCH, anchorId));
         } else {
-            unsent.put(satellite, new Outcome(State.CONNECTED, "", certificateExpiry, release));
+            unsent.remove(satellite);
         }
+    }
+
+    /** Sets the join secrets and authorities that this parent accepts, each with its name. */
+    void setAnchors(Map<TrustAnchor, String> anchors) {
+        anchorNames.clear();
+        anchors.forEach((anchor, name) -> anchorNames.put(anchor.id(), name));
     }
 
     /** Records a failure of this parent. A repeated failure causes no traffic. */
     void failed(int satellite, boolean isAuthentication, String reason) {
         Outcome before = unsent.getOrDefault(satellite, outcomes.get(satellite));
-        Outcome outcome = new Outcome(
-                isAuthentication ? State.AUTHENTICATION_FAILED : State.UNREACHABLE,
-                PeerText.printable(reason),
-                before == null ? null : before.certificateExpiry(),
-                before == null ? "" : before.release());
+        Outcome outcome = Objects.requireNonNullElse(before, UNKNOWN)
+                .withState(
+                        isAuthentication ? State.AUTHENTICATION_FAILED : State.UNREACHABLE, PeerText.printable(reason));
         if (!shared.contains(satellite) || !outcome.equals(before)) {
             unsent.put(satellite, outcome);
         }
@@ -126,10 +140,22 @@ final class SatelliteStatuses {
         } else {
             reason = "the parents are exchanging their state";
         }
-        Instant expiry = outcome == null ? null : outcome.certificateExpiry();
-        String release = outcome == null ? "" : outcome.release();
+        Outcome last = Objects.requireNonNullElse(outcome, UNKNOWN);
+        String credentials = last.anchorId() == 0
+                ? ""
+                : anchorNames.getOrDefault(last.anchorId(), "a secret or certificate that this parent does not accept");
         return new SatelliteStatus(
-                id, satellite.name(), satellite.hostAndPort(), roster.holder(id), state, reason, pin, expiry, release);
+                id,
+                satellite.name(),
+                satellite.hostAndPort(),
+                roster.holder(id),
+                state,
+                reason,
+                pin,
+                last.certificateExpiry(),
+                last.release(),
+                last.certificateStart(),
+                credentials);
     }
 
     List<SatelliteOverview.Parent> parents() {

@@ -124,7 +124,10 @@ public final class SatellitesCommand {
         if (line.isJson()) {
             return text.json();
         }
-        return line.subcommand().equals("status") ? text.status() + renewal() : text.list(release());
+        if (!line.subcommand().equals("status")) {
+            return text.list(release());
+        }
+        return text.status() + (await(service.hasSeveralAnchors()) ? "\n" + text.credentials() : "") + renewal();
     }
 
     private String renewal() throws CommandFailure, InterruptedException {

@@ -49,6 +49,10 @@ public final class SatellitesComponent implements Satellites, SatelliteDryRun, S
         return query(Connections::standbyCount);
     }
 
+    CompletableFuture<Boolean> hasSeveralAnchors() {
+        return query(Connections::hasSeveralAnchors);
+    }
+
     CompletableFuture<Integer> outdatedCount() {
         return query(Connections::outdatedCount);
     }

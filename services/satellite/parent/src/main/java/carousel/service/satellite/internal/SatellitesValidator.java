@@ -5,6 +5,8 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.SectionValidator;
 import carousel.api.internal.NodeReferences;
 import carousel.api.node.NodeNames;
+import carousel.api.satellite.SatelliteOverview;
+import carousel.api.satellite.SatelliteStatus;
 import carousel.satellite.link.LinkSecurity;
 import carousel.satellite.link.TrustAnchor;
 import carousel.service.satellite.internal.config.Satellite;
@@ -14,9 +16,15 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Validates a parent's {@code satellites} section and its join secret or certificates for {@code carousel check}. */
@@ -24,14 +32,20 @@ public final class SatellitesValidator implements SectionValidator {
     private static final int TESTED_SATELLITES = 5000;
     private static final int TESTED_SATELLITES_PER_PARENT = 2500;
 
-    /**
-     * The credentials of the parent in this bundle, or null outside a node. The running configuration cannot tell them,
-     * because its files may have been replaced since they were read.
-     */
-    private static volatile @Nullable LinkSecurity credentialsInUse;
+    private static final long OVERVIEW_TIMEOUT_SECONDS = 2;
 
-    static void setCredentialsInUse(@Nullable LinkSecurity security) {
-        credentialsInUse = security;
+    /**
+     * The parent in this bundle.
+     *
+     * @param credentials the running configuration cannot tell these, because its files may have been replaced
+     */
+    record RunningParent(LinkSecurity credentials, Supplier<CompletableFuture<SatelliteOverview>> overview) {}
+
+    /** Null outside a node, and in a node that is no parent. */
+    private static volatile @Nullable RunningParent runningParent;
+
+    static void setRunningParent(@Nullable RunningParent parent) {
+        runningParent = parent;
     }
 
     @Override
@@ -72,38 +86,88 @@ public final class SatellitesValidator implements SectionValidator {
         Map<Integer, Satellite> before = SatelliteSettings.of(running).satellites();
         Map<Integer, Satellite> after = SatelliteSettings.of(next).satellites();
         List<ChangeEffect> effects = new ArrayList<>(effectsOfSections(before, after));
+        List<String> added = after.values().stream()
+                .filter(satellite -> !before.containsKey(satellite.nodeId()))
+                .map(Satellite::name)
+                .toList();
+        if (!added.isEmpty()) {
+            effects.add(ChangeEffect.harmless(
+                    added.size() == 1
+                            ? "The parents connect to satellite " + added.getFirst() + "."
+                            : "The parents connect to " + added.size() + " new satellites, from " + added.getFirst()
+                                    + " to " + added.getLast() + "."));
+        }
         if (!before.isEmpty() && !after.isEmpty()) {
-            effects.addAll(effectsOfCredentials(running, next));
+            effects.addAll(effectsOfCredentials(running, next, after.keySet()));
         }
         return effects;
     }
 
-    private static List<ChangeEffect> effectsOfCredentials(ClusterConfiguration running, ClusterConfiguration next) {
-        LinkSecurity before = credentialsInUse;
+    private static List<ChangeEffect> effectsOfCredentials(
+            ClusterConfiguration running, ClusterConfiguration next, Set<Integer> remaining) {
+        RunningParent parent = runningParent;
+        LinkSecurity before;
         LinkSecurity after;
         try {
             after = LinkSecurity.of(next, LinkSecurity.Role.PARENT);
-            before = before == null ? LinkSecurity.of(running, LinkSecurity.Role.PARENT) : before;
+            before = parent == null ? LinkSecurity.of(running, LinkSecurity.Role.PARENT) : parent.credentials();
         } catch (IOException | GeneralSecurityException e) {
             return List.of(); // validate reports unusable files, which change no connection
         }
-        Set<TrustAnchor> kept = after.anchors();
+        Set<TrustAnchor> kept = after.anchors().keySet();
         List<ChangeEffect> effects = new ArrayList<>();
-        before.anchors().stream()
-                .filter(anchor -> !kept.contains(anchor))
-                .map(anchor -> switch (anchor.kind()) {
-                    case JOIN_SECRET -> "the removed join secret";
-                    case AUTHORITY -> "a certificate of a removed authority";
-                })
-                .distinct()
-                .sorted()
-                .forEach(withdrawn -> effects.add(ChangeEffect.disruptive(
-                        "Satellites that are still connected with " + withdrawn + " are disconnected.")));
-        if (!before.hasSameIdentity(after) && !Collections.disjoint(before.anchors(), kept)) {
+        Map<TrustAnchor, String> withdrawn = new LinkedHashMap<>(before.anchors());
+        withdrawn.keySet().removeAll(kept);
+        if (!withdrawn.isEmpty()) {
+            List<SatelliteStatus> satellites = parent == null ? null : satellitesOf(parent, remaining);
+            withdrawn.values().forEach(name -> effects.addAll(effectsOfWithdrawal(name, satellites)));
+        }
+        if (!before.hasSameIdentity(after)
+                && !Collections.disjoint(before.anchors().keySet(), kept)) {
             effects.add(ChangeEffect.harmless(
                     "The connections to satellites are replaced gradually, with the parents' new credentials."));
         }
         return List.copyOf(effects);
+    }
+
+    /** Returns the state of these satellites, or null if the parent does not respond. */
+    private static @Nullable List<SatelliteStatus> satellitesOf(RunningParent parent, Set<Integer> ids) {
+        try {
+            return parent
+                    .overview()
+                    .get()
+                    .orTimeout(OVERVIEW_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .join()
+                    .satellites()
+                    .stream()
+                    .filter(satellite -> ids.contains(satellite.nodeId()))
+                    .toList();
+        } catch (CompletionException | RejectedExecutionException e) {
+            return null;
+        }
+    }
+
+    private static List<ChangeEffect> effectsOfWithdrawal(String name, @Nullable List<SatelliteStatus> satellites) {
+        if (satellites == null) {
+            return List.of(ChangeEffect.disruptive("Satellites that still present " + name + " are disconnected."));
+        }
+        Map<String, List<SatelliteStatus>> groups = OverviewText.byCredentials(satellites);
+        List<SatelliteStatus> holders = groups.get(name);
+        List<SatelliteStatus> unknown = groups.get("");
+        List<ChangeEffect> effects = new ArrayList<>();
+        if (holders != null) {
+            effects.add(ChangeEffect.disruptive("These satellites still present " + name + ", and are disconnected: "
+                    + OverviewText.names(holders) + "."));
+        }
+        if (unknown != null) {
+            effects.add(ChangeEffect.disruptive(
+                    "These satellites have unknown credentials, and are rejected if they present " + name + ": "
+                            + OverviewText.names(unknown) + "."));
+        }
+        return effects.isEmpty()
+                ? List.of(
+                        ChangeEffect.harmless("The parents stop accepting " + name + ", which no satellite presents."))
+                : effects;
     }
 
     private static List<ChangeEffect> effectsOfSections(Map<Integer, Satellite> before, Map<Integer, Satellite> after) {

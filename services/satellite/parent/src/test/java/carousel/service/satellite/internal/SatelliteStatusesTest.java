@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cmap.CmapValue;
+import carousel.api.internal.CertificateValidity;
 import carousel.api.node.NodeNames;
 import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.SatelliteOverview.Rebalancing;
 import carousel.api.satellite.SatelliteStatus.State;
 import carousel.itest.doubles.FakeIcmap;
 import carousel.itest.doubles.ManualLoop;
+import carousel.satellite.link.TrustAnchor;
 import carousel.service.satellite.internal.roster.Notice;
 import carousel.service.satellite.internal.roster.Roster;
 import carousel.service.satellite.internal.roster.TestRosters;
@@ -43,7 +45,7 @@ class SatelliteStatusesTest {
 
     private SatelliteOverview connect() {
         roster.held(1, FIRST);
-        list.connected(FIRST, EXPIRY, "0.8.0");
+        list.connected(FIRST, new CertificateValidity(Instant.EPOCH, EXPIRY), 0, "0.8.0");
         return poll();
     }
 
@@ -78,6 +80,44 @@ class SatelliteStatusesTest {
     }
 
     @Test
+    void warnsOfAShortLivedCertificateOnlyInItsLastQuarter() {
+        roster.held(1, FIRST);
+        list.connected(FIRST, new CertificateValidity(EXPIRY.minus(Duration.ofHours(24)), EXPIRY), 1, "0.9.0");
+        SatelliteOverview connected = poll();
+        assertFalse(new OverviewText(connected, EXPIRY.minus(Duration.ofHours(7)))
+                .status()
+                .contains("Warning"));
+        assertTrue(new OverviewText(connected, EXPIRY.minus(Duration.ofHours(5)))
+                .status()
+                .contains("Warning"));
+    }
+
+    @Test
+    void namesTheSatellitesOfEachSecretAlsoWhileTheyAreDown() {
+        TrustAnchor old = new TrustAnchor(TrustAnchor.Kind.JOIN_SECRET, "old");
+        TrustAnchor next = new TrustAnchor(TrustAnchor.Kind.JOIN_SECRET, "new");
+        list.setAnchors(Map.of(old, "the extra secret /old", next, "/new"));
+        roster.configure(roster.satellites().headMap(FIRST + 15));
+        for (int id = FIRST; id < FIRST + 14; id++) {
+            roster.held(1, id);
+            list.connected(id, null, (id < FIRST + 2 ? old : next).id(), "0.9.0");
+        }
+        poll();
+        roster.released(1, FIRST, 0);
+        list.failed(FIRST, false, "refused");
+
+        OverviewText text = new OverviewText(poll(), Instant.EPOCH);
+
+        List<String> lines = text.credentials().lines().toList();
+        assertEquals("1 of 15 satellites have unknown credentials: 1015 (s1015)", lines.get(0));
+        assertTrue(
+                lines.get(1).matches("12 of 15 satellites present /new: 1003 .*s1012\\) and 2 more.*"),
+                lines::toString);
+        assertEquals("2 of 15 satellites present the extra secret /old: 1001 (s1001), 1002 (s1002)", lines.get(2));
+        assertTrue(text.json().contains("\"credentials\": \"the extra secret /old\""));
+    }
+
+    @Test
     void ignoresALateFailureOfAnotherParent() {
         connect();
         list.received(2, new Notice.Outcomes(Map.of(FIRST, new Notice.Outcome(State.UNREACHABLE, "late", null, ""))));
@@ -88,7 +128,7 @@ class SatelliteStatusesTest {
     void listsTheReleaseAlsoAfterAFailure() {
         connect();
         roster.held(1, FIRST + 1);
-        list.connected(FIRST + 1, null, "0.7.0 or older");
+        list.connected(FIRST + 1, null, 0, "0.7.0 or older");
         poll();
         roster.released(1, FIRST + 1, 0);
         list.failed(FIRST + 1, false, "refused");

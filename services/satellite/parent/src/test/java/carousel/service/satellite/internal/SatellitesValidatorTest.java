@@ -8,15 +8,21 @@ import carousel.api.config.AccessRules;
 import carousel.api.config.ChangeEffect;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.NodeConfiguration;
+import carousel.api.satellite.SatelliteOverview;
+import carousel.api.satellite.SatelliteOverview.Rebalancing;
+import carousel.api.satellite.SatelliteStatus;
 import carousel.itest.doubles.KeyOnlyConfiguration;
+import carousel.satellite.link.LinkSecurity;
 import carousel.service.satellite.internal.config.Satellite;
 import carousel.service.satellite.internal.config.SatelliteSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -125,14 +131,52 @@ class SatellitesValidatorTest {
                         "The connections to satellites are replaced gradually, with the parents' new credentials.")),
                 validator.effects(withSecrets(first, second), withSecrets(second, first)));
         assertEquals(
-                List.of(ChangeEffect.disruptive(
-                        "Satellites that are still connected with the removed join secret are disconnected.")),
+                List.of(ChangeEffect.disruptive("Satellites that still present " + first + " are disconnected.")),
                 validator.effects(withSecrets(first, first), withSecrets(second, second)));
     }
 
     @Test
+    void previewOfAWithdrawalNamesTheSatellites(@TempDir Path directory) throws Exception {
+        Path old = Files.writeString(directory.resolve("old"), "a".repeat(256));
+        Path next = Files.writeString(directory.resolve("new"), "b".repeat(256));
+        String name = "the extra secret " + old;
+        assertEquals(
+                ChangeEffect.disruptive(
+                        "These satellites still present " + name + ", and are disconnected: 100 (rack)."),
+                withdrawal(next, old, name));
+        assertEquals(
+                ChangeEffect.disruptive("These satellites have unknown credentials, and are rejected if they present "
+                        + name + ": 100 (rack)."),
+                withdrawal(next, old, ""));
+        assertEquals(
+                ChangeEffect.harmless("The parents stop accepting " + name + ", which no satellite presents."),
+                withdrawal(next, old, next.toString()));
+    }
+
+    /** Returns the only effect of removing the extra secret from a parent whose satellite has these credentials. */
+    private static ChangeEffect withdrawal(Path own, Path extra, String credentials) throws Exception {
+        SatelliteStatus satellite = new SatelliteStatus(
+                100, "rack", "", 1, SatelliteStatus.State.CONNECTED, "", 0, null, "", Instant.EPOCH, credentials);
+        SatelliteOverview overview = new SatelliteOverview(
+                List.of(satellite), List.of(), new Rebalancing(Rebalancing.State.ON, "", 0), List.of());
+        SatellitesValidator.setRunningParent(new SatellitesValidator.RunningParent(
+                LinkSecurity.of(withSecrets(own, extra), LinkSecurity.Role.PARENT),
+                () -> CompletableFuture.completedFuture(overview)));
+        try {
+            List<ChangeEffect> effects =
+                    new SatellitesValidator().effects(withSecrets(own, extra), withSecrets(own, own));
+            assertEquals(1, effects.size(), effects::toString);
+            return effects.getFirst();
+        } finally {
+            SatellitesValidator.setRunningParent(null);
+        }
+    }
+
+    @Test
     void predictsWhichSatellitesAreDisconnected() {
-        assertEquals(List.of(), new SatellitesValidator().effects(rack(2, "1"), rack(5, "1")));
+        assertEquals(
+                List.of(ChangeEffect.harmless("The parents connect to 3 new satellites, from rack-3 to rack-5.")),
+                new SatellitesValidator().effects(rack(2, "1"), rack(5, "1")));
         assertEquals(
                 List.of(ChangeEffect.disruptive("3 satellites are disconnected, from rack-3 to rack-5.")),
                 new SatellitesValidator().effects(rack(5, "1"), rack(2, "1")));

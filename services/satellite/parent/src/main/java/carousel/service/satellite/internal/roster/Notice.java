@@ -72,12 +72,31 @@ public sealed interface Notice {
      *
      * @param state CONNECTED, UNREACHABLE or AUTHENTICATION_FAILED
      * @param release the satellite's release when it was last connected, or an empty string
+     * @param certificateStart {@link Instant#EPOCH} if it is unknown
+     * @param anchorId the id of the join secret or authority with which it was last connected, or 0 if that is unknown
      */
     record Outcome(
             SatelliteStatus.State state,
             String reason,
             @Nullable Instant certificateExpiry,
-            String release) {
+            String release,
+            Instant certificateStart,
+            long anchorId) {
+        /** Creates an outcome as a parent of release 0.8.0 reports it. */
+        public Outcome(
+                SatelliteStatus.State state, String reason, @Nullable Instant certificateExpiry, String release) {
+            this(state, reason, certificateExpiry, release, Instant.EPOCH, 0);
+        }
+
+        /** Returns a copy that keeps what is known of the last connection. */
+        public Outcome withState(SatelliteStatus.State newState, String newReason) {
+            return new Outcome(newState, newReason, certificateExpiry, release, certificateStart, anchorId);
+        }
+
+        Outcome withCredentials(Instant newStart, long newAnchorId) {
+            return new Outcome(state, reason, certificateExpiry, release, newStart, newAnchorId);
+        }
+
         public boolean isConnected() {
             return state == SatelliteStatus.State.CONNECTED;
         }

@@ -109,10 +109,20 @@ public final class NoticeCodec {
                 out.putUtf(outcome.reason());
                 out.putLong(expiry == null ? 0 : expiry.toEpochMilli());
             }
-            if (outcomes.bySatellite().values().stream()
-                    .anyMatch(outcome -> !outcome.release().isEmpty())) {
+            boolean hasCredentials =
+                    outcomes.bySatellite().values().stream().anyMatch(outcome -> outcome.anchorId() != 0);
+            if (hasCredentials
+                    || outcomes.bySatellite().values().stream()
+                            .anyMatch(outcome -> !outcome.release().isEmpty())) {
                 // Release 0.7.0 ignores this list.
                 out.putList(outcomes.bySatellite().values(), (outcome, list) -> list.putUtf(outcome.release()));
+            }
+            if (hasCredentials) {
+                // Release 0.8.0 ignores these fields.
+                for (Notice.Outcome outcome : outcomes.bySatellite().values()) {
+                    out.putLong(outcome.certificateStart().toEpochMilli());
+                    out.putLong(outcome.anchorId());
+                }
             }
         } else if (notice instanceof Notice.Reaches reaches) {
             out.putByte(REACHES);
@@ -200,8 +210,22 @@ public final class NoticeCodec {
                         satellite,
                         (id, old) -> new Notice.Outcome(old.state(), old.reason(), old.certificateExpiry(), release));
             }
+            readCredentials(releases.rest(), satellites, outcomes);
         }
         return new Notice.Outcomes(outcomes);
+    }
+
+    private static void readCredentials(
+            ByteBuffer rest, List<Integer> satellites, Map<Integer, Notice.Outcome> outcomes) {
+        if (rest.remaining() < Integer.BYTES) {
+            return; // the padding of a notice of release 0.8.0
+        }
+        Decoder in = new Decoder(rest);
+        for (int satellite : satellites) {
+            Instant start = Instant.ofEpochMilli(in.getLong());
+            long anchorId = in.getLong();
+            outcomes.computeIfPresent(satellite, (id, old) -> old.withCredentials(start, anchorId));
+        }
     }
 
     private static Notice readReaches(Decoder in) {

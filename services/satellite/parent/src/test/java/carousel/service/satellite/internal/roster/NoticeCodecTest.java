@@ -75,6 +75,15 @@ class NoticeCodecTest {
                 new Notice.Outcomes(Map.of(1002, new Notice.Outcome(State.CONNECTED, "", null, "0.8.0"))));
     }
 
+    @Test
+    void appendsTheCredentialsToTheFormatOfRelease080() {
+        assertFormat(
+                "0600000000010300000001000003ea" + "0000000000000000000000" + "000000010005302e382e30"
+                        + "0000000000000005" + "0000000000000007",
+                new Notice.Outcomes(Map.of(
+                        1002, new Notice.Outcome(State.CONNECTED, "", null, "0.8.0", Instant.ofEpochMilli(5), 7))));
+    }
+
     private static void assertFormat(String hex, Notice notice) {
         ByteBuffer released = ByteBuffer.wrap(HexFormat.of().parseHex(hex));
         assertEquals(notice, NoticeCodec.decode(released));
