@@ -8,10 +8,13 @@ import carousel.api.maglev.BalancerStatus;
 import carousel.api.maintenance.MaintenanceState;
 import carousel.api.node.NodeNames;
 import carousel.api.sam.ApplicationStatus;
+import carousel.api.satellite.SatelliteStatus;
 import carousel.cluster.internal.ClusterStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param links this node's links to its peers
  * @param assessment null if the node is starting or stopping, or does not respond
  * @param managed the members' versions of the configuration, or null if {@code carousel cluster} is not in use
+ * @param satellites empty unless this node is a parent
  */
 record Overview(
         String clusterName,
@@ -30,7 +34,8 @@ record Overview(
         @Nullable Votes quorum,
         List<LinkStatus> links,
         @Nullable ClusterAssessment assessment,
-        @Nullable ClusterStatus managed) {
+        @Nullable ClusterStatus managed,
+        List<SatelliteStatus> satellites) {
     static final Problem UNKNOWN = new Problem(
             Problem.Severity.WARNING,
             "node_unresponsive",
@@ -42,6 +47,19 @@ record Overview(
 
     /** The quorum provider's decision. The numbers are 0 without votequorum. */
     record Votes(boolean isQuorate, long present, long expected, long needed) {}
+
+    /** Returns the number of connected satellites, by the id of their parent. */
+    SortedMap<Integer, Long> satellitesByParent() {
+        return satellites.stream()
+                .filter(satellite -> satellite.parentId() != 0)
+                .collect(Collectors.groupingBy(SatelliteStatus::parentId, TreeMap::new, Collectors.counting()));
+    }
+
+    long connectedSatellites() {
+        return satellites.stream()
+                .filter(satellite -> satellite.parentId() != 0)
+                .count();
+    }
 
     NodeNames names() {
         return new NodeNames(nodes.stream().collect(Collectors.toMap(NodeRow::id, NodeRow::name, (one, same) -> one)));

@@ -9,6 +9,9 @@ import carousel.api.node.NodeStatus;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.Votequorum;
 import carousel.api.quorum.VotequorumInfo;
+import carousel.api.satellite.SatelliteOverview;
+import carousel.api.satellite.SatelliteStatus;
+import carousel.api.satellite.Satellites;
 import carousel.cluster.internal.ClusterComponent;
 import carousel.cluster.internal.ClusterStatus;
 import carousel.cluster.internal.store.ClusterException;
@@ -92,6 +95,9 @@ public final class StatusCommand {
                 : query(ClusterAssessment.Source.class, ClusterAssessment.Source::assess)
                         .orElse(null);
         Overview.Votes votes = status.isEmpty() ? null : votes();
+        List<SatelliteStatus> satellites = status.flatMap(_ -> query(Satellites.class, Satellites::overview))
+                .map(SatelliteOverview::satellites)
+                .orElse(List.of());
         if (managed != null) {
             return new Overview(
                     managed.replies().revision().text().clusterName(),
@@ -100,12 +106,13 @@ public final class StatusCommand {
                     votes,
                     status.map(NodeStatus::links).orElse(List.of()),
                     health,
-                    managed);
+                    managed,
+                    satellites);
         }
         Optional<ClusterConfiguration> configuration =
                 status.flatMap(running -> query(Node.class, Node::configuration));
         if (configuration.isEmpty()) {
-            return new Overview("", 0, List.of(), votes, List.of(), null, null);
+            return new Overview("", 0, List.of(), votes, List.of(), null, null, List.of());
         }
         NodeStatus running = status.orElseThrow();
         return new Overview(
@@ -115,7 +122,8 @@ public final class StatusCommand {
                 votes,
                 running.links(),
                 health,
-                null);
+                null,
+                satellites);
     }
 
     static List<Overview.NodeRow> rows(ClusterStatus managed) {

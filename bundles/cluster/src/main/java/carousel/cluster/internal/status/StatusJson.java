@@ -42,6 +42,13 @@ final class StatusJson {
         } else if (quorum != null) {
             json.with("votes", votes(quorum.expected(), quorum.needed(), quorum.present()));
         }
+        if (!overview.satellites().isEmpty()) {
+            json.with(
+                    "satellites",
+                    new JsonObject()
+                            .with("configured", overview.satellites().size())
+                            .with("connected", overview.connectedSatellites()));
+        }
         BalancerStatus balancer = overview.balancer();
         List<Problem> problems = overview.problems();
         return json.with("nodes", overview.nodes().stream().map(this::node).toList())

@@ -53,7 +53,18 @@ final class StatusText {
         String version = managed == null
                 ? ""
                 : ", config_version " + managed.replies().revision().text().version();
-        return "Cluster \"" + overview.clusterName() + "\"" + version + "\nQuorum: " + quorum() + ".";
+        return "Cluster \"" + overview.clusterName() + "\"" + version + "\nQuorum: " + quorum() + "." + satellites();
+    }
+
+    private String satellites() {
+        if (overview.satellites().isEmpty()) {
+            return "";
+        }
+        String parents = overview.satellitesByParent().entrySet().stream()
+                .map(parent -> parent.getValue() + " to " + names.name(parent.getKey()))
+                .collect(Collectors.joining(", "));
+        return "\nSatellites: " + overview.connectedSatellites() + " of "
+                + overview.satellites().size() + " connected" + (parents.isEmpty() ? "." : "; " + parents + ".");
     }
 
     /** Describes the configured votes, which also tell how many nodes can fail, unless those in effect differ. */

@@ -15,8 +15,10 @@ import carousel.api.maglev.BalancerStatus;
 import carousel.api.maintenance.MaintenanceState;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.SingletonStatus;
+import carousel.api.satellite.SatelliteStatus;
 import carousel.api.totem.FailoverStatus;
 import carousel.cluster.internal.ClusterComponent;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -66,7 +68,38 @@ class StatusTest {
                                 : StopImpact.unknown(""),
                         Map.of(),
                         0),
-                null);
+                null,
+                List.of());
+    }
+
+    /** Returns a cluster with one satellite for each of these parents, where 0 stands for none. */
+    private static Overview fleet(int... parentIds) {
+        Overview ring = overview();
+        List<SatelliteStatus> satellites = Arrays.stream(parentIds)
+                .mapToObj(id -> new SatelliteStatus(
+                        1001,
+                        "edge",
+                        "",
+                        id,
+                        id == 0 ? SatelliteStatus.State.UNREACHABLE : SatelliteStatus.State.CONNECTED,
+                        "",
+                        0,
+                        null))
+                .toList();
+        return new Overview("demo", 1, ring.nodes(), ring.quorum(), List.of(), ring.assessment(), null, satellites);
+    }
+
+    @Test
+    void showsTheSatellitesInOneLine() {
+        assertEquals("Satellites: 3 of 3 connected; 1 to node1, 2 to node3.", thirdLine(fleet(2, 1, 2)));
+        assertEquals("Satellites: 1 of 2 connected; 1 to node3.", thirdLine(fleet(0, 2)));
+        assertEquals("Satellites: 0 of 1 connected.", thirdLine(fleet(0)));
+        String json = StatusJson.of(fleet(0, 2)).line();
+        assertTrue(json.contains("\"satellites\": {\"configured\": 2, \"connected\": 1}"), json);
+    }
+
+    private static String thirdLine(Overview overview) {
+        return StatusText.of(overview).lines().toList().get(2);
     }
 
     @Test
@@ -129,7 +162,7 @@ class StatusTest {
 
     @Test
     void aNodeThatDoesNotRespondIsCritical() {
-        Overview silent = new Overview("", 0, List.of(), null, List.of(), null, null);
+        Overview silent = new Overview("", 0, List.of(), null, List.of(), null, null, List.of());
         assertEquals(2, CheckResult.of(silent).level().exitStatus());
         assertTrue(StatusText.of(silent).contains("Faults:\n- The state of the services is unknown"));
     }
