@@ -79,7 +79,21 @@ public record ClusterStatus(
                         + "Remove the node and join it again.");
             }
         }
+        messages.addAll(conflictingSecrets());
         messages.addAll(problems);
+        return messages;
+    }
+
+    private List<String> conflictingSecrets() {
+        Revision revision = replies.revision();
+        MemberReply own = replies.byNode().get(localId);
+        List<String> messages = new ArrayList<>();
+        replies.byNode().forEach((id, reply) -> {
+            for (String file : own == null ? List.<String>of() : own.secrets().conflictsWith(reply.secrets())) {
+                messages.add(revision.name(id) + ": Its join secret " + file + " differs from that of "
+                        + revision.name(localId) + ". Delete the wrong copies, and apply the current corosync.conf.");
+            }
+        });
         return messages;
     }
 

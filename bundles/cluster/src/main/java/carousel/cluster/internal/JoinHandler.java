@@ -12,6 +12,7 @@ import carousel.cluster.internal.protocol.Edits;
 import carousel.cluster.internal.protocol.NodeRuntime;
 import carousel.cluster.internal.store.Bytes;
 import carousel.cluster.internal.store.ClusterException;
+import carousel.cluster.internal.store.JoinSecrets;
 import carousel.cluster.internal.store.NodeStore;
 import carousel.cluster.internal.store.Revision;
 import carousel.text.Printable;
@@ -46,7 +47,9 @@ record JoinHandler(ManagedNode node, NodeStore store, NodeRuntime host) implemen
                 connection.send(new AdmissionReply(preview.withKey(Bytes.EMPTY), isAdopted, ""));
                 request = connection.receive(AdmissionRequest::read, AdmissionRequest.MAX_BYTES);
             }
-            connection.send(new AdmissionReply(admit(request, connection.fingerprint()), isAdopted, ""));
+            Revision admitted = admit(request, connection.fingerprint());
+            JoinSecrets secrets = node.participant().secretsFor(connection.fingerprint(), admitted);
+            connection.send(new AdmissionReply(admitted, isAdopted, "", secrets));
         } catch (ClusterException e) {
             connection.send(new AdmissionReply(null, false, e.reason()));
             throw new IOException(e.reason(), e); // The listener logs a rejected token, with a rate limit.

@@ -146,7 +146,7 @@ final class ChangeCommands {
             print(ClusterComponent.UNENCRYPTED_WARNING);
         }
         Bytes key = Bytes.random(new SecureRandom(), Revision.KEY_BYTES);
-        return make(change(base -> Edits.rotateKey(base, key, options.isForced())));
+        return make(change(base -> base.withKey(key)));
     }
 
     private ChangeResult rollBack() throws ClusterException, CommandFailure {

@@ -53,7 +53,7 @@ record InstalledDistribution(Path home, Duration timeout) {
         require(failure, STOP_TIMEOUT, "systemctl", verb, UNIT);
     }
 
-    /** Runs the lenient check, because a machine may join before it has what a section needs, such as a join secret. */
+    /** Runs the lenient check, because a machine may join before it has what a section needs, such as a certificate. */
     void check(Path file, String nodeName) throws ClusterException {
         require(
                 "This machine cannot use the configuration. Nothing was changed.",

@@ -16,6 +16,7 @@ import carousel.cluster.internal.store.Bytes;
 import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.ClusterMember;
 import carousel.cluster.internal.store.ConfigText;
+import carousel.cluster.internal.store.JoinSecrets;
 import carousel.cluster.internal.store.ListedNode;
 import carousel.cluster.internal.store.LocalDisk;
 import carousel.cluster.internal.store.MemberState;
@@ -282,6 +283,7 @@ public final class SetupProgram {
             print("Warning: " + e.reason().replace(" Nothing was changed.", ""));
         }
         List<String> notices = write(revision, node.id(), backup.isAdopted());
+        installSecrets(JoinSecrets.NONE, revision, node, notices);
         RevisionHistory history = new RevisionHistory(store);
         history.add(RestoredSection.removeFrom(backup.current()));
         for (Revision earlier : backup.earlier()) {
@@ -349,6 +351,7 @@ public final class SetupProgram {
         Revision revision = reply.granted();
         ListedNode node = ListedNode.named(revision.text(), name);
         List<String> notices = write(revision, node.id(), reply.isAdopted());
+        installSecrets(reply.secrets(), revision, node, notices);
         print((replaces ? "Rejoined" : "Joined") + " cluster \""
                 + revision.text().clusterName() + "\" as " + (node.isWitness() ? "witness " : "node ") + node.name()
                 + " (id " + node.id() + ") at "
@@ -446,6 +449,21 @@ public final class SetupProgram {
                 MemberState.initial(new MemberState.Local(nodeId, keyFile, new Bytes(identity.encode())), revision));
         store.install(state, notices::add);
         return notices;
+    }
+
+    /** Adds a notice instead of failing, because the node already is a member, and can start without a join secret. */
+    private void installSecrets(JoinSecrets secrets, Revision revision, ListedNode node, List<String> notices) {
+        try {
+            store.install(secrets, revision.text(), notices::add);
+        } catch (ClusterException e) {
+            notices.add("Warning: " + e.reason());
+        }
+        for (String file : node.isWitness() ? List.<String>of() : JoinSecrets.files(revision.text())) {
+            if (!Files.exists(Path.of(file))) {
+                notices.add("Warning: this node serves no satellite without the join secret " + file
+                        + ". Copy that file from a parent or a satellite, and run \"carousel reload\".");
+            }
+        }
     }
 
     private void start(String nodeName) throws ClusterException {

@@ -3,6 +3,7 @@ package carousel.cluster.internal.net;
 import carousel.cluster.internal.store.Bytes;
 import carousel.cluster.internal.store.ClusterCodec;
 import carousel.cluster.internal.store.ClusterException;
+import carousel.cluster.internal.store.JoinSecrets;
 import carousel.cluster.internal.store.Revision;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -14,9 +15,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param revision the configuration with the new member, or null after an error
  * @param isAdopted whether the member has the marker of an adoption, which the new node then needs too
+ * @param secrets the member's files, if the new node is admitted as a server
  */
-public record AdmissionReply(@Nullable Revision revision, boolean isAdopted, String error)
+public record AdmissionReply(@Nullable Revision revision, boolean isAdopted, String error, JoinSecrets secrets)
         implements ClusterCodec.Writer {
+    public AdmissionReply(@Nullable Revision revision, boolean isAdopted, String error) {
+        this(revision, isAdopted, error, JoinSecrets.NONE);
+    }
+
     @Override
     public void write(DataOutputStream out) throws IOException {
         ClusterCodec.writeOptional(out, revision);
@@ -24,6 +30,7 @@ public record AdmissionReply(@Nullable Revision revision, boolean isAdopted, Str
         ClusterCodec.writeBytes(out, Bytes.of(error));
         Revision.writeOrigin(out, revision);
         out.writeBoolean(isAdopted);
+        secrets.write(out);
     }
 
     public static AdmissionReply read(DataInputStream in) throws IOException {
@@ -32,7 +39,7 @@ public record AdmissionReply(@Nullable Revision revision, boolean isAdopted, Str
         String error = ClusterCodec.readText(in);
         revision = Revision.readOrigin(in, revision);
         boolean isAdopted = ClusterCodec.hasExtension(in) && in.readBoolean();
-        return new AdmissionReply(revision, isAdopted, error);
+        return new AdmissionReply(revision, isAdopted, error, JoinSecrets.read(in));
     }
 
     /** Returns the revision, or throws the member's error. */

@@ -33,14 +33,12 @@ public final class ChangeCoordinator {
                     + " that need quorum are stopped or protected by fencing.";
 
     private final ChangeParticipant local;
-    private final Network network;
     private final NodeRuntime host;
     private final RandomGenerator random;
     private final RevisionAgreement agreement;
 
     public ChangeCoordinator(ChangeParticipant local, Network network, NodeRuntime host, RandomGenerator random) {
         this.local = local;
-        this.network = network;
         this.host = host;
         this.random = random;
         agreement = new RevisionAgreement(local, network);
@@ -363,7 +361,7 @@ public final class ChangeCoordinator {
     private MemberReplies validate(Preflight change, List<Integer> nodeIds, Consumer<String> output)
             throws ClusterException {
         Revision base = change.status().revision();
-        MemberReplies replies = network.call(
+        MemberReplies replies = agreement.call(
                 base,
                 nodeIds,
                 new MemberRequest(MemberRequest.Kind.VALIDATE, base.sequence(), 0, change.next(), change.options()));

@@ -2,11 +2,13 @@ package carousel.cluster.internal.protocol;
 
 import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.ConfigText;
+import carousel.cluster.internal.store.JoinSecrets;
 import carousel.cluster.internal.store.MemberState;
 import carousel.cluster.internal.store.NodeStore;
 import carousel.cluster.internal.store.OtherManagers;
 import carousel.cluster.internal.store.Revision;
 import carousel.cluster.internal.store.RevisionHistory;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +37,9 @@ public final class ChangeParticipant {
     private volatile MemberState state;
     private volatile long activeSequence;
     private volatile boolean isRetired;
+
+    /** Whether a join secret of the committed revision was written after the last reload. */
+    private boolean hasUnloadedSecret;
 
     /** Why the last attempt to store, install or reload a decided revision failed, or an empty string. */
     private volatile String problem = "";
@@ -94,7 +99,7 @@ public final class ChangeParticipant {
         }
         try {
             return switch (request.kind()) {
-                case STATUS -> status(snapshot, request);
+                case STATUS -> status(snapshot, fingerprint, request);
                 case HISTORY -> earlierRevision(snapshot, request.sequence());
                 default -> execute(fingerprint, request);
             };
@@ -103,14 +108,57 @@ public final class ChangeParticipant {
         }
     }
 
-    private MemberReply status(MemberState snapshot, MemberRequest request) throws ClusterException {
+    private MemberReply status(MemberState snapshot, String fingerprint, MemberRequest request)
+            throws ClusterException {
         String text = problem;
         if (text.isEmpty() && snapshot.isInstalled()) {
             String edits = String.join("\n", edits(snapshot, null));
             text = snapshot.equals(state) ? edits : ""; // A concurrent commit also changes the files.
         }
         Revision newer = snapshot.committed().sequence() > request.sequence() ? snapshot.committed() : null;
-        return new MemberReply(MemberReply.Result.OK, text, progress(snapshot), newer);
+        JoinSecrets secrets = secretsFor(fingerprint, snapshot.committed());
+        return new MemberReply(MemberReply.Result.OK, text, progress(snapshot), newer, Findings.NONE, secrets);
+    }
+
+    /** Returns this node's join secrets for a revision, if the peer with this fingerprint may have them. */
+    public JoinSecrets secretsFor(String fingerprint, Revision revision) {
+        return revision.isServer(fingerprint) ? secrets(revision) : JoinSecrets.NONE;
+    }
+
+    /** Reads this node's join secrets for a revision. A witness passes none on. */
+    JoinSecrets secrets(Revision revision) {
+        return revision.isWitness(nodeId()) ? JoinSecrets.NONE : JoinSecrets.load(store.disk(), revision);
+    }
+
+    /**
+     * Stores those of a server's join secrets that this node lacks. It never replaces a file, because the administrator
+     * may have changed it. A failure stops no change, because the parent reports a missing secret, and retries.
+     *
+     * @return whether all missing files were written, and there was at least one
+     */
+    boolean addSecrets(JoinSecrets offered, Revision revision) {
+        // The first check spares the usual call the wait for a reload.
+        if (offered.missingOn(store.disk(), revision.text()).isEmpty()) {
+            return false;
+        }
+        synchronized (this) {
+            JoinSecrets missing = offered.missingOn(store.disk(), revision.text());
+            if (missing.isEmpty() || isRetired || store.isReassigned(state)) {
+                return false;
+            }
+            try {
+                store.install(missing, revision.text(), notice -> LOG.warn("{}", notice));
+            } catch (ClusterException e) {
+                LOG.error("This node cannot store the satellites' join secret. {}", e.reason());
+                return false;
+            }
+            missing.byFile().keySet().forEach(file -> LOG.info("Wrote the satellites' join secret to {}", file));
+            if (JoinSecrets.files(committed().text()).stream().anyMatch(missing.byFile()::containsKey)) {
+                hasUnloadedSecret = true;
+                activeSequence = 0;
+            }
+            return true;
+        }
     }
 
     private MemberReply earlierRevision(MemberState snapshot, long maxSequence) {
@@ -139,7 +187,10 @@ public final class ChangeParticipant {
             }
             case PREPARE -> prepare(request);
             case ACCEPT -> accept(request);
-            case COMMIT -> warnings.addAll(commit(request.requiredRevision()));
+            case COMMIT -> {
+                warnings.addAll(commit(request.requiredRevision()));
+                addSecrets(request.secrets(), committed());
+            }
             case RETIRE -> {
                 if (retire()) {
                     warnings.add(KEY_ERASED);
@@ -188,10 +239,11 @@ public final class ChangeParticipant {
             OtherManagers.checkHeader(replaced.get(), store.configuration().toString());
         }
         String keyFile = state.local().keyFile();
-        return host.validate(
-                NodeStore.localText(next.text(), keyFile),
-                NodeStore.keyFile(keyFile),
-                request.options().isForced());
+        return new SecretCheck(store.disk(), committed(), next, request.secrets())
+                .run(text -> host.validate(
+                        NodeStore.localText(text, keyFile),
+                        NodeStore.keyFile(keyFile),
+                        request.options().isForced()));
     }
 
     /** Describes the edits by hand or by other tools that the next revision would discard. */
@@ -229,6 +281,7 @@ public final class ChangeParticipant {
 
     private void accept(MemberRequest request) throws ClusterException {
         checkCurrent(request, request.ballot() >= state.vote().promised());
+        addSecrets(request.secrets(), request.requiredRevision()); // They must survive the loss of the initiator.
         state = store.save(
                 state.with(new MemberState.Vote(request.ballot(), request.ballot(), request.requiredRevision())));
     }
@@ -298,7 +351,8 @@ public final class ChangeParticipant {
         commit(revision);
         try {
             // Reloading an edited file would activate settings that the other nodes do not have.
-            if (!host.isRunning(revision) && edits(state, null).isEmpty()) {
+            if ((hasUnloadedSecret || !host.isRunning(revision))
+                    && edits(state, null).isEmpty()) {
                 host.activate(revision);
             }
         } catch (ClusterException e) {
@@ -306,6 +360,7 @@ public final class ChangeParticipant {
                     + "\nIf \"carousel check\" accepts the file on that node, restart the node."));
         }
         activeSequence = revision.sequence();
+        hasUnloadedSecret = false;
         problem = "";
     }
 
@@ -318,7 +373,8 @@ public final class ChangeParticipant {
     }
 
     /**
-     * Stops this node after its removal, moves its configuration aside so that it cannot start again, and erases its key.
+     * Stops this node after its removal, moves its configuration aside so that it cannot start again, and erases its
+     * key and its join secrets.
      *
      * @return whether this call has erased the key. Files that now belong to another cluster stay as they are
      */
@@ -335,6 +391,7 @@ public final class ChangeParticipant {
                                 + " and stops",
                         store.configuration());
                 store.moveAside(store.configuration(), ".removed");
+                eraseSecrets();
                 store.eraseKey(state);
             }
             store.disk().delete(store.tokenFile());
@@ -345,6 +402,16 @@ public final class ChangeParticipant {
         } finally {
             if (ownsFiles) {
                 host.stop();
+            }
+        }
+    }
+
+    private void eraseSecrets() {
+        for (String file : JoinSecrets.files(committed().text())) {
+            try {
+                store.disk().delete(Path.of(file));
+            } catch (ClusterException e) {
+                LOG.error("This removed node keeps the satellites' join secret. {} Delete it yourself.", e.reason());
             }
         }
     }

@@ -169,12 +169,6 @@ public final class Edits {
         return !satellites(text).isEmpty();
     }
 
-    static boolean satellitesUseClusterKey(ConfigText text) {
-        return hasSatellites(text)
-                && text.value("satellites", "secretfile").isEmpty()
-                && text.value("satellites", "certfile").isEmpty();
-    }
-
     /** Makes a member of a node that is already in the nodelist. */
     public static Revision adopt(Revision base, String name, String filesDigest, String fingerprint)
             throws ClusterException {
@@ -309,15 +303,6 @@ public final class Edits {
 
     static Set<Integer> links(Revision revision) {
         return ListedNode.all(revision.text()).get(0).addresses().keySet();
-    }
-
-    public static Revision rotateKey(Revision base, Bytes key, boolean isForced) throws ClusterException {
-        if (satellitesUseClusterKey(base.text()) && !isForced) {
-            throw new ClusterException("The satellites use the cluster key, and this command does not reach them. Give "
-                    + "them a join secret (docs/features/satellites.md), or use --force, then copy the new key "
-                    + "to each satellite and reload it.");
-        }
-        return base.withKey(key);
     }
 
     /**

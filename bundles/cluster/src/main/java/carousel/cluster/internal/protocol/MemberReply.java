@@ -2,6 +2,7 @@ package carousel.cluster.internal.protocol;
 
 import carousel.cluster.internal.store.Bytes;
 import carousel.cluster.internal.store.ClusterCodec;
+import carousel.cluster.internal.store.JoinSecrets;
 import carousel.cluster.internal.store.Revision;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -14,13 +15,16 @@ import org.jspecify.annotations.Nullable;
  * A member's response to a {@link MemberRequest}.
  *
  * @param text the reason for a failure; otherwise warnings, one per line
+ * @param secrets the receiver's files for its committed revision, if a server has requested another server's status
  */
 public record MemberReply(
         Result result,
         String text,
         Progress progress,
         @Nullable Revision revision,
-        Findings findings) implements ClusterCodec.Writer {
+        Findings findings,
+        JoinSecrets secrets)
+        implements ClusterCodec.Writer {
     public enum Result {
         OK,
         REJECTED,
@@ -57,6 +61,10 @@ public record MemberReply(
 
     public MemberReply(Result result, String text, Progress progress, @Nullable Revision revision) {
         this(result, text, progress, revision, Findings.NONE);
+    }
+
+    public MemberReply(Result result, String text, Progress progress, @Nullable Revision revision, Findings findings) {
+        this(result, text, progress, revision, findings, JoinSecrets.NONE);
     }
 
     public static MemberReply unreachable(String reason) {
@@ -100,6 +108,7 @@ public record MemberReply(
         Revision.writeSignature(out, revision);
         out.writeShort(0); // release 0.8.0 expects a list of the file systems that only one node may mount
         out.writeLong(progress.settledSequence());
+        secrets.write(out);
     }
 
     public static MemberReply read(DataInputStream in) throws IOException {
@@ -113,7 +122,8 @@ public record MemberReply(
             revision = Revision.readOrigin(in, revision);
             revision = Revision.readSignature(in, revision);
             ClusterCodec.readList(in, data -> List.of(ClusterCodec.readText(data), ClusterCodec.readText(data)));
-            return new MemberReply(result, text, progress.withSettled(in.readLong()), revision, findings);
+            return new MemberReply(
+                    result, text, progress.withSettled(in.readLong()), revision, findings, JoinSecrets.read(in));
         } catch (EOFException e) {
             throw new IOException(
                     "Its response is incomplete, so its release is too old. Upgrade one release at a time.", e);

@@ -2,6 +2,7 @@ package carousel.cluster.internal.protocol;
 
 import carousel.cluster.internal.store.ClusterCodec;
 import carousel.cluster.internal.store.ClusterException;
+import carousel.cluster.internal.store.JoinSecrets;
 import carousel.cluster.internal.store.Revision;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -13,9 +14,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param sequence the number of the sender's committed revision, or of the one that {@code HISTORY} requests
  * @param ballot the Paxos ballot of {@code PREPARE} and {@code ACCEPT}
+ * @param secrets the sender's files for {@code revision}; none in a request to a witness
  */
 public record MemberRequest(
-        Kind kind, long sequence, long ballot, @Nullable Revision revision, ChangeOptions options)
+        Kind kind, long sequence, long ballot, @Nullable Revision revision, ChangeOptions options, JoinSecrets secrets)
         implements ClusterCodec.Writer {
     /** The steps of a change, in their order, and the request for an earlier revision. */
     public enum Kind {
@@ -35,6 +37,14 @@ public record MemberRequest(
         ACTIVATE,
         /** Returns the newest revision of the history up to a sequence number. */
         HISTORY
+    }
+
+    public MemberRequest(Kind kind, long sequence, long ballot, @Nullable Revision revision, ChangeOptions options) {
+        this(kind, sequence, ballot, revision, options, JoinSecrets.NONE);
+    }
+
+    MemberRequest with(JoinSecrets newSecrets) {
+        return new MemberRequest(kind, sequence, ballot, revision, options, newSecrets);
     }
 
     public static MemberRequest of(Kind kind, Revision committed) {
@@ -59,6 +69,7 @@ public record MemberRequest(
         out.writeBoolean(options.overwrites());
         Revision.writeOrigin(out, revision);
         Revision.writeSignature(out, revision);
+        secrets.write(out);
     }
 
     public static MemberRequest read(DataInputStream in) throws IOException {
@@ -67,7 +78,7 @@ public record MemberRequest(
         long ballot = in.readLong();
         Revision revision = ClusterCodec.readOptional(in, Revision::read);
         ChangeOptions options = new ChangeOptions(false, in.readBoolean(), in.readBoolean());
-        return new MemberRequest(
-                kind, sequence, ballot, Revision.readSignature(in, Revision.readOrigin(in, revision)), options);
+        revision = Revision.readSignature(in, Revision.readOrigin(in, revision));
+        return new MemberRequest(kind, sequence, ballot, revision, options, JoinSecrets.read(in));
     }
 }

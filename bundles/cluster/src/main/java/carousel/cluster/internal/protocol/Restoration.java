@@ -29,9 +29,7 @@ public record Restoration(Revision revision, List<String> notices) {
                 notices.add("Set totem.crypto_hash to sha256, because the ring did not use its key.");
             }
         }
-        if (Edits.satellitesUseClusterKey(text)) {
-            notices.add("Copy the new key to each satellite, and reload it. Until then, it has no parent.");
-        } else if (Edits.hasSatellites(text)) {
+        if (Edits.hasSatellites(text)) {
             notices.add("The old machines can still connect to the satellites. Replace the satellites' join secret"
                     + " or certificates (docs/features/satellites.md).");
         }

@@ -1,14 +1,17 @@
 package carousel.cluster.internal.protocol;
 
 import carousel.cluster.internal.store.ClusterException;
+import carousel.cluster.internal.store.JoinSecrets;
 import carousel.cluster.internal.store.Revision;
 import carousel.cluster.internal.store.RevisionHistory;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -50,16 +53,48 @@ final class RevisionAgreement {
                     .flatMap(reply -> Stream.ofNullable(reply.revision()))
                     .filter(revision -> revision.sequence() > own.sequence())
                     .max(Comparator.comparingLong(Revision::sequence));
-            if (newer.isEmpty()) {
+            if (newer.isPresent()) {
+                local.commit(newer.get());
+            } else if (!fetchSecrets(replies)) {
                 return replies;
             }
-            local.commit(newer.get());
+        }
+    }
+
+    /** Stores the join secrets that this node lacks, and returns whether that has changed its status. */
+    private boolean fetchSecrets(MemberReplies status) {
+        Revision revision = status.revision();
+        return !revision.isWitness(local.nodeId())
+                && status.byNode().values().stream()
+                        .anyMatch(
+                                reply -> !reply.conflictsWith(revision) && local.addSecrets(reply.secrets(), revision));
+    }
+
+    /** Sends the join secrets to the servers that are up to date, but lack one. Others get them with the revision. */
+    private void shareSecrets(MemberReplies status) {
+        Revision revision = status.revision();
+        JoinSecrets own = local.secrets(revision);
+        List<Integer> lacking = status
+                .where(reply -> reply.isUpToDate(revision)
+                        && !reply.secrets()
+                                .byFile()
+                                .keySet()
+                                .containsAll(own.byFile().keySet()))
+                .stream()
+                .filter(id -> !revision.isWitness(id))
+                .toList();
+        if (!lacking.isEmpty()) {
+            send(
+                    MemberRequest.Kind.ACTIVATE,
+                    revision,
+                    send(MemberRequest.Kind.COMMIT, revision, lacking).succeeded());
         }
     }
 
     /** Brings all reachable members to the newest decided revision, and returns their status. */
     MemberReplies synchronise() throws ClusterException {
         MemberReplies status = fetch();
+        shareSecrets(status);
         Revision newest = status.revision();
         // The others reject the requests of a witness, and fetch its revision themselves.
         List<Integer> outdated = status.where(reply -> reply.isOk() && !reply.isUpToDate(newest)).stream()
@@ -141,7 +176,21 @@ final class RevisionAgreement {
         return VotesInUse.of(status, local.history(), local.settledSequence());
     }
 
-    private MemberReplies call(Revision revision, List<Integer> nodeIds, MemberRequest request) {
+    /** Sends a request. If it contains a revision, that revision's servers also receive this node's join secrets. */
+    MemberReplies call(Revision revision, List<Integer> nodeIds, MemberRequest request) {
+        Revision content = request.revision();
+        JoinSecrets secrets = content == null ? JoinSecrets.NONE : local.secrets(content);
+        if (content == null || secrets.isEmpty()) {
+            return screenedCall(revision, nodeIds, request);
+        }
+        // A node that the revision removes still votes on it, and needs no secret.
+        Map<Boolean, List<Integer>> byRight = nodeIds.stream()
+                .collect(Collectors.partitioningBy(id -> content.member(id).isPresent() && !content.isWitness(id)));
+        return screenedCall(revision, byRight.getOrDefault(true, List.of()), request.with(secrets))
+                .updatedBy(screenedCall(revision, byRight.getOrDefault(false, List.of()), request));
+    }
+
+    private MemberReplies screenedCall(Revision revision, List<Integer> nodeIds, MemberRequest request) {
         return WitnessRules.screen(network.call(revision, nodeIds, request), local.nodeId(), network);
     }
 

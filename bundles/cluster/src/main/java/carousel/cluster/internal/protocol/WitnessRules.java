@@ -49,6 +49,10 @@ public final class WitnessRules {
                 screened.put(
                         id,
                         MemberReply.unreachable("This witness has a configuration that no known server has signed."));
+            } else if (!reply.secrets().isEmpty()) {
+                // The secrets are dropped. An honest node sends them until it learns that it has become a witness.
+                screened.put(
+                        id, new MemberReply(reply.result(), reply.text(), reply.progress(), offered, reply.findings()));
             }
         }
         return new MemberReplies(base, screened);

@@ -363,7 +363,7 @@ public final class ConfigText {
     }
 
     private String line(Section section, String indent, String text) {
-        String ending = lines.get(section.first()).endsWith("\r\n") ? "\r\n" : "\n";
+        String ending = lines.get(Math.max(0, section.first())).endsWith("\r\n") ? "\r\n" : "\n";
         return indent + new String(text.getBytes(UTF_8), ISO_8859_1) + ending;
     }
 

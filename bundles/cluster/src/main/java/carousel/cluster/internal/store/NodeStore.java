@@ -6,6 +6,7 @@ import carousel.api.internal.Adoption;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 public record NodeStore(MemberDisk disk, Path configuration) {
     public static final String PRIVATE = "rw-------";
     public static final Path DEFAULT_KEY_FILE = Path.of("/etc/corosync/authkey");
+
+    private static final String KEY_MODE = "r--------";
 
     public Path directory() {
         return configuration.resolveSibling("carousel-cluster");
@@ -173,12 +176,25 @@ public record NodeStore(MemberDisk disk, Path configuration) {
                 keyFile(state.local().keyFile()),
                 revision.key(),
                 state.installed().keyDigest(),
-                "r--------",
+                KEY_MODE,
                 notices);
         replace(configuration, text, state.installed().textDigest(), PRIVATE, notices);
         MemberState.Installed installed = new MemberState.Installed(
                 revision.sequence(), text.digest(), revision.key().digest());
         return save(new MemberState(state.local(), revision, state.vote(), installed));
+    }
+
+    /**
+     * Writes those of the secrets that a configuration names.
+     *
+     * @param notices receives a message for each backup of a file with other content
+     */
+    public void install(JoinSecrets secrets, ConfigText text, Consumer<String> notices) throws ClusterException {
+        for (Map.Entry<String, Bytes> secret : secrets.byFile().entrySet()) {
+            if (JoinSecrets.files(text).contains(secret.getKey())) {
+                replace(Path.of(secret.getKey()), secret.getValue(), "", KEY_MODE, notices);
+            }
+        }
     }
 
     private void replace(Path file, Bytes content, String knownDigest, String mode, Consumer<String> notices)

@@ -114,7 +114,6 @@ class EditsTest {
     void respectsSatellites() throws Exception {
         Revision base = revision(FILE + "\nsatellites {\nrack {\nnodeid: 3\ncount: 10\n}\n}\n");
         assertEquals(List.of(1, 2, 13), join(base, "c", "z").nodeIds());
-        Failures.expect("satellites use the cluster key", () -> Edits.rotateKey(base, Bytes.of("new"), false));
     }
 
     @Test

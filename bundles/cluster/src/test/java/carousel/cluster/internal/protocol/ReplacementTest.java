@@ -183,7 +183,7 @@ class ReplacementTest {
         assertTrue(Restoration.withNewKey(saved.with(satellites), NEW_KEY)
                 .notices()
                 .toString()
-                .contains("Copy the new key to each satellite"));
+                .contains("Replace the satellites' join secret"));
     }
 
     @Test

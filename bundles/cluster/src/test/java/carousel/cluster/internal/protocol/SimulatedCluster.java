@@ -113,7 +113,7 @@ public final class SimulatedCluster {
     }
 
     ChangeCoordinator.Edit rotateKey() {
-        return base -> Edits.rotateKey(base, newKey(), false);
+        return base -> base.withKey(newKey());
     }
 
     private Bytes newKey() {

@@ -4,11 +4,14 @@ import carousel.api.internal.StopImpact;
 import carousel.cluster.internal.store.Bytes;
 import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.ConfigText;
+import carousel.cluster.internal.store.JoinSecrets;
 import carousel.cluster.internal.store.NodeStore;
 import carousel.cluster.internal.store.Revision;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -42,6 +45,11 @@ public final class SimulatedNodeRuntime implements NodeRuntime {
     /** Whether the quorum service reports quorum. */
     volatile BooleanSupplier isQuorate = () -> true;
 
+    /** The join secrets that the last validation and the last reload have read, in the order of their keys. */
+    volatile List<Bytes> validatedSecrets = List.of();
+
+    volatile List<Bytes> loadedSecrets = List.of();
+
     private volatile @Nullable ConfigText running;
     private volatile long version;
     private volatile @Nullable Bytes key;
@@ -57,8 +65,17 @@ public final class SimulatedNodeRuntime implements NodeRuntime {
             throw new ClusterException("Cannot load " + unloadableSetting);
         }
         running = text;
+        loadedSecrets = secrets(text);
         version = text.version();
         key = store.disk().read(NodeStore.keyFile(text.value("totem", "keyfile").orElse("")));
+    }
+
+    private List<Bytes> secrets(ConfigText text) throws ClusterException {
+        List<Bytes> secrets = new ArrayList<>();
+        for (String file : JoinSecrets.files(text)) {
+            Optional.ofNullable(store.disk().read(Path.of(file))).ifPresent(secrets::add);
+        }
+        return secrets;
     }
 
     @Override
@@ -91,6 +108,7 @@ public final class SimulatedNodeRuntime implements NodeRuntime {
     @Override
     public Validation validate(ConfigText text, Path keyFile, boolean isForced) throws ClusterException {
         duringValidation.run();
+        validatedSecrets = secrets(text);
         if (text.settings().contains(invalidSetting)) {
             throw new ClusterException("Invalid " + invalidSetting);
         }
