@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154 # drop_ins and UNIT belong to the script "service"
+# shellcheck shell=sh disable=SC2154 # drop_ins and UNIT belong to the script that includes this one
 # Reads the environment and the configuration with which corosync.service starts.
 
 # Prints the assignments in the order in which systemd applies them.
