@@ -26,6 +26,7 @@ totem {
     cluster_name: fleet
 }
 satellites {
+    secretfile: /etc/corosync/join.secret
     edge {
         nodeid: 1001
         address: 192.0.2.0/24
@@ -55,7 +56,8 @@ def check_satellite_package(shell: Shell) -> None:
     conflict = shell.attempt(f"{dnf} install carousel-satellite")
     expect(conflict.returncode != 0 and "conflicts with" in conflict.stdout, f"no conflict: {conflict.stdout}")
     shell.run(f"{dnf} --setopt clean_requirements_on_remove=0 swap carousel carousel-satellite")
-    shell.run("cat > /etc/corosync/corosync.conf; corosync-keygen; systemctl enable corosync", SATELLITE_FILE)
+    shell.run("corosync-keygen -k /etc/corosync/join.secret")
+    shell.run("cat > /etc/corosync/corosync.conf; systemctl enable corosync", SATELLITE_FILE)
     shell.run("carousel check --strict; systemctl restart corosync")
     shell.await_output("corosync-cmapctl -g runtime.satellite.nodeid", lambda text: "= 1002" in text, "the id 1002")
     shell.run(f"{dnf} remove --noautoremove carousel-satellite")

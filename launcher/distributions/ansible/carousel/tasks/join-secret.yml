@@ -11,19 +11,19 @@
     carousel_reached: "{{ carousel_copies.results | selectattr('stat', 'defined') | list }}"
     carousel_holders: "{{ carousel_reached | selectattr('stat.exists') | map(attribute='item') | list }}"
   block:
-    - name: Look for it on all hosts
+    - name: Look for it on all servers
       ansible.builtin.stat:
         path: "{{ carousel_secret_path }}"
         get_checksum: false
       delegate_to: "{{ item }}"
-      loop: "{{ carousel_hosts }}"
+      loop: "{{ carousel_servers }}"
       ignore_unreachable: true
       register: carousel_copies
 
     - name: Check that no second secret is created
       ansible.builtin.assert:
-        that: carousel_holders | length > 0 or carousel_reached | length == carousel_hosts | length
-        fail_msg: No reachable host has {{ carousel_secret_path }}, but an unreachable one may have it.
+        that: carousel_holders | length > 0 or carousel_reached | length == carousel_servers | length
+        fail_msg: No reachable server has {{ carousel_secret_path }}, but an unreachable one may have it.
         quiet: true
 
     - name: Create it on one host
@@ -33,12 +33,12 @@
           mkdir -p {{ carousel_secret_path | dirname | quote }}
           corosync-keygen -k {{ carousel_secret_path | quote }}
         creates: "{{ carousel_secret_path }}"
-      when: carousel_holders | length == 0 and inventory_hostname == ansible_play_batch | first
+      when: carousel_holders | length == 0 and inventory_hostname == carousel_founder
 
     - name: Read it
       ansible.builtin.slurp:
         src: "{{ carousel_secret_path }}"
-      delegate_to: "{{ (carousel_holders + ansible_play_batch) | first }}"
+      delegate_to: "{{ (carousel_holders + [carousel_founder]) | first }}"
       register: carousel_join_secret
       no_log: true
 

@@ -30,7 +30,9 @@
   ansible.builtin.include_tasks: join-secret.yml
   vars:
     carousel_secret_path: "{{ carousel_join_secret_paths | last }}"
-  when: carousel_join_secret_paths | length > 0
+  when:
+    - carousel_join_secret_paths | length > 0
+    - not carousel_is_witness | bool
 
 - name: Set up the members
   ansible.builtin.import_tasks: members.yml

@@ -35,7 +35,7 @@
         carousel_parent: "{{ carousel_files[0].item }}"
         carousel_satellite_file: "{{ carousel_files[0].stdout }}"
 
-    - name: Read the join secret or the cluster key
+    - name: Read the join secrets
       ansible.builtin.slurp:
         src: "{{ item }}"
       delegate_to: "{{ carousel_parent }}"

@@ -38,12 +38,14 @@
           vars:
             carousel_package: carousel-satellite
 
-    - name: Write the join secret or the cluster key
+    - name: Write the join secrets
       ansible.builtin.include_tasks: write-secret.yml
       vars:
-        carousel_secret: "{{ carousel_satellite_secrets.results[0] }}"
-        carousel_secret_path: "{{ carousel_satellite_secret_paths[0] }}"
-      when: carousel_satellite_secret_paths | length > 0
+        carousel_secret: "{{ carousel_satellite_secrets.results[carousel_secret_index] }}"
+      loop: "{{ carousel_satellite_secret_paths }}"
+      loop_control:
+        loop_var: carousel_secret_path
+        index_var: carousel_secret_index
 
     - name: Write corosync.conf
       ansible.builtin.copy:
@@ -67,7 +69,7 @@
       ansible.builtin.command: carousel reload
       changed_when: true
       failed_when: false
-      when: carousel_written.changed or carousel_secret_written.changed | default(false)
+      when: carousel_written.changed or carousel_has_new_secret | default(false)
 
     - name: Look for changes that a reload cannot make
       ansible.builtin.command: carousel doctor --json

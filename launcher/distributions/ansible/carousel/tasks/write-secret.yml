@@ -15,3 +15,8 @@
   register: carousel_secret_written
   changed_when: carousel_secret_written.stdout == 'changed'
   no_log: true
+
+- name: Remember that a secret has changed # noqa: no-handler
+  ansible.builtin.set_fact:
+    carousel_has_new_secret: true
+  when: carousel_secret_written.changed

@@ -18,7 +18,5 @@ carousel_has_satellites: >-
 carousel_join_secret_paths: >-
   {{ lookup('ansible.builtin.template', carousel_template)
      | regex_findall('(?m)^[ \t]*(?:satellites[.])?secretfile[ \t]*:[ \t]*(.*[^ \t\r\n])') }}
-# A file with certificates names the satellite's own key, which no parent has.
 carousel_satellite_secret_paths: >-
-  {{ [] if carousel_satellite_file is search('(?m)^ *cafile:')
-     else carousel_satellite_file | regex_findall('(?m)^ *(?:secretfile|keyfile): (.+)') }}
+  {{ carousel_satellite_file | regex_findall('(?m)^ *(?:extra_)?secretfile: (.+)') }}
