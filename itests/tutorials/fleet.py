@@ -4,7 +4,6 @@ from pathlib import Path
 
 from machines import ADDRESSES, SKIP_CACHES, Machines
 from page import Action, Commands, Step
-from release import URL, with_url
 
 SATELLITES = {"edge1": "192.0.2.21", "edge2": "192.0.2.22"}
 GROUPS = {"each parent": ADDRESSES, "each satellite": SATELLITES}
@@ -20,9 +19,10 @@ class FleetMachines(Machines):
 
     def perform(self, step: Step) -> None:
         if isinstance(step, Action) and step.name == "power off node1":
+            self.check_no_restart_is_advised()
             self.power_off("node1")
         elif step.place in GROUPS and not isinstance(step, Action):
             shells = [shell for shell in self.running() if shell.name in GROUPS[step.place]]
-            self.perform_on(shells, with_url(step, URL))
+            self.perform_on(shells, step)
         else:
             super().perform(step)

@@ -126,7 +126,7 @@ class Machines:
         return found[0]
 
     def check_no_restart_is_advised(self) -> None:
-        """A singleton and its address must not need the optimising compiler, which only a restart would add."""
+        """A tutorial must not leave its nodes in need of the optimising compiler, which only a restart would add."""
         status = self.running()[0].attempt("carousel cluster status --json").stdout
         expect('"problems"' in status and "restart_advised" not in status, f"a restart is advised: {status}")
 
