@@ -16,7 +16,7 @@ import carousel.service.sam.internal.application.Fitness;
 import carousel.service.sam.internal.application.SupervisedApplication;
 import carousel.service.sam.internal.application.UnitWatch;
 import carousel.service.sam.internal.config.SamConfiguration;
-import carousel.service.sam.internal.host.HealthProbes;
+import carousel.service.sam.internal.probe.HealthProbes;
 import carousel.service.sam.internal.host.Units;
 import carousel.service.sam.internal.io.SupervisorLoop;
 import carousel.service.sam.internal.lease.Permit;

@@ -8,7 +8,7 @@ import carousel.itest.doubles.ManualLoop;
 import carousel.sam.protocol.Frame;
 import carousel.service.sam.internal.application.SupervisorContext;
 import carousel.service.sam.internal.host.ExitReport;
-import carousel.service.sam.internal.host.HealthProbes;
+import carousel.service.sam.internal.probe.HealthProbes;
 import carousel.service.sam.internal.host.ProcessHost;
 import carousel.service.sam.internal.host.Units;
 import carousel.service.sam.internal.io.Child;

@@ -3,7 +3,7 @@ package carousel.service.sam.internal.application;
 import carousel.api.cmap.Icmap;
 import carousel.api.loop.EventLoop;
 import carousel.api.totem.Lease;
-import carousel.service.sam.internal.host.HealthProbes;
+import carousel.service.sam.internal.probe.HealthProbes;
 import carousel.service.sam.internal.host.ProcessHost;
 import carousel.service.sam.internal.io.ChildEndpoints;
 import carousel.service.sam.internal.stop.KillLog;

@@ -1,5 +1,7 @@
 package carousel.service.sam.internal.host;
 
+import carousel.service.sam.internal.probe.HealthProbes;
+import carousel.service.sam.internal.probe.HttpCheck;
 import carousel.api.process.ThreadPools;
 import carousel.api.sam.Application;
 import carousel.api.sam.Health;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.api.sam.Application;
 import carousel.api.totem.Lease;
 import carousel.itest.doubles.ManualLoop;
-import carousel.service.sam.internal.host.HealthProbes;
+import carousel.service.sam.internal.probe.HealthProbes;
 import carousel.service.sam.internal.host.ProcessHost;
 import carousel.service.sam.internal.host.Units;
 import carousel.service.sam.internal.io.ChildEndpoints;

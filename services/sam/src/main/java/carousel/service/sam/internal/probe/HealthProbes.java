@@ -1,4 +1,4 @@
-package carousel.service.sam.internal.host;
+package carousel.service.sam.internal.probe;
 
 import carousel.api.sam.Application;
 import java.util.concurrent.CompletableFuture;
@@ -12,11 +12,11 @@ public interface HealthProbes {
      * Runs a health check. The result says why the check failed and contains no secret, or is empty if the application
      * is healthy. The future fails if the node could not run the check.
      *
-     * @param guardId the pid of the application's {@link Guard}, which also terminates the process that runs the check
+     * @param guardId the pid of the application's guard, which also terminates the process that runs the check
      */
     CompletableFuture<String> check(Application application, long guardId);
 
-    /** Returns the result of {@link ProcessHost#problem}, or an empty string if there is no problem. */
+    /** Returns the result of {@code ProcessHost.problem}, or an empty string if there is no problem. */
     CompletableFuture<String> hostProblem(Application application);
 
     /** Works like {@link #hostProblem}, but also looks for the faults that only a start would show otherwise. */

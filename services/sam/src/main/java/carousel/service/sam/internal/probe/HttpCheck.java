@@ -1,4 +1,4 @@
-package carousel.service.sam.internal.host;
+package carousel.service.sam.internal.probe;
 
 import carousel.common.process.Shortages;
 import carousel.text.net.UrlCredentials;
@@ -15,7 +15,7 @@ import java.util.Optional;
 import javax.net.ssl.SSLException;
 
 /** Runs the health check of a URL. Results never quote an exception or the server, as either can repeat a secret. */
-final class HttpCheck {
+public final class HttpCheck {
     private HttpCheck() {}
 
     /**
@@ -25,7 +25,7 @@ final class HttpCheck {
      * @return why the check failed, or an empty string if it passed
      * @throws IOException if this host lacks the resources for a connection
      */
-    static String run(URI url, int timeoutMillis) throws IOException {
+    public static String run(URI url, int timeoutMillis) throws IOException {
         try {
             int status = status(url, timeoutMillis);
             return switch (status / 100) {
