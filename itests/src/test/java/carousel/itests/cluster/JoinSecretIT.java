@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Joins machines to a cluster with satellites. Each sees a file system of its own instead of the secret's directory. */
+/** Joins machines to a cluster with satellites. Each has its own directory at the path of the join secret. */
 class JoinSecretIT {
     private static final String SECRET = "a secret for this test\n".repeat(16);
 
