@@ -99,9 +99,13 @@ final class CpgResponses {
         return IpcMessages.message(LOCAL_NODE, 32).putInt(24, nodeId);
     }
 
+    /** Returns the members, or TOO_BIG if they do not fit: libcpg does not know the length of the caller's array. */
     static ByteBuffer membership(List<GroupMember> members) {
+        int count = members.size();
+        if (count > LargeGroups.MAX_MEMBERS) {
+            return error(MEMBERSHIP, CorosyncStatus.TOO_BIG);
+        }
         ByteBuffer response = IpcMessages.message(MEMBERSHIP, sizeBytes(MEMBERSHIP));
-        int count = Math.min(members.size(), LargeGroups.MAX_MEMBERS);
         response.putInt(24, count);
         for (int i = 0; i < count; i++) {
             putAddress(response, 32 + i * ADDRESS_BYTES, members.get(i), 0);

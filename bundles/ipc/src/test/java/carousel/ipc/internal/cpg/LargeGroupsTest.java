@@ -6,6 +6,7 @@ import carousel.api.cpg.GroupChange;
 import carousel.api.cpg.GroupChange.Changed;
 import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupMember;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -67,7 +68,11 @@ class LargeGroupsTest {
     }
 
     @Test
-    void membershipResponseFitsTheUsualArray() {
-        assertEquals(128, CpgResponses.membership(members(1, 5000)).getInt(24));
+    void membershipResponseIsCompleteOrAnError() {
+        ByteBuffer full = CpgResponses.membership(members(1, 128));
+        ByteBuffer tooBig = CpgResponses.membership(members(1, 129));
+        assertEquals(List.of(1, 128), List.of(full.getInt(16), full.getInt(24)));
+        assertEquals(List.of(26, 0), List.of(tooBig.getInt(16), tooBig.getInt(24)));
+        assertEquals(full.remaining(), tooBig.remaining());
     }
 }
