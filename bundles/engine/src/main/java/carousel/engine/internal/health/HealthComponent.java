@@ -177,7 +177,8 @@ public final class HealthComponent implements ClusterHealth, ClusterAssessment.S
 
     private synchronized void rejoin() {
         group.close();
-        if (cpg != null && exchangesReports && !isClosed) {
+        // The ring nodes ignore a satellite in this group, and thousands of satellites would overfill it.
+        if (cpg != null && exchangesReports && !isClosed && !local.isSatellite()) {
             group.join(cpg);
         }
     }
