@@ -15,6 +15,7 @@
  *   send COUNT SEED SIZES  COUNT messages; SIZES is a comma list that they take in turn: MAX for 1 to MAX bytes,
  *                          =SIZE for exactly SIZE; what is left to chance is made from SEED       -> sent COUNT
  *   count                  messages delivered so far                                            -> count N
+ *   members                calls cpg_membership_get                                             -> members STATUS N
  *   quit                   leave the group and end                                              -> bye
  * End of input ends it too.
  */
@@ -189,6 +190,11 @@ int main(int argc, char **argv)
                 printf("sent %lu\n", count);
             } else if (!strncmp(line, "count", 5)) {
                 printf("count %lu\n", delivered);
+            } else if (!strncmp(line, "members", 7)) {
+                struct cpg_address members[CPG_MEMBERS_MAX];
+                int entries = CPG_MEMBERS_MAX;
+                e = cpg_membership_get(h, &name, members, &entries);
+                printf("members %d %d\n", e, entries);
             } else if (!strncmp(line, "quit", 4)) {
                 cpg_leave(h, &name);
                 dispatch(h);

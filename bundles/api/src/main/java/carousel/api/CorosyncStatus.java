@@ -33,7 +33,7 @@ public enum CorosyncStatus {
     FAILED_OPERATION(21),
     /** The request does not match the current state, for example because it refers to an earlier ring. */
     MESSAGE_ERROR(22),
-    /** The message is too large to send. */
+    /** The message is too large to send, or the process group has too many members. */
     TOO_BIG(26);
 
     private final int number;

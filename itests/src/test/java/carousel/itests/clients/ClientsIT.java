@@ -63,7 +63,7 @@ class ClientsIT {
         // A lower limit shortens the tests that reach it. ClientBacklogIT uses the default.
         Path settings = Files.createDirectories(directory.resolve("node" + NODE).resolve("etc"));
         Files.writeString(settings.resolve("framework.properties"), "carousel.ipc.client-backlog-mib=64\n");
-        clients = Clients.start(directory);
+        clients = Clients.start(directory, "--set", "totem.large_groups=crowd");
         ring = clients.ring();
         cpgPeer = CorosyncCluster.buildPeer(directory);
         ipcPeer = CorosyncCluster.buildIpcPeer(directory);

@@ -40,6 +40,7 @@ final class SatelliteCrowd implements AutoCloseable {
     SatelliteCrowd(int satellites) {
         cluster = TestCluster.of(3)
                 .satellites(satellites)
+                .set("totem.large_groups", "crowd")
                 .set("satellites.rebalance", "no") // the tests decide where the satellites are
                 .tokenMillis(5000) // hundreds that begin at once hold up everything in this JVM
                 .distribution(Path.of(System.getProperty("full.dir")))

@@ -27,11 +27,18 @@ public interface Cpg {
     /** The maximum length of a group name in UTF-8 bytes. */
     int MAX_GROUP_NAME_BYTES = 128;
 
+    /**
+     * The maximum number of members of a group that {@code totem.large_groups} does not name. It is the length of the
+     * arrays in Corosync and libcpg ({@code CPG_MEMBERS_MAX}).
+     */
+    int MAX_GROUP_MEMBERS = 128;
+
     /** The maximum size of an unfragmented message. Longer messages are fragmented and reassembled. */
     int MAX_ATOMIC_MESSAGE_BYTES = 1_048_576 - 1024;
 
     /**
-     * Joins a group. The listener's first callback reports the session's own join.
+     * Joins a group. The listener's first callback reports the session's own join. If the group is {@linkplain
+     * #MAX_GROUP_MEMBERS full}, it reports the end of the session instead, and {@link CpgSession#joined} fails.
      *
      * @param request the group and the options
      * @param listener receives the messages and membership changes, in order and one at a time

@@ -24,7 +24,8 @@ public interface CpgSession extends AutoCloseable {
 
     /**
      * Returns a future that completes when this session has joined its group for the first time. It fails with
-     * BAD_HANDLE if the session is closed before that, and with LIBRARY if the cpg bundle stops.
+     * BAD_HANDLE if the session is closed before that, with TOO_BIG if the group is {@linkplain Cpg#MAX_GROUP_MEMBERS
+     * full}, and with LIBRARY if the cpg bundle stops.
      */
     CompletableFuture<Void> joined();
 

@@ -43,6 +43,8 @@ public interface GroupListener {
      *
      * <ul>
      *   <li>The cpg bundle stopped.
+     *   <li>The group was {@linkplain Cpg#MAX_GROUP_MEMBERS full} when the session joined it, when its ring merged with
+     *       another, or when its satellite found a parent.
      *   <li>This listener's backlog exceeded 1/4 of the Java heap.
      *   <li>The backlogs of all listeners on the node exceeded 3/8 of the heap, and this listener had the largest.
      *   <li>The group's partially received large messages did not fit into 3/8 of the heap.

@@ -67,6 +67,14 @@ public interface ServiceContext {
         return false;
     }
 
+    /**
+     * Returns whether this node limits a process group to 128 members. That is false for the groups in {@code
+     * totem.large_groups}, and on a satellite, whose parent decides.
+     */
+    default boolean isGroupLimited(String group) {
+        return false;
+    }
+
     /** Returns {@code totem.cluster_name}, or the empty string if the cluster has no name. */
     default String clusterName() {
         return "";

@@ -89,6 +89,11 @@ final class EngineServiceContext implements ServiceContext, NodeControl {
     }
 
     @Override
+    public boolean isGroupLimited(String group) {
+        return live.isGroupLimited(group);
+    }
+
+    @Override
     public String clusterName() {
         return live.get().clusterName();
     }

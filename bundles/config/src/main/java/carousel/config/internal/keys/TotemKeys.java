@@ -50,6 +50,12 @@ public final class TotemKeys {
     /** Carousel only: the sections that other programs read, so that they cause no warning. */
     public static final Key EXTRA_SECTIONS = GENERAL.add(Key.list("totem.extra_sections"));
 
+    /**
+     * Carousel only: the process groups that may have more than 128 members. Such a group can crash a Corosync daemon in
+     * the ring, and C clients cannot list its members with {@code cpg_membership_get}.
+     */
+    public static final Key LARGE_GROUPS = GENERAL.add(Key.list("totem.large_groups"));
+
     public static final KeyTable ENCRYPTION = new KeyTable("totem-encryption", "totem");
 
     /** The cipher. It requires a hash. */

@@ -33,7 +33,7 @@ class KeyDefinitionsTest {
     /** These keys do not show in the typed settings of the test cluster, so their defaults are not checked. */
     private static final Pattern UNTYPED = Pattern.compile(
             "totem\\.(cluster_uuid|config_version|corosync_release|extra_sections|clear_node_high_bit|version)"
-                    + "|totem\\.track_host_names"
+                    + "|totem\\.(track_host_names|large_groups)"
                     + "|totem\\.(ip_version|key|interface\\.(linknumber|mcastaddr|broadcast))");
 
     /** The reader passes on a new value of these keys, but the bundle that uses it reads it only at startup. */

@@ -20,6 +20,7 @@ import carousel.api.knet.LinkSettings;
 import carousel.api.log.Priority;
 import carousel.api.node.ExitStatus;
 import carousel.api.totem.Totem;
+import carousel.text.value.ValueReader;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
@@ -79,6 +80,18 @@ public final class RunningConfiguration {
     public long toleratedPauseMillis() {
         long satelliteMillis = totem.parentTimeoutMillis();
         return satelliteMillis > 0 ? satelliteMillis : FailoverConfiguration.toleratedPauseMillis(current);
+    }
+
+    /** Implements {@link carousel.api.service.ServiceContext#isGroupLimited}. */
+    public boolean isGroupLimited(String group) {
+        if (totem.parentTimeoutMillis() > 0) {
+            return false;
+        }
+        String large = current.keys().get("totem.large_groups");
+        // Some C clients count the final NUL as part of the name.
+        String name = group.endsWith("\0") ? group.substring(0, group.length() - 1) : group;
+        return large == null
+                || !ValueReader.split(large, ValueReader.Source.SECTION).contains(name);
     }
 
     /** Adds all other nodes and their links to the link manager. */

@@ -141,7 +141,8 @@ final class CpgIpcSession implements IpcSession {
         fragments = new FragmentSender(client, created.session(), longMessages);
         client.setFlowGroup(group);
         state = State.JOIN_STARTED;
-        return respond(CpgResponses.ok(CpgResponses.JOIN));
+        // Corosync responds immediately, but only the delivery of the join shows whether the group has a place.
+        return replies.status(CpgResponses.JOIN, created.session().joined());
     }
 
     private Progress leave() {
@@ -362,6 +363,10 @@ final class CpgIpcSession implements IpcSession {
 
         @Override
         public void sessionEnded(String reason) {
+            if (state == State.JOIN_STARTED) {
+                leftGroup(); // The response to the join has the error, and the client may try again.
+                return;
+            }
             LOG.debug("Disconnecting process {}: {}", client.processId(), reason);
             client.close();
         }

@@ -1,5 +1,6 @@
 package carousel.ipc.internal.cpg;
 
+import carousel.api.cpg.Cpg;
 import carousel.api.cpg.GroupChange;
 import carousel.api.cpg.GroupChange.Changed;
 import carousel.api.cpg.GroupMember;
@@ -19,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LargeGroups {
     /** The length of those arrays ({@code CPG_MEMBERS_MAX}). */
-    static final int MAX_MEMBERS = 128;
+    static final int MAX_MEMBERS = Cpg.MAX_GROUP_MEMBERS;
 
     private static final Logger LOG = LoggerFactory.getLogger("CPG");
 
@@ -30,7 +31,7 @@ final class LargeGroups {
         if (warnings.tryAcquire(nowNanos)) {
             LOG.warn(
                     "Group {} has more than {} members, which is the limit of libcpg. Process {} receives all messages,"
-                            + " joins and leaves, but its member lists are truncated. cpg_iteration_next returns all"
+                            + " joins and leaves, but the member lists in its callbacks are truncated. cpg_iteration_next returns all"
                             + " members.{}",
                     Printable.of(group.toString()),
                     MAX_MEMBERS,

@@ -8,14 +8,17 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -23,7 +26,7 @@ import org.osgi.service.component.annotations.Reference;
 
 /**
  * Gogo commands {@code load:join}, {@code load:send}, {@code load:begin}, {@code load:end}, {@code load:count}, {@code load:pause},
- * {@code load:resume}.
+ * {@code load:resume}, {@code load:crowd}.
  */
 @Component(
         service = LoadCommands.class,
@@ -31,6 +34,7 @@ import org.osgi.service.component.annotations.Reference;
         property = {
             "osgi.command.scope=load",
             "osgi.command.function=join",
+            "osgi.command.function=crowd",
             "osgi.command.function=send",
             "osgi.command.function=begin",
             "osgi.command.function=end",
@@ -60,6 +64,7 @@ public final class LoadCommands {
     private final Cpg cpg;
     private final Map<String, Member> members = new ConcurrentHashMap<>();
     private final Map<String, Flow> flows = new ConcurrentHashMap<>();
+    private final Queue<CpgSession> crowd = new ConcurrentLinkedQueue<>();
 
     @Activate
     public LoadCommands(@Reference Cpg cpg) {
@@ -68,6 +73,7 @@ public final class LoadCommands {
 
     @Deactivate
     void deactivate() throws IOException {
+        crowd.forEach(CpgSession::close);
         for (Member member : members.values()) {
             member.session().close();
             member.recorder().close();
@@ -82,6 +88,26 @@ public final class LoadCommands {
         members.put(group, new Member(session, recorder));
         session.joined().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         return session.self().toString();
+    }
+
+    /** Joins a group many times at once, and returns the number of joins for which it had a place. */
+    public int crowd(String group, int count) throws ExecutionException, InterruptedException, TimeoutException {
+        List<CpgSession> sessions = Stream.generate(() -> cpg.join(group, (sender, message) -> {}))
+                .limit(count)
+                .toList();
+        crowd.addAll(sessions);
+        int joined = 0;
+        for (CpgSession session : sessions) {
+            try {
+                session.joined().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                joined++;
+            } catch (ExecutionException e) {
+                if (!(e.getCause() instanceof CorosyncException error && error.status() == CorosyncStatus.TOO_BIG)) {
+                    throw e;
+                }
+            }
+        }
+        return joined;
     }
 
     /**

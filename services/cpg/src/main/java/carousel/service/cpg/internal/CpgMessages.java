@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Carousel sets bit 0 of the down list's padding at 20 to declare that it reserves process ids for its services (see
  * {@link Participants}), and bit 1 to declare that it has no state of a supervisor. A daemon sends
- * zeros there and does not read them.
+ * zeros there and does not read them. A number in a join's padding at 164 marks it for {@link GroupLimit}.
  */
 final class CpgMessages {
     static final int SERVICE_ID = CpgWireFormat.SERVICE_ID;
@@ -55,6 +55,10 @@ final class CpgMessages {
     private static final int NAME_VALUE = 8;
     private static final int PROC_PID = CpgWireFormat.PROCESS_ID_OFFSET;
     private static final int PROC_REASON = 160;
+    private static final int PROC_MARK = 164;
+    /** Not a single bit, because the padding of a daemon's join may be uninitialised. */
+    private static final int LIMITED = 0x4c494d54;
+
     private static final int PROC_LENGTH = 168;
     private static final int JOINLIST_ENTRIES = 24;
     private static final int JOINLIST_ENTRY = 144;
@@ -84,6 +88,17 @@ final class CpgMessages {
         message.putInt(PROC_PID, processId);
         message.putInt(PROC_REASON, reason.number());
         return message;
+    }
+
+    /** Returns a copy of a join, with or without the mark that makes the nodes reject it if its group is full. */
+    static ByteBuffer copyOfJoin(ByteBuffer join, boolean isLimited) {
+        return process(PROCJOIN, group(join), processId(PROCJOIN, join), Reason.JOIN)
+                .putInt(PROC_MARK, isLimited ? LIMITED : 0);
+    }
+
+    /** Returns a message without the mark of a limited join. A satellite must get back the join that it has sent. */
+    static ByteBuffer unmarked(int function, ByteBuffer message) {
+        return function == PROCJOIN && isLimitedJoin(message) ? copyOfJoin(message, false) : message;
     }
 
     /** Returns a message that contains a group name, followed by zeros. */
@@ -322,6 +337,10 @@ final class CpgMessages {
         return number == Reason.PROCDOWN.number()
                 ? Reason.PROCDOWN
                 : number == Reason.NODEDOWN.number() ? Reason.NODEDOWN : Reason.LEAVE;
+    }
+
+    static boolean isLimitedJoin(ByteBuffer join) {
+        return join.getInt(join.position() + PROC_MARK) == LIMITED;
     }
 
     static boolean reservesProcessIds(ByteBuffer downList) {

@@ -46,6 +46,7 @@ final class CpgService implements ClusterService {
     private final MessageMemory memory = new MessageMemory();
     private final GroupTable groups = new GroupTable();
     private final Sender sender = new Sender(this);
+    private final GroupLimit limit = new GroupLimit(this, groups, sender);
     private final LingerPolicy lingerPolicy = new LingerPolicy();
     private final SessionDelivery delivery;
     private final SatelliteRelay relay = new SatelliteRelay(this, groups, sender);
@@ -178,6 +179,15 @@ final class CpgService implements ClusterService {
         return relay;
     }
 
+    GroupLimit limit() {
+        return limit;
+    }
+
+    /** Returns whether a node is in the current ring, even if that is still being synchronised. */
+    boolean isRingNode(int node) {
+        return sync.isMember(node);
+    }
+
     DatagramRouter datagrams() {
         return datagrams;
     }
@@ -307,6 +317,7 @@ final class CpgService implements ClusterService {
     public void attach(ServiceContext newContext) {
         nodeId = newContext.nodeId();
         sync.reset();
+        limit.reset();
         memory.attach(newContext.loop());
         datagrams.attach(newContext);
         pumpScheduled.set(false); // the restarted node may have a different event loop
@@ -477,6 +488,20 @@ final class CpgService implements ClusterService {
         session.end("The session of group " + session.name() + " was closed.");
     }
 
+    /** Ends the session of a process for which its group has no place. */
+    void reject(GroupName name, int processId, String reason) {
+        Session session = processIds.sessionOf(name, processId);
+        if (session == null || session.state == Session.State.JOINING) {
+            return; // the rejected join was that of an earlier session
+        }
+        Group group = groups.find(name);
+        if (group != null) {
+            group.removeSession(session);
+        }
+        sessions.remove(session);
+        session.reject(reason);
+    }
+
     /** Returns the number of membership changes of the session's group, or 0 if the group has no members. */
     long changesOf(Session session) {
         Group group = groups.find(session.name());
@@ -500,6 +525,9 @@ final class CpgService implements ClusterService {
         if (function != CpgMessages.MCAST) {
             delivery.flush();
         }
+        if (limit.consume(function, senderNodeId, message)) {
+            return;
+        }
         switch (function) {
             case CpgMessages.PROCJOIN -> processJoined(senderNodeId, message);
             case CpgMessages.PROCLEAVE -> processLeft(senderNodeId, message);
@@ -509,7 +537,7 @@ final class CpgService implements ClusterService {
             case CpgMessages.DOWNLIST -> sync.downListReceived(senderNodeId, message);
             default -> {} // the obsolete message type DOWNLIST_OLD is ignored
         }
-        relay.delivered(function, senderNodeId, message);
+        relay.delivered(function, senderNodeId, CpgMessages.unmarked(function, message));
     }
 
     private void processJoined(int node, ByteBuffer message) {

@@ -30,8 +30,10 @@ final class MemberLists {
         RESPONSE(3),
         /** Has no members, and the name from the query. */
         END_OF_RESPONSE(4),
+        /** A process of the satellite for which the group has no place. A satellite of release 0.8.0 drops the list. */
+        REJECTED(5),
         /** Has no members. After a move, the satellite has subscribed only to the groups that have one of its processes. */
-        MOVED(5);
+        MOVED(6);
 
         /** The number in the message, which is also the index in {@link #KINDS}. */
         private final int number;
@@ -78,6 +80,10 @@ final class MemberLists {
     /** Returns a list without members. */
     static ByteBuffer signal(Kind kind, GroupName group) {
         return CpgMessages.named(CpgMessages.JOINLIST, group, ENTRIES).putInt(KIND, kind.number);
+    }
+
+    static ByteBuffer rejection(GroupName group, GroupMember member) {
+        return of(Kind.REJECTED, group, List.of(member)).getFirst();
     }
 
     /** Returns a satellite's query. It has the layout of a list without members. */

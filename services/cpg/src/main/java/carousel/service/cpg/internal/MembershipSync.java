@@ -6,10 +6,14 @@ import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
 import carousel.api.service.ServiceContext;
 import carousel.api.totem.RingId;
+import carousel.service.cpg.internal.limit.Notice;
 import carousel.service.cpg.internal.members.ListedMembers;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -27,6 +31,17 @@ import java.util.TreeSet;
  */
 final class MembershipSync {
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
+
+    /** The token visits after which a down list is no longer awaited, because its node's cpg service may have stopped. */
+    private static final int MAX_WAITS = 100;
+
+    /** What {@link #process} does next. */
+    private enum Step {
+        COLLECT,
+        ANNOUNCE,
+        SELECT,
+        LIST
+    }
 
     private final CpgService service;
     private final GroupTable groups;
@@ -53,7 +68,18 @@ final class MembershipSync {
     /** False if this is a satellite whose parent lists only some groups in this synchronisation. */
     private boolean hasAllGroups = true;
 
-    private boolean downListSent;
+    /** The nodes whose down lists have arrived in this synchronisation. */
+    private final Set<Integer> announced = new TreeSet<>();
+
+    private Step step = Step.COLLECT;
+    private int waits;
+
+    /** The group processes of this node and its satellites, by node id. */
+    private final Map<Integer, List<CpgMessages.GroupProcess>> processes = new LinkedHashMap<>();
+
+    private List<Notice> nominated = List.of();
+    private final Queue<ByteBuffer> unsentNotices = new ArrayDeque<>();
+
     /** The join lists of this node and its satellites that have not been sent yet. */
     private final Queue<JoinList> unsent = new ArrayDeque<>();
 
@@ -77,6 +103,11 @@ final class MembershipSync {
         return activatedRing;
     }
 
+    /** Returns whether a node is in the newest ring, whose synchronisation may still be running. */
+    boolean isMember(int node) {
+        return members.contains(node);
+    }
+
     /** Forgets all other nodes when the node starts. */
     void reset() {
         activated = List.of();
@@ -86,6 +117,7 @@ final class MembershipSync {
 
     void init(List<Integer> transitional, List<Integer> newMembers, RingId newRing) {
         abort();
+        service.limit().ringChanging();
         members = newMembers;
         ring = newRing;
         // Do not clear the set: a node that left during an aborted synchronisation counts as lost even if it has
@@ -94,28 +126,67 @@ final class MembershipSync {
     }
 
     /**
-     * Sends the list of lost nodes (down list) and the lists of group members (join lists). Returns false if the ring's
-     * send queue is full and the call must be repeated.
+     * Sends the list of lost nodes (down list) and the lists of group members (join lists). Returns false if the call
+     * must be repeated, because the ring's send queue is full or the candidates of other nodes are missing.
      */
     boolean process(ServiceContext context) {
-        if (!downListSent) {
-            downListSent = context.multicast(
-                    CpgMessages.withFlags(
-                            CpgMessages.downList(activated.size(), left), service.mayHaveSupervisorState()),
-                    EMPTY);
-            if (!downListSent) {
+        if (step == Step.COLLECT) {
+            collect(context);
+            step = Step.ANNOUNCE;
+        }
+        if (step == Step.ANNOUNCE && announce(context)) {
+            step = Step.SELECT;
+        }
+        if (step == Step.SELECT && select(context)) {
+            processes.forEach(this::enqueue);
+            step = Step.LIST;
+        }
+        return step == Step.LIST && sendJoinLists(context);
+    }
+
+    private void collect(ServiceContext context) {
+        List<CpgMessages.GroupProcess> own = new ArrayList<>();
+        groups.forEach(group -> {
+            for (Session session : group.sessions()) {
+                own.add(new CpgMessages.GroupProcess(session.processId(), session.name()));
+            }
+        });
+        processes.put(service.nodeId(), own);
+        processes.putAll(relay.listed());
+        nominated = service.limit().nominate(context, processes);
+        unsentNotices.addAll(Notice.encode(nominated));
+    }
+
+    /** Sends the down list last, so that it shows the other nodes that they have all candidates of this node. */
+    private boolean announce(ServiceContext context) {
+        while (!unsentNotices.isEmpty() && GroupLimit.sendNotices(context, unsentNotices.element())) {
+            unsentNotices.remove();
+        }
+        return unsentNotices.isEmpty()
+                && context.multicast(
+                        CpgMessages.withFlags(
+                                CpgMessages.downList(activated.size(), left), service.mayHaveSupervisorState()),
+                        EMPTY);
+    }
+
+    /** Removes the processes that do not fit into the merged groups. A ring that has only lost nodes does not wait. */
+    private boolean select(ServiceContext context) {
+        boolean isMerge = !activated.containsAll(members) || !Collections.disjoint(left, members);
+        if (!isMerge || nominated.isEmpty()) {
+            return true;
+        }
+        for (int node : members) {
+            boolean runsCpg = context.servicesOf(node).contains(CpgMessages.SERVICE_ID);
+            if (runsCpg && node != service.nodeId() && !announced.contains(node) && waits < MAX_WAITS) {
+                waits++;
                 return false;
             }
-            List<CpgMessages.GroupProcess> own = new ArrayList<>();
-            groups.forEach(group -> {
-                for (Session session : group.sessions()) {
-                    own.add(new CpgMessages.GroupProcess(session.processId(), session.name()));
-                }
-            });
-            unsent.clear();
-            enqueue(service.nodeId(), own);
-            relay.listed().forEach(this::enqueue);
         }
+        service.limit().trim(nominated, processes, joinLists);
+        return true;
+    }
+
+    private boolean sendJoinLists(ServiceContext context) {
         for (JoinList list = unsent.peek(); list != null; list = unsent.peek()) {
             boolean isOwn = list.nodeId() == service.nodeId();
             if (!(isOwn
@@ -128,8 +199,8 @@ final class MembershipSync {
         return true;
     }
 
-    private void enqueue(int node, List<CpgMessages.GroupProcess> processes) {
-        CpgMessages.joinLists(processes).forEach(list -> unsent.add(new JoinList(node, list)));
+    private void enqueue(int node, List<CpgMessages.GroupProcess> listed) {
+        CpgMessages.joinLists(listed).forEach(list -> unsent.add(new JoinList(node, list)));
     }
 
     /**
@@ -137,6 +208,7 @@ final class MembershipSync {
      * each node determines them itself (totem-protocol 13).
      */
     void downListReceived(int node, ByteBuffer message) {
+        announced.add(node);
         if (CpgMessages.reservesProcessIds(message)) {
             reserving.add(node);
         }
@@ -168,6 +240,7 @@ final class MembershipSync {
             }
             case RESPONSE -> queries.listReceived(list);
             case END_OF_RESPONSE -> queries.responseEnded(name);
+            case REJECTED -> MemberLists.forEach(list, member -> service.limit().expel(name, member));
             case MOVED -> groups.forEach(this::dropIfForeign);
         }
     }
@@ -193,7 +266,13 @@ final class MembershipSync {
         reserving.clear();
         stateless.clear();
         hasAllGroups = true;
-        downListSent = false;
+        announced.clear();
+        step = Step.COLLECT;
+        waits = 0;
+        processes.clear();
+        nominated = List.of();
+        unsentNotices.clear();
+        unsent.clear();
     }
 
     /** Updates the groups after all nodes have sent their lists. */
@@ -203,6 +282,7 @@ final class MembershipSync {
         List<Integer> classified = members.contains(service.nodeId()) ? members : List.of();
         groups.participants().ringActivated(classified, reserving);
         groups.participants().setNodesWithoutSupervisorState(ring, stateless);
+        service.limit().ringActivated(!reserving.containsAll(announced));
         service.datagrams().ringActivated(members);
         groups.forEach(this::dropLostNodes);
         groups.forEach(this::dropUnlistedProcesses);
@@ -249,8 +329,13 @@ final class MembershipSync {
 
     private void dropUnlistedProcesses(Group group) {
         ListedMembers listed = joinLists.getOrDefault(group.name(), new ListedMembers());
+        Set<Integer> ownIds = new HashSet<>(); // A satellite does not receive its own join list.
+        for (Session session : group.sessions()) {
+            ownIds.add(session.processId());
+        }
         for (GroupMember member : group.members().list()) {
-            if (member.nodeId() != service.nodeId() && !listed.contains(member)) {
+            boolean isOwn = member.nodeId() == service.nodeId();
+            if (!(isOwn ? ownIds.contains(member.processId()) : listed.contains(member))) {
                 group.members().remove(member);
                 group.announce(List.of(new Changed(member, Reason.PROCDOWN)), List.of());
             }

@@ -27,8 +27,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends and receives group messages on behalf of this node's satellites. Use it on the event loop only. */
 final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
-    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
-
     /** A message for a service that does not exist, which all members drop (totem-wire 12). */
     private static final ByteBuffer NO_OP_MESSAGE =
             RequestHeader.message(RequestHeader.MAX_SERVICE_ID, 0, RequestHeader.LENGTH);
@@ -227,7 +225,7 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
         }
         boolean mustWait = isCongested || satellite.rejoinMarker != 0 || sender.hasPriorityMessages();
         boolean isQuery = function == CpgWireFormat.MEMBERS_QUERY;
-        if (mustWait || !ring.isSynchronised() || !(isQuery || ring.multicastAs(nodeId, message, EMPTY))) {
+        if (mustWait || !ring.isSynchronised() || !(isQuery || service.limit().send(ring, nodeId, message))) {
             wasRejected = true;
             return false;
         }
@@ -396,6 +394,24 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
     }
 
     // ---- called by CpgService
+
+    boolean serves(int nodeId) {
+        return satellites.containsKey(nodeId);
+    }
+
+    /** Notifies a satellite that the group of one of its processes is full. */
+    void reject(int nodeId, CpgMessages.GroupProcess process) {
+        Satellite satellite = satellites.get(nodeId);
+        if (satellite != null) {
+            if (satellite.processes.remove(process)) {
+                feed.release(nodeId, process.group());
+            }
+            ByteBuffer rejection = MemberLists.rejection(process.group(), new GroupMember(nodeId, process.processId()));
+            withListener(current -> current.delivered(List.of(nodeId), MemberLists.SENDER, rejection));
+            satellite.pendingJoins.remove(process);
+            admitIfJoined(nodeId, satellite);
+        }
+    }
 
     /** Dismisses all satellites, because the service is detached or the listener is removed. */
     void dismissAll() {

@@ -98,10 +98,7 @@ final class Sender {
 
     private boolean sendPriorityMessages(ServiceContext ring) {
         for (PriorityMessage next = priorityQueue.peek(); next != null; next = priorityQueue.peek()) {
-            boolean isOwn = next.nodeId() == ring.nodeId();
-            if (!(isOwn
-                    ? ring.multicast(next.message(), EMPTY)
-                    : ring.multicastAs(next.nodeId(), next.message(), EMPTY))) {
+            if (!service.limit().sendQueued(ring, next.nodeId(), next.message())) {
                 return false;
             }
             priorityQueue.remove();
@@ -122,7 +119,7 @@ final class Sender {
             if (session.state == Session.State.JOINING) {
                 ByteBuffer join =
                         CpgMessages.process(CpgMessages.PROCJOIN, session.name(), session.processId(), Reason.JOIN);
-                if (!ring.multicast(join, EMPTY)) {
+                if (!service.limit().send(ring, ring.nodeId(), join)) {
                     return false;
                 }
                 session.state = Session.State.JOIN_SENT;

@@ -146,6 +146,9 @@ final class Session implements CpgSession {
     /** Why the session can no longer send. Any thread may set it, before {@link #closed} or when the session ends. */
     private volatile @Nullable String endReason;
 
+    /** Whether the session has ended because its group is full. Set before {@link #endReason}. */
+    private volatile boolean isRejected;
+
     Session(CpgService service, JoinRequest request, int processId, GroupListener listener, Executor executor) {
         this.service = service;
         this.name = request.group();
@@ -382,7 +385,8 @@ final class Session implements CpgSession {
     }
 
     private CorosyncException failure(String reason) {
-        return new CorosyncException(closed ? CorosyncStatus.BAD_HANDLE : CorosyncStatus.LIBRARY, reason);
+        CorosyncStatus status = isRejected ? CorosyncStatus.TOO_BIG : CorosyncStatus.LIBRARY;
+        return new CorosyncException(closed ? CorosyncStatus.BAD_HANDLE : status, reason);
     }
 
     @Override
@@ -463,6 +467,16 @@ final class Session implements CpgSession {
         if (first != null) {
             first.sentBytes = 0;
         }
+    }
+
+    /** Ends the session because its group is full, and notifies the listener. */
+    void reject(String reason) {
+        isRejected = true;
+        end(reason);
+        if (!closed) {
+            mailbox.postLast(() -> listener.sessionEnded(reason));
+        }
+        mailbox.close();
     }
 
     /** Ends the session. Its error message is {@code reason}, unless an earlier close already set one. */

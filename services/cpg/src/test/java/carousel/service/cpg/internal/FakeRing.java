@@ -7,6 +7,7 @@ import carousel.api.cpg.JoinRequest;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.service.NodeControl;
+import carousel.api.service.RequestHeader;
 import carousel.api.service.ServiceContext;
 import carousel.api.totem.RingId;
 import carousel.api.totem.Totem;
@@ -33,6 +34,8 @@ final class FakeRing {
     /** The software that a node appears to run, judging by its messages of a synchronisation. */
     enum Software {
         CAROUSEL(Set.of(0, 1, 2, 3, 5)),
+        /** A release that has no limit of members. */
+        WITHOUT_LIMIT(Set.of(0, 1, 2, 3, 5)),
         DAEMON(Set.of(0, 2, 3, 5));
 
         @SuppressWarnings("ImmutableEnumChecker") // Set.of is immutable
@@ -52,6 +55,7 @@ final class FakeRing {
         private @Nullable Ring ring;
         private boolean processing;
         Software software = Software.CAROUSEL;
+        Set<String> largeGroups = Set.of();
 
         @Nullable
         NodeControl control;
@@ -99,6 +103,11 @@ final class FakeRing {
         }
 
         @Override
+        public boolean isGroupLimited(String group) {
+            return software == Software.CAROUSEL && !largeGroups.contains(group);
+        }
+
+        @Override
         public boolean isSynchronised() {
             return ring != null && ring.synchronised;
         }
@@ -124,7 +133,7 @@ final class FakeRing {
                 throw new IllegalArgumentException("message of " + message.remaining() + " bytes");
             }
             Sent sent = new Sent(sender, id, message);
-            if (software != Software.CAROUSEL && function(sent) == CpgMessages.DOWNLIST) {
+            if (software == Software.DAEMON && function(sent) == CpgMessages.DOWNLIST) {
                 message.putInt(20, 0); // the padding in which Carousel sets its flag
             }
             current.order.add(sent);
@@ -308,15 +317,23 @@ final class FakeRing {
         for (Node node : ring.members.values()) {
             node.service.syncInit(transitional.getOrDefault(node.id, List.of()), ids, ring.id);
         }
-        for (Node node : ring.members.values()) {
-            node.processing = true;
-            while (!node.service.syncProcess()) {
-                node.messagesAllowed++;
-            }
-            node.processing = false;
+        List<Node> unfinished = new ArrayList<>(ring.members.values());
+        while (!unfinished.isEmpty()) {
+            unfinished.removeIf(FakeRing::process);
+            deliverAll(ring, Integer.MAX_VALUE);
         }
-        deliverAll(ring, Integer.MAX_VALUE);
         return ring;
+    }
+
+    /** Runs one step of a node's synchronisation. Returns whether it was the last. */
+    private static boolean process(Node node) {
+        node.processing = true;
+        boolean isFinished = node.service.syncProcess();
+        node.processing = false;
+        if (!isFinished && node.messagesAllowed == 0) {
+            node.messagesAllowed++;
+        }
+        return isFinished;
     }
 
     private static boolean isSync(Sent sent) {
@@ -375,8 +392,13 @@ final class FakeRing {
                 firstPieces.put(new GroupMember(sent.node(), processId), deliveries);
             }
             for (Node node : List.copyOf(ring.members.values())) {
+                ByteBuffer message = sent.message().duplicate().order(ByteOrder.LITTLE_ENDIAN);
+                boolean ignoresMarks = node.software != Software.CAROUSEL
+                        && RequestHeader.service(RequestHeader.id(message)) == CpgMessages.SERVICE_ID;
                 node.service.deliver(
-                        function(sent), sent.node(), sent.message().duplicate().order(ByteOrder.LITTLE_ENDIAN));
+                        function(sent),
+                        sent.node(),
+                        ignoresMarks ? CpgMessages.unmarked(function(sent), message) : message);
             }
         }
         return left < count;
