@@ -26,6 +26,8 @@ NETWORK = "10.99.0.0/16"
 FIRST_ADDRESS = "10.99.0.1"
 PORT = 5405
 NATS_PORT = 4222
+GROUP = "satellites"
+BURST_GROUP = "burst"
 TIMEOUT_SECONDS = 900
 # Each poll costs the parents or the satellites work in proportion to the number of satellites.
 POLL_SECONDS = 0.1
@@ -62,6 +64,8 @@ class Parents(Cluster):
         for node in PARENTS:
             path = self._configuration(node)
             text = re.sub(rf"\tnode \{{\s+name: node{RECEIVERS}.*?\}}\n", "", path.read_text(), flags=re.DOTALL)
+            # The earlier releases have no limit, and only warn about this key.
+            text = text.replace("totem {\n", f"totem {{\n\tlarge_groups: {GROUP}, {BURST_GROUP}\n", 1)
             path.write_text(text + section + "}\n}\n")
             processes.run(self.command(node, "ip", "route", "add", NETWORK, "via", self.address(RECEIVERS)))
         processes.run(self.command(RECEIVERS, "ip", "route", "add", "local", NETWORK, "dev", "lo"))

@@ -109,6 +109,7 @@ class SatelliteMaintenanceIT {
     private TestCluster start() throws Exception {
         ClusterPlan plan = TestCluster.of(3)
                 .satellites(COUNT)
+                .set("totem.large_groups", "numbers")
                 .set("satellites.rebalance", "no")
                 .tokenMillis(TOKEN_MILLIS)
                 .distribution(Path.of(System.getProperty("full.dir")))
