@@ -26,7 +26,8 @@ final class SpellingCheck {
     private static final Set<String> OWN_TOTEM_KEYS = Set.of(
             "corosync_release",
             "extra_sections",
-            "failure_detection", "large_groups",
+            "failure_detection",
+            "large_groups",
             "quarantine_time",
             "token_parking",
             "track_host_names");

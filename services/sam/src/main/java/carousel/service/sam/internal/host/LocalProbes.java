@@ -1,11 +1,11 @@
 package carousel.service.sam.internal.host;
 
-import carousel.service.sam.internal.probe.HealthProbes;
-import carousel.service.sam.internal.probe.HttpCheck;
 import carousel.api.process.ThreadPools;
 import carousel.api.sam.Application;
 import carousel.api.sam.Health;
 import carousel.common.process.Program;
+import carousel.service.sam.internal.probe.HealthProbes;
+import carousel.service.sam.internal.probe.HttpCheck;
 import carousel.service.sam.internal.stop.StopTimeouts;
 import java.io.IOException;
 import java.time.Duration;
