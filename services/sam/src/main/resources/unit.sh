@@ -133,6 +133,14 @@ check_part() {
 # Exits after a start that has not finished. If a stop has cancelled it, the units get the time of a planned stop.
 end_after_start() {
     if read_state && [ "$result:$restarts" = success:0 ] && [ "$invocation" != "$earlier_invocation" ]; then
+        # A release could begin too late for the signals, because su kills its child 2 s after an ExecStop.
+        cancelled_invocation=$invocation
+        while [ -n "$job" ] && [ "$invocation" = "$cancelled_invocation" ]; do
+            send_stop_signals
+            require_guard
+            sleep 0.2
+            read_state || break
+        done
         end_with success "was stopped during its start"
     fi
     end_with failure "has failed to start"

@@ -105,6 +105,30 @@ class InstanceScriptsTest {
     }
 
     @Test
+    void stopThatCancelsTheStartGetsItsSignalWithoutWaitingForARelease() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    guarded(host);
+                    String stopped = "Result=success\nInvocationID=new\nKillSignal=18\n";
+                    host.write("stopping", stopped + "Job=5\nSubState=stop-sigterm\nControlGroup=/part\n");
+                    host.write("stopped", stopped);
+                    host.write("sys/fs/cgroup/part/cgroup.procs", "7\n");
+                    host.define("""
+                            systemctl() {
+                                [ "$1" != restart ] || { mv stopping systemd/part; return 1; }
+                                [ "$1" != show ] || cat systemd/part
+                                [ "$1" != cat ] || cp stopped systemd/part
+                            }
+                            perl() { echo "perl $*" >> calls; }
+                            trap wait EXIT""");
+                    assertEquals(0, host.run(RUN));
+                    assertTrue(host.hasCalled("perl ./.stop-order.pl TERM 7"));
+                },
+                new Bug("unit", "while [ -n \"$job\" ] &&", "while false &&"));
+    }
+
+    @Test
     void startsNothingWithoutARecordForTheGuard() throws Exception {
         ScriptHost.verify(
                 directory,
