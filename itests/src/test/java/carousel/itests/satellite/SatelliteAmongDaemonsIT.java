@@ -33,13 +33,7 @@ class SatelliteAmongDaemonsIT {
         Optional<String> missing = NamespaceRing.missing(2);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         NamespaceRing ring = NamespaceRing.started(
-                Path.of(System.getProperty("full.dir")),
-                directory,
-                2,
-                1,
-                (made, id) -> SatelliteIT.prepare(directory, made, id),
-                "--slots",
-                "3,4");
+                Path.of(System.getProperty("full.dir")), directory, 2, 1, SatelliteIT::prepare, "--slots", "3,4");
         List<GroupPeer> peers = new ArrayList<>();
         NodeProcess satellite = null;
         try {

@@ -40,6 +40,9 @@ class SatelliteIT {
     static final int SATELLITE_SLOT = 4;
     static final int ID = 1001;
 
+    /** Each namespace sees the directory of its own configuration under this path. */
+    private static final String SECRET = "/etc/corosync/join-secret";
+
     @TempDir
     static Path directory;
 
@@ -57,7 +60,7 @@ class SatelliteIT {
                 directory,
                 1,
                 2,
-                (made, id) -> prepare(directory, made, id),
+                SatelliteIT::prepare,
                 "--slots",
                 "2,3,4",
                 "--crypto",
@@ -73,12 +76,12 @@ class SatelliteIT {
     }
 
     /** The ring's nodes know the satellite and are none of its place; the satellite knows itself alone. */
-    static void prepare(Path directory, NamespaceRing made, int id) throws IOException {
+    static void prepare(NamespaceRing made, int id) throws IOException {
         rewrite(
                 made,
                 id,
                 "\tnode \\{\\s+name: node4.*?\\}\n\\}",
-                "}\nsatellites {\n\tsecretfile: " + JoinSecret.file(directory) + "\n\tedge {\n\t\tnodeid: " + ID
+                "}\nsatellites {\n\tsecretfile: " + SECRET + "\n\tedge {\n\t\tnodeid: " + ID
                         + "\n\t\taddress: 10.77.0.4\n\t\tcmap_read: *\n\t}\n}");
         if (id == 1) {
             rewrite(
@@ -86,12 +89,13 @@ class SatelliteIT {
                     SATELLITE_SLOT,
                     "nodelist \\{.*",
                     "nodelist {\n\tnode {\n\t\tname: edge\n\t\tnodeid: " + ID + "\n\t\tring0_addr: 10.77.0.4\n\t}\n}\n"
-                            + JoinSecret.section(directory));
+                            + "satellites {\n\tsecretfile: " + SECRET + "\n}\n");
         }
     }
 
     private static void rewrite(NamespaceRing made, int id, String pattern, String text) throws IOException {
         Path file = made.configuration(id);
+        JoinSecret.file(file.getParent());
         String before = Files.readString(file);
         String after = before.replaceFirst("(?s)" + pattern, text);
         assertFalse(after.equals(before), before);
