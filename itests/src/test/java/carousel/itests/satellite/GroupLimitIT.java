@@ -121,6 +121,14 @@ class GroupLimitIT {
                 .toList();
     }
 
+    private static int longestList(GroupPeer peer) throws IOException {
+        return Files.readAllLines(peer.log()).stream()
+                .filter(line -> line.startsWith("C "))
+                .mapToInt(line -> Integer.parseInt(line.split(" ", 3)[1]))
+                .max()
+                .orElseThrow();
+    }
+
     private static void awaitSameMembers(String group, int count, int... slots) throws InterruptedException {
         Await.untilAsserted("all nodes list the same members of " + group, () -> {
             List<String> expected = members(slots[0], group);
@@ -151,7 +159,7 @@ class GroupLimitIT {
         assertEquals(new ProgramRun(1, "", TOO_BIG), joinAndList(SATELLITE, "full"));
         awaitSameMembers("full", 128, DAEMON, 2, 3, SATELLITE);
         onDaemon.awaitMembers(128);
-        assertFalse(Files.readString(onDaemon.log()).contains("\nC 129 "));
+        assertEquals(128, longestList(onDaemon));
 
         onDaemon.close();
         awaitSameMembers("full", 127, DAEMON, 2, 3);
@@ -169,12 +177,16 @@ class GroupLimitIT {
         assertEquals(128, crowd(2, "merged", 128));
         assertEquals(128, crowd(3, "merged", 128));
 
+        // The second merge removes the members that the first has shown to the daemon.
+        ring.cluster().run("partition", "1,3", "2", "--instead");
+        ring.awaitRing(1, 3);
+        awaitSameMembers("merged", 128, DAEMON, 3);
         ring.cluster().run("heal");
 
         ring.awaitRing(1, 2, 3);
         awaitSameMembers("merged", 128, DAEMON, 2, 3);
         onDaemon.awaitMembers(128);
-        assertFalse(Files.readString(onDaemon.log()).matches("(?s).*\nC (129|1[3-9]\\d|2\\d\\d) .*"));
+        assertEquals(128, longestList(onDaemon));
         assertTrue((ring.log(2) + ring.log(3)).contains("add the group to totem.large_groups"));
     }
 
@@ -193,5 +205,23 @@ class GroupLimitIT {
 
         assertEquals(new ProgramRun(0, "members 26 0\n", ""), joinAndList(3, "fleet"));
         assertEquals(new ProgramRun(0, "members 26 0\n", ""), joinAndList(SATELLITE, "fleet"));
+    }
+
+    @Test
+    @Order(5)
+    void daemonStartsInARingWithoutNamedGroups() throws Exception {
+        for (int node = 2; node <= 3; node++) {
+            rewrite(ring.configuration(node), "large_groups: other, fleet", "");
+        }
+        assertEquals(0, run(2, "corosync-cfgtool", "-R").status());
+        assertEquals(128, crowd(2, "unnamed", 600));
+        assertEquals(new ProgramRun(1, "", TOO_BIG), joinAndList(2, "unnamed"));
+        awaitSameMembers("fleet", 200, 2, 3);
+
+        ring.start(DAEMON);
+
+        ring.awaitRing(1, 2, 3);
+        awaitSameMembers("unnamed", 128, DAEMON, 2, 3);
+        awaitSameMembers("fleet", 128, DAEMON, 2, 3);
     }
 }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -305,13 +306,17 @@ final class GroupLimit {
     }
 
     /**
-     * Expels the processes that do not fit into the merged groups, and removes them from {@code processes}.
+     * Rejects the processes that do not fit into the merged groups, and removes them from {@code processes}.
      *
      * @param nominated the result of {@link #nominate} for these processes
      * @param listed the join lists that have arrived, among them those of the nodes that nominate no candidates
+     * @param leaves receives the leave of each rejected process, with its node id
      */
     void trim(
-            List<Notice> nominated, Map<Integer, List<GroupProcess>> processes, Map<GroupName, ListedMembers> listed) {
+            List<Notice> nominated,
+            Map<Integer, List<GroupProcess>> processes,
+            Map<GroupName, ListedMembers> listed,
+            BiConsumer<Integer, ByteBuffer> leaves) {
         Map<GroupName, Set<GroupMember>> selected = new HashMap<>();
         for (Notice notice : nominated) {
             GroupName group = notice.group();
@@ -327,7 +332,11 @@ final class GroupLimit {
                 if (staying == null || staying.contains(member) || !counts(process.group(), member)) {
                     kept.add(process);
                 } else {
-                    expel(process.group(), member);
+                    leaves.accept(
+                            member.nodeId(),
+                            CpgMessages.process(
+                                    CpgMessages.PROCLEAVE, process.group(), process.processId(), Reason.PROCDOWN));
+                    reject(process.group(), member);
                 }
             }
             node.setValue(kept);

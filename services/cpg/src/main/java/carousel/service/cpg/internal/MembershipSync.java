@@ -35,6 +35,9 @@ final class MembershipSync {
     /** The token visits after which a down list is no longer awaited, because its node's cpg service may have stopped. */
     private static final int MAX_WAITS = 100;
 
+    /** The token visits that a daemon gets for its join list, which follows its down list only if it has members. */
+    private static final int DAEMON_WAITS = 5;
+
     /** What {@link #process} does next. */
     private enum Step {
         COLLECT,
@@ -73,6 +76,7 @@ final class MembershipSync {
 
     private Step step = Step.COLLECT;
     private int waits;
+    private int daemonWaits;
 
     /** The group processes of this node and its satellites, by node id. */
     private final Map<Integer, List<CpgMessages.GroupProcess>> processes = new LinkedHashMap<>();
@@ -83,7 +87,7 @@ final class MembershipSync {
     /** The join lists of this node and its satellites that have not been sent yet. */
     private final Queue<JoinList> unsent = new ArrayDeque<>();
 
-    /** A join list and the node on whose behalf it is sent. */
+    /** A join list, or the leave of a member that it omits, and the node on whose behalf it is sent. */
     private record JoinList(int nodeId, ByteBuffer message) {}
 
     MembershipSync(CpgService service, GroupTable groups, SatelliteRelay relay, GroupQueries queries) {
@@ -182,8 +186,17 @@ final class MembershipSync {
                 return false;
             }
         }
-        service.limit().trim(nominated, processes, joinLists);
+        if (hasDaemon() && daemonWaits < DAEMON_WAITS) {
+            daemonWaits++;
+            return false;
+        }
+        // The leaves precede the join lists, because a daemon adds the new members before it drops the unlisted ones.
+        service.limit().trim(nominated, processes, joinLists, (node, leave) -> unsent.add(new JoinList(node, leave)));
         return true;
+    }
+
+    private boolean hasDaemon() {
+        return !reserving.containsAll(announced);
     }
 
     private boolean sendJoinLists(ServiceContext context) {
@@ -269,6 +282,7 @@ final class MembershipSync {
         announced.clear();
         step = Step.COLLECT;
         waits = 0;
+        daemonWaits = 0;
         processes.clear();
         nominated = List.of();
         unsentNotices.clear();
@@ -282,7 +296,7 @@ final class MembershipSync {
         List<Integer> classified = members.contains(service.nodeId()) ? members : List.of();
         groups.participants().ringActivated(classified, reserving);
         groups.participants().setNodesWithoutSupervisorState(ring, stateless);
-        service.limit().ringActivated(!reserving.containsAll(announced));
+        service.limit().ringActivated(hasDaemon());
         service.datagrams().ringActivated(members);
         groups.forEach(this::dropLostNodes);
         groups.forEach(this::dropUnlistedProcesses);

@@ -80,7 +80,7 @@ public record Notice(Kind kind, GroupName group, int groupSize, List<GroupMember
                 }
                 notices.add(new Notice(KINDS.get(kind), GroupName.of(name), groupSize, members));
             }
-            return notices;
+            return List.copyOf(notices);
         } catch (BufferUnderflowException _) {
             return List.of();
         }
