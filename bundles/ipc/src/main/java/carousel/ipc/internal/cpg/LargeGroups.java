@@ -31,8 +31,8 @@ final class LargeGroups {
         if (warnings.tryAcquire(nowNanos)) {
             LOG.warn(
                     "Group {} has more than {} members, which is the limit of libcpg. Process {} receives all messages,"
-                            + " joins and leaves, but the member lists in its callbacks are truncated. cpg_iteration_next returns all"
-                            + " members.{}",
+                            + " joins and leaves, but the member lists in its callbacks are truncated."
+                            + " cpg_iteration_next returns all members.{}",
                     Printable.of(group.toString()),
                     MAX_MEMBERS,
                     Integer.toUnsignedString(processId),
