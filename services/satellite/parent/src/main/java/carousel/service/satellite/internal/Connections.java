@@ -455,6 +455,9 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
         rebalancer.received(request);
         requests.received(request);
         moves.received(request);
+        if (request.kind() == Kind.RELEASED && request.argument() == 0) {
+            request.satellites().forEach(spareResults::disconnected);
+        }
         if (request.kind() == Kind.STATE) {
             connections.values().stream().filter(SatelliteConnection::isMember).forEach(this::reportConnected);
         }

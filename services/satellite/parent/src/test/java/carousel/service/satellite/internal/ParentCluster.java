@@ -138,6 +138,14 @@ final class ParentCluster {
                 .forEach(wire -> Futures.ignore(wire.close()));
     }
 
+    /** Closes the spare connections to a satellite, whose parent has yet to notice its exit. */
+    void hangUpSpares(int satellite) {
+        wires.stream()
+                .filter(wire -> wire.satellite == satellite && !wire.isGreeted)
+                .toList()
+                .forEach(wire -> Futures.ignore(wire.close()));
+    }
+
     Parent parent(int id) {
         return Objects.requireNonNull(parents.get(id));
     }

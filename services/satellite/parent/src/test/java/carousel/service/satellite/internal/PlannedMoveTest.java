@@ -73,6 +73,17 @@ class PlannedMoveTest {
     }
 
     @Test
+    void drainMovesASatelliteThatHasJustRestarted() {
+        cluster.faults = (parent, satellite) -> satellite == FIRST ? Fault.REFUSED : Fault.NONE;
+        cluster.hangUpSpares(FIRST);
+        cluster.runSeconds(4);
+        cluster.hangUp(FIRST);
+        cluster.faults = (parent, satellite) -> Fault.NONE;
+        cluster.runSeconds(2);
+        assertEquals("", outcome(cluster.parent(1).follow(Kind.DRAIN, cluster.parentOf(FIRST))));
+    }
+
+    @Test
     void spreadCompletesWhenTheLoadsAreEven() {
         assertEquals("", outcome(cluster.parent(3).follow(Kind.SPREAD, 0)));
         List<Integer> loads = Stream.of(1, 2, 3).map(this::load).sorted().toList();

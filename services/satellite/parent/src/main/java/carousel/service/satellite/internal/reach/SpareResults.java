@@ -126,6 +126,13 @@ public final class SpareResults {
         table.setOwn(satellite, isAuthentication ? Reach.AUTHENTICATION_FAILED : Reach.UNREACHABLE);
     }
 
+    /** Records that a satellite's parent has lost it. A recent failure was then probably the satellite's. */
+    public void disconnected(int satellite) {
+        if (hasFailed(satellite) && !hasLastingFailure(satellite)) {
+            forget(satellite);
+        }
+    }
+
     /** Makes a satellite untested. */
     public void forget(int satellite) {
         confirmed.remove(satellite);
