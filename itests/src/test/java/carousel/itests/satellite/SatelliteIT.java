@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.nio.file.StandardOpenOption;
 import carousel.itests.clients.PacemakerIT;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.CorosyncCluster;
@@ -316,6 +317,9 @@ class SatelliteIT {
         Optional<String> missing = PacemakerIT.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         tool(SATELLITE_SLOT, "sh", "-ec", PacemakerIT.PREPARE);
+        // Pacemaker cannot admit its group through cmap, because a satellite writes only its own keys.
+        Files.writeString(ring.configuration(SATELLITE_SLOT), "uidgid {\ngid: haclient\n}\n", StandardOpenOption.APPEND);
+        tool(SATELLITE_SLOT, "corosync-cfgtool", "-R");
         List<String> command = new ArrayList<>(ring.cluster().inside(SATELLITE_SLOT));
         command.add("/usr/sbin/pacemakerd");
         Process pacemaker = new ProcessBuilder(command)
