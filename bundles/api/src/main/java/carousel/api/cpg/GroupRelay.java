@@ -47,9 +47,9 @@ public interface GroupRelay {
     }
 
     /**
-     * Starts serving a satellite. First, this node sends the group joins of the satellite's processes to the ring. When
-     * the ring has delivered them, the listener receives the current ring and the members of all groups at that point
-     * in the message order, and then every change.
+     * Starts serving a satellite. First, this node sends a leave for each of its processes that a group still lists,
+     * and then the group joins of its present processes. When the ring has delivered them, the listener receives the
+     * current ring and the members of all groups at that point in the message order, and then every change.
      *
      * @param nodeId the satellite's id, which no ring member or other satellite may have
      * @param joins the group join messages of the satellite's processes, as its cpg service sent them earlier

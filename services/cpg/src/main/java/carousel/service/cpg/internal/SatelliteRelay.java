@@ -1,5 +1,6 @@
 package carousel.service.cpg.internal;
 
+import java.util.Collection;
 import carousel.api.cpg.CpgWireFormat;
 import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupMember;
@@ -131,6 +132,8 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
         // from this satellite. Send a no-op message first, so that no real message is lost.
         sender.sendFirst(nodeId, NO_OP_MESSAGE);
         satellite.marker = sendMarker(satellite); // The marker's sender differs, so the no-op gets its own frame.
+        // A parent that has failed sent no leaves. Without them, the other members would not learn of the gap.
+        sendLeaves(nodeId, processes(Set.of(nodeId)).getOrDefault(nodeId, List.of()), Reason.NODEDOWN);
         satellite.processes.forEach(process -> sender.sendFirst(
                 nodeId, CpgMessages.process(CpgMessages.PROCJOIN, process.group(), process.processId(), Reason.JOIN)));
         service.wake();
@@ -200,6 +203,9 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
     private Map<Integer, List<CpgMessages.GroupProcess>> processes(Set<Integer> nodes) {
         Map<Integer, List<CpgMessages.GroupProcess>> processes = new TreeMap<>();
         groups.forEach(group -> {
+            if (nodes.size() == 1 && !group.hasMemberOn(nodes.iterator().next())) {
+                return; // Otherwise each admission would read all members of a large group.
+            }
             for (GroupMember member : group.members().list()) {
                 if (nodes.contains(member.nodeId())) {
                     processes
@@ -305,10 +311,14 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
         if (satellite != null) {
             feed.remove(nodeId);
             satellitesChanged();
-            satellite.processes.forEach(process -> sender.sendFirst(
-                    nodeId, CpgMessages.process(CpgMessages.PROCLEAVE, process.group(), process.processId(), reason)));
+            sendLeaves(nodeId, satellite.processes, reason);
             service.wake();
         }
+    }
+
+    private void sendLeaves(int nodeId, Collection<CpgMessages.GroupProcess> processes, Reason reason) {
+        processes.forEach(process -> sender.sendFirst(
+                nodeId, CpgMessages.process(CpgMessages.PROCLEAVE, process.group(), process.processId(), reason)));
     }
 
     @Override

@@ -28,6 +28,7 @@ class PlannedMoveTest {
     private final CpgSession member = two.join("g", inRing);
     private final CpgSession guest = satellite.join("g", outside);
     private final List<String> calls = new ArrayList<>();
+    private final Parent first = new Parent();
     private boolean hasConnection = true;
 
     private final class Parent extends FakeSatellite.Carrier {
@@ -52,7 +53,6 @@ class PlannedMoveTest {
 
     @BeforeEach
     void connect() {
-        Parent first = new Parent();
         one.service.relay().setListener(first);
         two.service.relay().setListener(new Parent());
         ring.form(one, two);
@@ -109,6 +109,28 @@ class PlannedMoveTest {
         hasConnection = false;
         move(2);
         assertEquals(List.of("members [2] left [1001NODEDOWN] joined []"), inRing.lines);
+    }
+
+    /** The new parent has failed after the mark, and the satellite returns before the ring changes. */
+    @Test
+    void membersLearnOfTheGapAndOfAnEndedProcessAlthoughNoParentHasSentLeaves() {
+        CpgSession ended = satellite.join("h", new RecordingListener());
+        ring.run();
+        move(2);
+        two.service.relay().handOver(ID);
+        satellite.loseParent();
+        ended.close();
+        ring.run();
+
+        satellite.connect(one, first);
+        ring.run();
+
+        assertEquals(
+                List.of("members [2] left [1001NODEDOWN] joined []", "members [2, 1001] left [] joined [1001JOIN]"),
+                inRing.lines);
+        var members = two.service.members(GroupName.of("h"));
+        ring.run();
+        assertEquals(List.of(), members.join());
     }
 
     @Test

@@ -211,9 +211,9 @@ class SatelliteRelayTest {
     }
 
     @Test
-    void handedOverSatelliteStaysInItsGroups() {
+    void satelliteThatAnotherParentStillListsLeavesAndRejoinsOnce() {
         begin();
-        List<String> before = List.copyOf(inRing.lines);
+        inRing.lines.clear();
         FakeSatellite.Carrier next = new FakeSatellite.Carrier();
         two.service.relay().setListener(next);
         satellite.loseParent();
@@ -221,7 +221,9 @@ class SatelliteRelayTest {
         ring.run();
         one.service.relay().handOver(1001);
         ring.run();
-        assertEquals(before, inRing.lines);
+        assertEquals(
+                List.of("members [2] left [1001NODEDOWN] joined []", "members [2, 1001] left [] joined [1001JOIN]"),
+                inRing.lines);
         send(guest(), "by another parent");
         ring.run();
         assertEquals("message 1001 by another parent", last(inRing));

@@ -103,7 +103,7 @@ final class MoveOutcome {
                     roster.holder(id) == 0
                             ? "it has left its parent, and has no new one"
                             : "it has not reached the new parent within " + TIMEOUT_SECONDS
-                                    + " s. A move that waits for queued messages continues"));
+                                    + " s. If it is waiting for queued messages, the move continues"));
             finish();
         }
     }
