@@ -48,8 +48,8 @@ public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLin
     /** The parent's latest state. Set on the event loop, read by any thread. */
     private volatile QuorumState state = QuorumState.UNDECIDED;
 
-    /** The ring that was last reported to listeners. Use it on the event loop only. */
-    private RingId announcedRing = RingId.NONE;
+    /** Whether listeners have got the ring since the last quorum change. Use it on the event loop only. */
+    private boolean isRingAnnounced;
 
     @Activate
     public SatelliteVotes(@Reference EventLoop loop, @Reference SatelliteRingFactory satellite) {
@@ -95,11 +95,13 @@ public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLin
     public void frameReceived(Frame frame) {
         if (frame instanceof Frame.Membership membership) {
             announce(membership.change().ring(), membership.change().members());
+            isRingAnnounced = true;
         } else if (frame instanceof Frame.Quorum quorum) {
             state = quorum.state();
-            if (announcedRing.equals(RingId.NONE)) { // a new parent sends no Membership frame until its ring changes
+            if (!isRingAnnounced) { // a new parent sends no Membership frame until its ring changes
                 announce(quorum.state().ring(), quorum.state().members());
             }
+            isRingAnnounced = false;
             Futures.whenDone(nodes(), LOG, "Reporting a quorum change", (nodes, failure) -> {
                 if (failure == null) {
                     listeners.notifyEach(
@@ -109,9 +111,8 @@ public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLin
         }
     }
 
-    /** Reports the ring to listeners. {@code corosync-quorumtool -m} prints a quorum change only after this event. */
+    /** Reports the ring to listeners. {@code corosync-quorumtool -m} needs one such event for each quorum change. */
     private void announce(RingId ring, List<Integer> members) {
-        announcedRing = ring;
         listeners.notifyEach(listener -> listener.nodesChanged(ring, members));
     }
 
@@ -119,6 +120,7 @@ public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLin
     public void parentDisconnected() {
         state = QuorumState.UNDECIDED;
         announce(RingId.NONE, List.of());
+        isRingAnnounced = false;
         listeners.notifyEach(listener -> listener.quorumChanged(false, List.of()));
     }
 
