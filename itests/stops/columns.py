@@ -129,7 +129,10 @@ def stop_cluster(stage: Stage, stores: Sequence[Store]) -> Iterator[None]:
         if status == 0 or "already stopping" not in output:
             raise Failed(f"a second command was not rejected: {output}")
 
-    in_parallel(lambda step: step(), [stop_again, partial(stage.carousel, stage.spares[0], "cluster stop")])
+    def stop() -> None:
+        stage.carousel(stage.spares[0], "cluster stop")
+
+    in_parallel(lambda step: step(), [stop_again, stop])
     stage.tasks.until("all nodes have stopped", have_stopped, 0.5)
     stage.cluster.run_on(NODES, "systemctl start corosync")
     yield

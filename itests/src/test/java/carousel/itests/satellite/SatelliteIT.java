@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.nio.file.StandardOpenOption;
 import carousel.itests.clients.PacemakerIT;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.CorosyncCluster;
@@ -21,6 +20,7 @@ import carousel.itests.fixture.traffic.GroupPeer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -318,7 +318,8 @@ class SatelliteIT {
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         tool(SATELLITE_SLOT, "sh", "-ec", PacemakerIT.PREPARE);
         // Pacemaker cannot admit its group through cmap, because a satellite writes only its own keys.
-        Files.writeString(ring.configuration(SATELLITE_SLOT), "uidgid {\ngid: haclient\n}\n", StandardOpenOption.APPEND);
+        Files.writeString(
+                ring.configuration(SATELLITE_SLOT), "uidgid {\ngid: haclient\n}\n", StandardOpenOption.APPEND);
         tool(SATELLITE_SLOT, "corosync-cfgtool", "-R");
         List<String> command = new ArrayList<>(ring.cluster().inside(SATELLITE_SLOT));
         command.add("/usr/sbin/pacemakerd");

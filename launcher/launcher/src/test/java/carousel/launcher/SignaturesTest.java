@@ -122,8 +122,8 @@ class SignaturesTest {
         run("keytool", "-keystore", store.toString(), "-storepass", PASSWORD, "-delete", "-alias", "team");
         Signatures issued = Objects.requireNonNull(Signatures.of(settings));
         assertNull(issued.problem(jar));
-        Instant expiry =
-                issued.expiries().get("\"CN=team\" of a bundle's signer").getValue();
+        Instant expiry = Objects.requireNonNull(issued.expiries().get("\"CN=team\" of a bundle's signer"))
+                .getValue();
         assertEquals(10, Math.round(Duration.between(Instant.now(), expiry).toHours() / 24.0));
         Files.delete(jar);
         assertEquals(Map.of(), issued.expiries());

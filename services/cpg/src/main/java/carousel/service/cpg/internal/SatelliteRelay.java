@@ -1,6 +1,5 @@
 package carousel.service.cpg.internal;
 
-import java.util.Collection;
 import carousel.api.cpg.CpgWireFormat;
 import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupMember;
@@ -15,6 +14,7 @@ import carousel.service.cpg.internal.members.MoveMark;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

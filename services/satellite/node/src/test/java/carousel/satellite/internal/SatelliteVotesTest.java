@@ -2,11 +2,11 @@ package carousel.satellite.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import carousel.api.quorum.MembershipChange;
 import carousel.api.quorum.QuorumState;
 import carousel.api.quorum.VotequorumListener;
-import carousel.loop.internal.NodeEventLoop;
-import carousel.api.quorum.MembershipChange;
 import carousel.api.totem.RingId;
+import carousel.loop.internal.NodeEventLoop;
 import carousel.satellite.link.Frame;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;

@@ -64,9 +64,7 @@ final class Arrivals {
 
     void received(int sender, Notice.Prepare request) {
         if (request.target() != nodeId) {
-            request.satellites().stream()
-                    .filter(id -> arrivals.get(id) instanceof Arrival arrival && arrival.from() == sender)
-                    .forEach(this::forget);
+            request.satellites().stream().filter(id -> isFrom(id, sender)).forEach(this::forget);
             return;
         }
         for (int id : request.satellites()) {
@@ -103,6 +101,11 @@ final class Arrivals {
         arrivals.remove(satellite);
         queued.remove(satellite);
         handshakes.remove(satellite);
+    }
+
+    private boolean isFrom(int satellite, int parent) {
+        Arrival arrival = arrivals.get(satellite);
+        return arrival != null && arrival.from() == parent;
     }
 
     private boolean isAt(int satellite, Step step) {

@@ -123,9 +123,13 @@ final class FanOut implements RelayListener {
 
     @Override
     public void departed(List<Integer> satellites) {
-        List<Integer> present = satellites.stream()
-                .filter(id -> connections.get(id) instanceof SatelliteConnection connection && connection.depart())
-                .toList();
+        List<Integer> present = new ArrayList<>();
+        for (int id : satellites) {
+            SatelliteConnection connection = connections.get(id);
+            if (connection != null && connection.depart()) {
+                present.add(id);
+            }
+        }
         enqueue(present, new Frame.Moved());
     }
 
