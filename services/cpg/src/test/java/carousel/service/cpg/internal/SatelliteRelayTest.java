@@ -186,6 +186,7 @@ class SatelliteRelayTest {
         FakeSatellite.Carrier next = new FakeSatellite.Carrier();
         two.service.relay().setListener(next);
         satellite.loseParent();
+        one.service.relay().handOver(1001);
         satellite.connect(two, next);
         outside.lines.clear();
         int process = guest().self().processId();
