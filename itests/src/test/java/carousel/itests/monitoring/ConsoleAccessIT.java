@@ -299,8 +299,8 @@ class ConsoleAccessIT {
         Path keystore = directory.resolve("node/etc/console.p12");
         List<String> keytool = new ArrayList<>(
                 List.of(System.getProperty("java.home") + "/bin/keytool", "-keystore", keystore.toString()));
-        keytool.addAll(List.of("-genkeypair -startdate -9d -validity 10 -keyalg EC"
-                + " -storepass changeit -dname CN=node1 -ext san=ip:127.0.0.1".split(" ", -1)));
+        keytool.addAll(List.of("-genkeypair -startdate -9d -validity 10 -keyalg EC".split(" ", -1)));
+        keytool.addAll(List.of("-storepass changeit -dname CN=node1 -ext san=ip:127.0.0.1".split(" ", -1)));
         assertEquals(0, new ProcessBuilder(keytool).start().waitFor());
         TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
         trust.init(KeyStore.getInstance(keystore.toFile(), "changeit".toCharArray()));
