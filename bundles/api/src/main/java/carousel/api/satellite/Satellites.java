@@ -12,7 +12,8 @@ import org.osgi.annotation.versioning.ProviderType;
  * parent, and TRY_AGAIN if the node is stopping.
  *
  * <p>The future of a request completes when the request is queued for the parents; {@link #overview} shows its effect
- * later. Only {@link #moveAndWait} and {@link #drainAndWait} wait for the effect. When a satellite moves, its processes leave their groups and join them again.
+ * later. Only {@link #moveAndWait} and {@link #drainAndWait} wait for the effect. A move loses no message, and
+ * causes no leave or join, unless the satellite or a parent runs release 0.8.0.
  */
 @ProviderType
 public interface Satellites {

@@ -14,7 +14,9 @@ import java.util.function.Function;
 /** Plans the assignment of satellites to parents. Previews contain no counts, which change while satellites move. */
 final class SatellitePlanner {
     private static final Outcome MOVES = new Outcome(
-            true, "The processes on a satellite that moves leave and rejoin their groups, and lose their locks.");
+            false,
+            "Clients do not notice a move. Only if the satellite or a parent runs release 0.8.0, they leave and rejoin"
+                    + " their groups, and can lose their locks.");
     private static final Outcome NO_MOVES = new Outcome(false, "No connected satellite moves immediately.");
 
     private final NodeServices services;

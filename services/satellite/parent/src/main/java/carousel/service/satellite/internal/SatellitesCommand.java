@@ -49,8 +49,8 @@ public final class SatellitesCommand {
               satellites resume PARENT            Let a drained parent take satellites again.
               satellites spread                   Remove all pins, and even out the satellites now.
 
-            SATELLITE and PARENT are node ids. When a satellite moves, its processes leave their groups
-            and join them again. Each request waits for its result, and fails with the names of the
+            SATELLITE and PARENT are node ids. A move loses no message, unless the satellite or a parent
+            runs release 0.8.0. Each request waits for its result, and fails with the names of the
             satellites that could not move. "standby" is a deprecated alias of "spares".
 
             Options:
