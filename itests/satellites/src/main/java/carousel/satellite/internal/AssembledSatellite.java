@@ -26,6 +26,7 @@ public final class AssembledSatellite implements TotemListener, ServiceContext {
     /** The synchronisation barrier, whose delivery shows that the ring change is complete. */
     private static final ByteBuffer BARRIER = RequestHeader.message(0, 0, 32);
 
+    private final String cluster;
     private final int nodeId;
     private final EventLoop loop;
     private final ClusterService service;
@@ -38,6 +39,7 @@ public final class AssembledSatellite implements TotemListener, ServiceContext {
 
     /** Creates a satellite that is not running yet. */
     public AssembledSatellite(String cluster, int nodeId, EventLoop loop, ClusterService service) {
+        this.cluster = cluster;
         this.nodeId = nodeId;
         this.loop = loop;
         this.service = service;
@@ -127,6 +129,11 @@ public final class AssembledSatellite implements TotemListener, ServiceContext {
     @Override
     public int nodeId() {
         return nodeId;
+    }
+
+    @Override
+    public String clusterName() {
+        return cluster;
     }
 
     @Override
