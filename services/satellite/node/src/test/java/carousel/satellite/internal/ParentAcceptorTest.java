@@ -138,7 +138,7 @@ class ParentAcceptorTest {
     }
 
     private static void assertLetIn(Caller caller) throws InterruptedException {
-        assertEquals("SatelliteHello[version=6, cluster=cluster, nodeId=1001, name=edge, release=]", caller.next());
+        assertEquals("SatelliteHello[version=7, cluster=cluster, nodeId=1001, name=edge, release=]", caller.next());
         assertEquals("Ready[]", caller.next());
     }
 
