@@ -79,9 +79,11 @@ final class NumberedTraffic implements AutoCloseable {
 
         @Override
         public void membershipChanged(GroupChange change) {
-            changesOfSatellites.add(Stream.concat(change.left().stream(), change.joined().stream())
-                    .filter(changed -> changed.member().nodeId() >= FIRST_SATELLITE)
-                    .count());
+            if (members.containsKey(id)) { // A member on a node that stops sees all others leave.
+                changesOfSatellites.add(Stream.concat(change.left().stream(), change.joined().stream())
+                        .filter(changed -> changed.member().nodeId() >= FIRST_SATELLITE)
+                        .count());
+            }
             memberCount = change.members().size();
             for (GroupChange.Changed left : change.left()) {
                 Long last = lastNumbers.remove(left.member());
