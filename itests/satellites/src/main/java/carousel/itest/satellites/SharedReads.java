@@ -82,6 +82,8 @@ final class SharedReads extends ChannelInboundHandlerAdapter {
             }
             if (input.context().channel().isActive()) {
                 input.context().fireChannelRead(input.bytes());
+                // A replaced connection passes its pause on to this socket, which no turn would resume.
+                setReading(input.context(), true);
             } else {
                 input.bytes().release();
             }
