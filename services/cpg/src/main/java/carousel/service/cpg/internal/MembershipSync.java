@@ -38,7 +38,7 @@ final class MembershipSync {
     /** The token visits that a daemon gets for its join list, which follows its down list only if it has members. */
     private static final int DAEMON_WAITS = 5;
 
-    /** What {@link #process} does next. */
+    /** The next step of {@link #process}. */
     private enum Step {
         COLLECT,
         ANNOUNCE,
