@@ -380,10 +380,14 @@ public final class Failover {
         long steadyNanos = nowNanos - steadySinceNanos;
         // These nodes have committed the same ring as this one, or will.
         NodeSet ring = states.is(RingState.GATHER) ? context.members : candidates;
-        if (detector.isEvicted(ring)
-                || (mode.allowsFastEviction(context.members)
-                        && steadyNanos >= 2 * timing().checkNanos()
-                        && isIsolated(candidates))) {
+        if (detector.isEvicted(ring)) {
+            states.withdraw();
+            return;
+        }
+        if (mode.allowsFastEviction(context.members)
+                && steadyNanos >= 2 * timing().checkNanos()
+                && isIsolated(candidates)) {
+            detector.withdrawing();
             states.withdraw();
             return;
         }

@@ -21,6 +21,11 @@ final class FailureDetector {
     /** The members whose latest note announced fast eviction. A restart deletes the note, but not this entry. */
     private NodeSet fastMembers = new NodeSet();
 
+    /** The members that were silent when this node last withdrew from its ring (protocol rule U-3). */
+    private NodeSet silentAtWithdrawal = new NodeSet();
+
+    private long withdrawalNanos;
+
     FailureDetector(RingContext context, PeerMeasurements peers, PeerTimes peerTimes, RelayRange relayRange) {
         this.context = context;
         this.peers = peers;
@@ -45,18 +50,36 @@ final class FailureDetector {
         fastMembers = new NodeSet();
     }
 
+    /** Records that this node is about to withdraw from its ring, because it is {@linkplain #isIsolated isolated}. */
+    void withdrawing() {
+        silentAtWithdrawal = peers.select(context.members, peers::isSilent);
+        withdrawalNanos = context.loop.nanoTime();
+    }
+
     /**
      * Returns whether a non-member has only just become a candidate, and has not responded since. Its silence may then
      * date from before it started, because another node can name it before its first response arrives here.
      */
-    private boolean isNewcomer(int nodeId) {
+    private boolean isNewcomer(int nodeId, NodeSet candidates) {
         Long sinceNanos = newcomerSinceNanos.get(nodeId);
         if (sinceNanos == null) {
             return false;
         }
         long candidateNanos = context.loop.nanoTime() - sinceNanos;
         return candidateNanos < peers.timing().tokenNanos()
-                && peers.links().unansweredWallNanos(nodeId) >= candidateNanos;
+                && peers.links().unansweredWallNanos(nodeId) >= candidateNanos
+                && !isNamedByAnotherSurvivor(nodeId, sinceNanos, candidates);
+    }
+
+    /**
+     * Returns whether a node has become a candidate again just after its silence made this node withdraw. Another
+     * survivor's join message still names such a node, which is no sign of a new start. If no candidate responds, the
+     * network may instead have just recovered, and no other node could contradict an accusation.
+     */
+    private boolean isNamedByAnotherSurvivor(int nodeId, long sinceNanos, NodeSet candidates) {
+        return silentAtWithdrawal.contains(nodeId)
+                && sinceNanos - withdrawalNanos < peers.timing().tokenNanos()
+                && !peers.select(candidates, peers::isResponsive).isEmpty();
     }
 
     /**
@@ -65,8 +88,8 @@ final class FailureDetector {
      * drop nodes that it can still reach.
      */
     NodeSet failed(NodeSet candidates) {
-        NodeSet suspects =
-                peers.select(candidates, id -> !peers.isLegacy(id) && !peers.isResponsive(id) && !isNewcomer(id));
+        NodeSet suspects = peers.select(
+                candidates, id -> !peers.isLegacy(id) && !peers.isResponsive(id) && !isNewcomer(id, candidates));
         if (suspects.isEmpty() || peers.isMajority(peers.select(context.members, suspects::contains))) {
             return new NodeSet(); // if a majority seems silent, this node is the one to leave
         }
