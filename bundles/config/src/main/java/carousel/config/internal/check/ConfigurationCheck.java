@@ -100,6 +100,9 @@ public final class ConfigurationCheck {
      */
     public ClusterConfiguration check(Path file, LocalName localName, boolean strict, @Nullable CmapValue leaseReason)
             throws ConfigurationException {
+        if (!SizeLimits.check(keys, problems)) {
+            problems.throwIfAny(); // The other checks resolve every name, and compare all pairs of nodes.
+        }
         LoggingConfiguration logging = new LoggingCheck(keys, problems).check();
         boolean isSharedFile = SatelliteSection.isSharedFile(keys.published());
         List<NodeEntry> entries = isSharedFile ? List.of(localSatellite(localName)) : NodeEntries.of(keys);

@@ -19,10 +19,23 @@ public final class GrammarParser {
     /** The maximum length of a key's dotted path in bytes. */
     static final int MAX_PATH_BYTES = 254;
 
+    /** A key takes about 700 bytes of heap in a node, so the limit of the file's size alone would allow gigabytes. */
+    private static final int MAX_ENTRIES = 50_000;
+
+    /** Each key repeats the path of its section, so its length in the file is not what the node holds. */
+    private static final int MAX_ENTRY_CHARACTERS = 4_000_000;
+
     private final String file;
     private final Problems problems;
     private final Deque<OpenSection> open = new ArrayDeque<>();
     private int lineNumber;
+
+    /** The number of keys and sections so far. */
+    private int entryCount;
+
+    /** The length of their dotted paths and values. */
+    private int entryCharacters;
+
     private boolean structureIntact = true;
     private boolean lineHasError;
 
@@ -52,6 +65,14 @@ public final class GrammarParser {
             }
             lineNumber++;
             line(content, start, end, end == content.length);
+            if (entryCount > MAX_ENTRIES || entryCharacters > MAX_ENTRY_CHARACTERS) {
+                String excess = entryCount > MAX_ENTRIES
+                        ? MAX_ENTRIES + " keys and sections"
+                        : MAX_ENTRY_CHARACTERS + " characters in the paths and values of its keys";
+                reportStructureError("The file has more than " + excess
+                        + ", which is the limit; keep the data of applications elsewhere");
+                return false;
+            }
             start = end + 1;
         }
         if (open.size() > 1) {
@@ -92,6 +113,10 @@ public final class GrammarParser {
     private void read(String line, Supplier<String> bytes) {
         int brace = line.indexOf('{');
         int colon = line.indexOf(':');
+        if (brace >= 0 || colon >= 0) {
+            entryCount++;
+            entryCharacters += open.element().path().length() + line.length();
+        }
         if (brace >= 0) {
             openSection(line.substring(0, brace), LineText.trim(line.substring(brace + 1)));
         } else if (colon >= 0) {
