@@ -214,7 +214,7 @@ public final class Coordinator implements AutoCloseable {
          * values plus {@link Limits#ENTRY_OVERHEAD_BYTES} per entry. Every member needs a heap of four times the
          * largest limit in the group. The default is therefore a quarter of the smallest heap among this member and the
          * voters, and at most 64 MiB. {@link #open} logs a warning if the heap is too small for the limit that is set
-         * here.
+         * here. Whatever the limit, writes do not grow the state beyond half of that smallest heap.
          *
          * @throws IllegalArgumentException if the size is less than 1
          */
@@ -262,8 +262,8 @@ public final class Coordinator implements AutoCloseable {
             long heapBytes = Runtime.getRuntime().maxMemory();
             if (!new MemoryLimits(heapBytes).holdsState(maxStateBytes)) {
                 LOG.warn(
-                        "The heap of {} MiB is too small for maxStateBytes of {} MiB, expected {} times that limit. A"
-                                + " state that outgrows the heap can keep this member from restarting. Raise -Xmx, or"
+                        "The heap of {} MiB is too small for maxStateBytes of {} MiB, expected {} times that limit. The"
+                                + " state is limited to half of the heap instead. Raise -Xmx, or"
                                 + " lower maxStateBytes (carousel.max-state-size in Spring Boot) on all members.",
                         heapBytes >> 20,
                         maxStateBytes >> 20,

@@ -109,7 +109,8 @@ public final class Limits {
                 "maxStateBytes",
                 maximum,
                 "The state is full: it would exceed " + maximum + " bytes (maxStateBytes). Remove entries first, or"
-                        + " raise that limit. By default, it is a quarter of the smallest heap, and at most 64 MiB.");
+                        + " raise that limit. By default, it is a quarter of the smallest heap, and at most 64 MiB."
+                        + " It never exceeds half of that heap.");
     }
 
     static LimitExceededException tooManyOperations() {

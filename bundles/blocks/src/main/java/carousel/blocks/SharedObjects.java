@@ -58,7 +58,7 @@ final class SharedObjects {
     /** Empty for the default, which depends on the heaps. */
     private final OptionalLong maxStateBytes;
 
-    private final ObjectMachine machine = new ObjectMachine(new Observer());
+    private final ObjectMachine machine;
     private final LockRequests locks;
     private final ThreadHolds holds;
     private final MemberWatchdog watchdog;
@@ -67,8 +67,7 @@ final class SharedObjects {
     private final ExpiryTimer expiryTimer;
     private final CatchUps catchUps;
     private final Replica replica;
-    private final MapWatches<byte[]> watches =
-            new MapWatches<>(table -> machine.state().table(table));
+    private final MapWatches<byte[]> watches;
     private final DeferredOperation.Context operations;
     private volatile boolean isLoaded;
 
@@ -83,6 +82,8 @@ final class SharedObjects {
         this.operationTimeout = operationTimeout;
         this.callbacks = callbacks;
         this.maxStateBytes = maxStateBytes;
+        machine = new ObjectMachine(new Observer(), new MemoryLimits(environment.heapBytes()));
+        watches = new MapWatches<>(table -> machine.state().table(table));
         operations = new DeferredOperation.Context(callbacks);
         holds = new ThreadHolds(LockHandle::use, callbacks.lostTasks());
         availability = new AvailabilityEvents(callbacks);
@@ -156,9 +157,10 @@ final class SharedObjects {
     }
 
     long maxStateBytes() {
+        MemoryLimits smallest = new MemoryLimits(replica.smallestHeapBytes());
         return maxStateBytes.isPresent()
-                ? maxStateBytes.getAsLong()
-                : Math.min(Limits.DEFAULT_MAX_STATE_BYTES, new MemoryLimits(replica.smallestHeapBytes()).stateBytes());
+                ? Math.min(maxStateBytes.getAsLong(), smallest.maxStateBytes())
+                : Math.min(Limits.DEFAULT_MAX_STATE_BYTES, smallest.stateBytes());
     }
 
     /** Throws {@link NotAppliedException} while the group has a member that would fail on a new kind of command. */

@@ -5,6 +5,7 @@ import carousel.blocks.internal.objects.LockQueue.Ticket;
 import carousel.blocks.internal.objects.SharedState.Ephemeral;
 import carousel.blocks.internal.objects.SharedState.Staging;
 import carousel.blocks.internal.replication.Machine;
+import carousel.blocks.internal.replication.MemoryLimits;
 import carousel.blocks.internal.replication.ReplicaMember;
 import carousel.common.wire.Decoder;
 import java.nio.ByteBuffer;
@@ -55,6 +56,7 @@ public final class ObjectMachine implements Machine {
     }
 
     private final Observer observer;
+    private final MemoryLimits limits;
 
     /** Written only by the machine's thread. */
     private volatile SharedState state = SharedState.EMPTY;
@@ -62,9 +64,15 @@ public final class ObjectMachine implements Machine {
     /** Selects between the meaning of a command in this release and in 0.8.0, whose logs must replay as before. */
     private boolean isUpgraded;
 
-    /** Creates a machine with an empty state. */
+    /** Creates a machine with an empty state, which may grow to any size. */
     public ObjectMachine(Observer observer) {
+        this(observer, new MemoryLimits(Long.MAX_VALUE));
+    }
+
+    /** Creates a machine with an empty state. It stops its member before the state fills the heap. */
+    public ObjectMachine(Observer observer, MemoryLimits limits) {
         this.observer = observer;
+        this.limits = limits;
     }
 
     /** Returns the current state. Any thread may call this method. */
@@ -83,6 +91,9 @@ public final class ObjectMachine implements Machine {
         int kind = command.getByte();
         Expiries before = state.expiries();
         byte[] result = execute(kind, sender, stamp, command);
+        Staging staging = state.staging();
+        limits.requireHeapFor(
+                Math.max(state.bytes(), staging == null ? 0 : staging.entries().bytes()));
         Expiries after = state.expiries();
         if (!after.equals(before)) {
             observer.expiriesChanged(after, kind == ObjectCommands.ADVANCE_CLOCK ? sender : null);
@@ -272,7 +283,7 @@ public final class ObjectMachine implements Machine {
 
     @Override
     public Restore restore() {
-        return new StateChunks.Reader(state, restored -> {
+        return new StateChunks.Reader(state, limits, restored -> {
             state = restored;
             observer.expiriesChanged(restored.expiries(), null);
             observer.replaced();

@@ -8,6 +8,7 @@ import carousel.blocks.internal.objects.LockQueue.Ticket;
 import carousel.blocks.internal.objects.SharedState.Ephemeral;
 import carousel.blocks.internal.objects.SharedState.Staging;
 import carousel.blocks.internal.replication.ChunkedSnapshots;
+import carousel.blocks.internal.replication.MemoryLimits;
 import carousel.blocks.internal.replication.ReplicaMember;
 import carousel.common.wire.Decoder;
 import carousel.common.wire.Encoder;
@@ -137,6 +138,7 @@ final class StateChunks {
 
     /** Builds a state from chunks, and passes it on when it is complete. */
     static final class Reader implements ChunkedSnapshots.Restore {
+        private final MemoryLimits limits;
         private final Consumer<SharedState> target;
 
         /** The data that this member already has for the part that is being read. */
@@ -152,8 +154,9 @@ final class StateChunks {
         private List<Ticket> tickets = new ArrayList<>();
 
         /** @param current the state that is replaced */
-        Reader(SharedState current, Consumer<SharedState> target) {
+        Reader(SharedState current, MemoryLimits limits, Consumer<SharedState> target) {
             known = current;
+            this.limits = limits;
             this.target = target;
         }
 
@@ -185,6 +188,7 @@ final class StateChunks {
                         throw new IllegalArgumentException("The snapshot has a record of the unknown kind " + kind
                                 + ". It was written by a newer release, so upgrade this member.");
                 }
+                limits.requireHeapFor(state.bytes());
             }
         }
 

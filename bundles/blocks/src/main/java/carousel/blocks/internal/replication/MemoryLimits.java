@@ -16,6 +16,20 @@ public record MemoryLimits(long heapBytes) {
         return stateBytes <= stateBytes() + stateBytes() / 8;
     }
 
+    /** Returns the largest state that a member holds. The rest of the heap is for the log and the application. */
+    public long maxStateBytes() {
+        return heapBytes / 2;
+    }
+
+    /** Throws {@link HeapTooSmallError} if a state exceeds {@link #maxStateBytes}. */
+    public void requireHeapFor(long stateBytes) {
+        if (stateBytes > maxStateBytes()) {
+            throw new HeapTooSmallError("The state has more than " + maxStateBytes()
+                    + " bytes, which is half of this member's heap. Raise -Xmx to " + HEAP_PER_STATE_BYTE
+                    + " times the other members' maxStateBytes, and restart. Keep the data directory.");
+        }
+    }
+
     /** The commands that one member has in flight, and also the leader's uncommitted entries. */
     public long windowBytes() {
         return Math.min(heapBytes / 512, 512 << 10);

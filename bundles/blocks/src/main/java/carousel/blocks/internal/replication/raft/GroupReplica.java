@@ -10,6 +10,7 @@ import carousel.api.totem.RingId;
 import carousel.blocks.internal.replication.BatchDelay;
 import carousel.blocks.internal.replication.CallbackExecutor;
 import carousel.blocks.internal.replication.Environment;
+import carousel.blocks.internal.replication.HeapTooSmallError;
 import carousel.blocks.internal.replication.LostTasks;
 import carousel.blocks.internal.replication.Machine;
 import carousel.blocks.internal.replication.MemoryLimits;
@@ -468,6 +469,10 @@ public final class GroupReplica implements Replica {
     }
 
     private void stop(String part, Throwable cause) {
+        if (cause instanceof HeapTooSmallError) {
+            engine.stop(State.FAILED, "This member has left its group. " + cause.getMessage(), null);
+            return;
+        }
         String detail =
                 cause instanceof IOException && cause.getMessage() != null ? cause.getMessage() : cause.toString();
         engine.stop(State.FAILED, "This member has left its group, because its " + part + " failed: " + detail, cause);
