@@ -77,7 +77,8 @@ public final class Administration implements ConfigurationListener {
                     bundles,
                     new SharedConfigurations(context, admin, settings.groups()),
                     new RemoteCommands(processor, peers),
-                    AuthenticatedPeers::runLater);
+                    AuthenticatedPeers::runLater,
+                    Runtime.getRuntime().maxMemory());
             context.addBundleListener(localBundles);
             started.start();
             participant = started;

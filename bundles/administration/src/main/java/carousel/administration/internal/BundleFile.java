@@ -18,7 +18,19 @@ import org.osgi.framework.Version;
 /** A bundle jar to deploy. */
 record BundleFile(String name, String version, ByteBuffer content) {
     /** The maximum size of a jar. Every node holds the whole jar in memory during the transfer. */
-    static final int MAX_BYTES = 16 * 1024 * 1024;
+    private static final int MAX_BYTES = 16 * 1024 * 1024;
+
+    /** Rejects a jar that is too large for any node, or for a node with this heap, which holds up to three copies. */
+    static void requireCapacity(long bytes, long heapBytes) throws AdministrationException {
+        if (bytes > MAX_BYTES) {
+            throw new AdministrationException("The jar has more than " + MAX_BYTES
+                    + " bytes, which is the limit; put it into each node's deploy directory instead.");
+        }
+        if (bytes > heapBytes / 8) {
+            throw new AdministrationException("The jar has more than " + heapBytes / 8
+                    + " bytes, which is 1/8 of this node's heap; raise its -Xmx.");
+        }
+    }
 
     static BundleFile read(Path file) throws AdministrationException {
         try {
@@ -26,10 +38,7 @@ record BundleFile(String name, String version, ByteBuffer content) {
             if (!Files.isRegularFile(file)) {
                 throw new AdministrationException(file + " is not a file.");
             }
-            if (bytes > MAX_BYTES) {
-                throw new AdministrationException(
-                        file + " has " + bytes + " bytes, expected at most " + MAX_BYTES + ".");
-            }
+            requireCapacity(bytes, Runtime.getRuntime().maxMemory());
             Attributes headers = headers(file);
             String name = headers.getValue(Constants.BUNDLE_SYMBOLICNAME);
             if (name == null) {

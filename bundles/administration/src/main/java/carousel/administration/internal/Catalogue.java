@@ -50,7 +50,8 @@ final class Catalogue {
         int bytes = CatalogueEntry.encode(with(changes).entries()).remaining();
         if (bytes > MAX_BYTES) {
             throw new AdministrationException("The shared settings and bundle names would take " + bytes
-                    + " bytes, expected at most " + MAX_BYTES + ".");
+                    + " bytes, expected at most " + MAX_BYTES
+                    + ". Remove settings with \"carousel config unset\", or keep large values in files.");
         }
     }
 

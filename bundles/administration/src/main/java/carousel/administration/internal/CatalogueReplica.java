@@ -52,6 +52,7 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
     private final Configurations configurations;
     private final RemoteCommands commands;
     private final RejoiningSession.Scheduler timer;
+    private final long heapBytes;
     private final Catalogue catalogue = new Catalogue();
     private final ExecutorService worker = ThreadPools.single("carousel-administration");
 
@@ -74,13 +75,15 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
             BundleRunner bundles,
             Configurations configurations,
             RemoteCommands commands,
-            RejoiningSession.Scheduler timer) {
+            RejoiningSession.Scheduler timer,
+            long heapBytes) {
         this.peers = peers;
         this.store = store;
         this.bundles = bundles;
         this.configurations = configurations;
         this.commands = commands;
         this.timer = timer;
+        this.heapBytes = heapBytes;
     }
 
     /** Restores the stored configurations without waiting for a ring, and joins the peers. */
@@ -157,7 +160,7 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
         } else if (own == null) {
             throw new AdministrationException("the node was disconnected during the change; run the command again");
         } else if (request instanceof PeerRequest.Chunk chunk) {
-            own.jar.writeBytes(PeerFields.array(chunk.bytes()));
+            append(own.jar, chunk.bytes());
         } else if (request instanceof PeerRequest.Check) {
             store.saveJar(own.change.digest(), own.jar.toByteArray());
             bundles.check(own.change);
@@ -357,15 +360,15 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
     private Optional<String> fetch(String digest) throws InterruptedException {
         String problem = "no reachable node has its jar";
         for (GroupMember peer : peers.all()) {
-            ByteArrayOutputStream jar = new ByteArrayOutputStream();
-            PeerReply chunk;
-            do {
-                chunk = Objects.requireNonNull(
-                        peers.request(List.of(peer), new PeerRequest.Fetch(digest, jar.size()), FETCH_TIMEOUT)
-                                .get(peer));
-                jar.writeBytes(PeerFields.array(chunk.content()));
-            } while (chunk.content().hasRemaining() && jar.size() <= BundleFile.MAX_BYTES);
             try {
+                ByteArrayOutputStream jar = new ByteArrayOutputStream();
+                PeerReply chunk;
+                do {
+                    chunk = Objects.requireNonNull(
+                            peers.request(List.of(peer), new PeerRequest.Fetch(digest, jar.size()), FETCH_TIMEOUT)
+                                    .get(peer));
+                    append(jar, chunk.content());
+                } while (chunk.content().hasRemaining());
                 if (chunk.isDone()) {
                     store.saveJar(digest, jar.toByteArray());
                     return Optional.empty();
@@ -375,6 +378,11 @@ final class CatalogueReplica implements AuthenticatedPeers.Listener, AutoCloseab
             }
         }
         return Optional.of(problem);
+    }
+
+    private void append(ByteArrayOutputStream jar, ByteBuffer chunk) throws AdministrationException {
+        BundleFile.requireCapacity((long) jar.size() + chunk.remaining(), heapBytes);
+        jar.writeBytes(PeerFields.array(chunk));
     }
 
     private void submit(Callable<PeerReply> work) {

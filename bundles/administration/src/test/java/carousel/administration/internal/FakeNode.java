@@ -43,7 +43,7 @@ public final class FakeNode implements BundleRunner, Configurations {
     private final List<String> events;
     private final CommandProcessorImpl shell = new CommandProcessorImpl();
 
-    FakeNode(SimulatedGroup group, int id, String key, Path directory, List<String> events)
+    FakeNode(SimulatedGroup group, int id, String key, Path directory, List<String> events, long heapBytes)
             throws AdministrationException {
         this.id = id;
         this.events = events;
@@ -58,7 +58,13 @@ public final class FakeNode implements BundleRunner, Configurations {
                 new MessageCipher(key.getBytes(StandardCharsets.UTF_8)),
                 new SecureRandom());
         participant = new CatalogueReplica(
-                peers, store, this, this, new RemoteCommands(shell, peers), (task, delayNanos) -> timeouts.add(task));
+                peers,
+                store,
+                this,
+                this,
+                new RemoteCommands(shell, peers),
+                (task, delayNanos) -> timeouts.add(task),
+                heapBytes);
         initiator = initiator(Duration.ofSeconds(30));
         participant.start();
         participant.startBundles();

@@ -23,6 +23,9 @@ import org.junit.jupiter.api.Test;
 
 /** A change of a bundle ends on all nodes or on none. Each test begins with version 1 everywhere. */
 class RolloutTest extends ThreeNodes {
+    private static final String TOO_LARGE_FOR_HEAP =
+            "The jar has more than 131072 bytes, which is 1/8 of this node's heap; raise its -Xmx.";
+
     private final Semaphore starting = new Semaphore(0);
     private final Semaphore mayStart = new Semaphore(0);
 
@@ -187,6 +190,28 @@ class RolloutTest extends ThreeNodes {
         awaitVersions("", "", "1");
         group.heal();
         awaitVersions("", "", "");
+    }
+
+    @Test
+    void nodeWithASmallHeapRejectsALargeJar() throws Exception {
+        node(3).close();
+        start(3, FakeNode.KEY, 8L * CatalogueStore.CHUNK_BYTES);
+        awaitPeers(3, 3, 3);
+
+        assertTakenBack(deploy(1, "2"), "", "", TOO_LARGE_FOR_HEAP);
+    }
+
+    @Test
+    void joiningNodeWithASmallHeapDoesNotFetchALargeJar() throws Exception {
+        start(4, FakeNode.KEY, 8L * CatalogueStore.CHUNK_BYTES);
+        awaitPeers(4, 4, 4, 4);
+        await(
+                List.of(1, 1, 1, 1),
+                node -> node.participant.catalogue().bundles().size());
+
+        assertEquals(
+                List.of("", "", "", TOO_LARGE_FOR_HEAP),
+                problems(node(1).initiator.inspect("orders")));
     }
 
     @Test

@@ -91,7 +91,11 @@ abstract class ThreeNodes {
     }
 
     void start(int id, String key) throws AdministrationException {
-        nodes.put(id, new FakeNode(group, id, key, directory.resolve("node" + id), events));
+        start(id, key, 256 << 20);
+    }
+
+    void start(int id, String key, long heapBytes) throws AdministrationException {
+        nodes.put(id, new FakeNode(group, id, key, directory.resolve("node" + id), events, heapBytes));
     }
 
     void restart(int id) throws AdministrationException {
