@@ -118,7 +118,8 @@ public final class Sam implements AutoCloseable {
      * Stores data that survives restarts of the application, replacing the previous data. Blocks until the supervisor
      * has received it. The data is kept in the node's memory and is lost when the node stops.
      *
-     * @throws SamException TOO_BIG for more than {@value #MAX_DATA_BYTES} bytes; BAD_HANDLE after {@link #close}
+     * @throws SamException TOO_BIG for more than {@value #MAX_DATA_BYTES} bytes, or if the data of all applications
+     *     would exceed 1/8 of the node's heap, in which case the earlier data stays; BAD_HANDLE after {@link #close}
      */
     public synchronized void store(byte[] data) throws InterruptedException {
         require(phase != Phase.CLOSED, "store", "the client is closed");

@@ -11,7 +11,7 @@ public final class SamException extends RuntimeException {
     /** The call is not allowed in the current state, for example a heartbeat before the start. */
     public static final int BAD_HANDLE = 9;
 
-    /** The data exceeds {@link Sam#MAX_DATA_BYTES}. */
+    /** The data exceeds {@link Sam#MAX_DATA_BYTES}, or the node's limit for all applications. */
     public static final int TOO_BIG = 26;
 
     private static final long serialVersionUID = 1L;

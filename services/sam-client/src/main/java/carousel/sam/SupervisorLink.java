@@ -50,6 +50,7 @@ final class SupervisorLink implements Runnable {
     private static final class Request {
         private final Frame frame;
         private boolean isDone;
+        private @Nullable String rejection;
 
         Request(Frame frame) {
             this.frame = frame;
@@ -178,6 +179,14 @@ final class SupervisorLink implements Runnable {
                     notifyAll();
                 }
             }
+            case NOT_STORED -> {
+                Request request = requests.remove(Kind.STORE);
+                if (request != null) {
+                    request.rejection = StandardCharsets.UTF_8.decode(content).toString();
+                    request.isDone = true;
+                    notifyAll();
+                }
+            }
             case QUORUM -> {
                 quorate = content.get() != 0;
                 leaseEnd = content.remaining() < Long.BYTES
@@ -224,6 +233,9 @@ final class SupervisorLink implements Runnable {
         while (!request.isDone) {
             wait();
         }
+        if (request.rejection != null) {
+            throw new SamException(SamException.TOO_BIG, request.rejection);
+        }
     }
 
     void start() throws InterruptedException {
@@ -240,6 +252,9 @@ final class SupervisorLink implements Runnable {
     }
 
     synchronized void store(byte[] newData) throws InterruptedException {
+        while (requests.containsKey(Kind.STORE)) {
+            wait(); // The response to an interrupted call must not count for this one.
+        }
         submitAndWait(Frame.of(Kind.STORE, newData));
         data = newData;
     }

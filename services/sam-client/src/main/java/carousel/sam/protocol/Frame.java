@@ -34,7 +34,7 @@ public record Frame(Kind kind, ByteBuffer content) {
         STOP(4),
         /** A heartbeat. */
         BEAT(5),
-        /** Stores data that the application can read after a restart. Acknowledged with DONE. */
+        /** Stores data that the application can read after a restart. The response is DONE or NOT_STORED. */
         STORE(6),
         /** Marks the application as failed, so that the supervisor kills it. */
         FAIL(7),
@@ -45,7 +45,12 @@ public record Frame(Kind kind, ByteBuffer content) {
          * follows (8 bytes), as a value of {@link System#nanoTime}, which all JVMs of a Linux host share. The frame then
          * also precedes WELCOME, and follows each renewal.
          */
-        QUORUM(9);
+        QUORUM(9),
+        /**
+         * Rejects STORE, with the reason in UTF-8. The client library of release 0.8.0 does not know this kind, so it
+         * reconnects and repeats its request until the data fits.
+         */
+        NOT_STORED(10);
 
         private static final Kind[] ALL = values();
 

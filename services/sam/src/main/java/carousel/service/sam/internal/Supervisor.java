@@ -49,9 +49,13 @@ final class Supervisor implements ChildAcceptor {
 
     private static final SingletonStatus UNPLACED = new SingletonStatus(0, 0, "The supervisor is starting.");
 
+    /** Limits what the API adds. The configuration reader has the same limit for corosync.conf. */
+    private static final int MAX_APPLICATIONS = 1000;
+
     private final SupervisorContext context;
     private final ApplicationKeys.JavaCommand java;
     private final LoopTimer pollTimer;
+    private final StoredDataLimit storedDataLimit;
 
     /** Concurrent for {@link #stopTimeoutMillis} and {@link #longestStopTimeoutMillis}. */
     private final SortedMap<String, SupervisedApplication> applications = new ConcurrentSkipListMap<>();
@@ -78,7 +82,12 @@ final class Supervisor implements ChildAcceptor {
     private boolean isQuorumEnding;
 
     Supervisor(SupervisorContext context, ApplicationKeys.JavaCommand java) {
+        this(context, java, Runtime.getRuntime().maxMemory());
+    }
+
+    Supervisor(SupervisorContext context, ApplicationKeys.JavaCommand java, long heapBytes) {
         this.context = context;
+        this.storedDataLimit = new StoredDataLimit(context.loop(), applications.values(), heapBytes);
         this.java = java;
         this.pollTimer = context.loop().newTimer(this::poll);
     }
@@ -247,6 +256,11 @@ final class Supervisor implements ChildAcceptor {
         String name = application.name();
         if (applications.containsKey(name)) {
             throw new CorosyncException(CorosyncStatus.EXIST, "The application " + name + " already exists.");
+        }
+        if (applications.size() >= MAX_APPLICATIONS) {
+            throw new CorosyncException(
+                    CorosyncStatus.TOO_BIG,
+                    "This node already has " + MAX_APPLICATIONS + " applications, which is the limit. Remove one.");
         }
         Application checked;
         try {
@@ -476,11 +490,11 @@ final class Supervisor implements ChildAcceptor {
     public ChildListener connected(String name, int instance, Child child) throws IOException {
         SupervisedApplication application = applications.get(name);
         Instance running = application == null ? null : application.instance(instance);
-        if (running == null) {
+        if (application == null || running == null) {
             throw new IOException("instance " + instance + " of " + name + " is no longer running");
         }
         running.session().connected(child);
-        return running.session();
+        return storedDataLimit.guard(application, running.session());
     }
 
     /** Reports an application that the node's previous process has not stopped. The guard's record is the same kill. */

@@ -68,7 +68,7 @@ public final class InstanceSession implements ChildListener {
             }
             case STORE -> store(sender, frame.content());
             case FAIL -> owner.failureRequested();
-            case HELLO, WELCOME, DONE, QUORUM -> reject(sender, "an unexpected " + frame.kind() + " frame");
+            case HELLO, WELCOME, DONE, QUORUM, NOT_STORED -> reject(sender, "an unexpected " + frame.kind() + " frame");
         }
     }
 
