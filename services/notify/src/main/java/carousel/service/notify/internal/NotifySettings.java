@@ -47,6 +47,9 @@ record NotifySettings(
     /** The minimum that SNMP v3 requires. */
     private static final int MIN_PASSWORD_LENGTH = 8;
 
+    /** Each manager has its own queue. */
+    private static final int MAX_MANAGERS = 32;
+
     private static final List<String> RECEIVERS = List.of("log", "stdout", "snmp", "dbus", "webhook", "command");
 
     /**
@@ -143,8 +146,12 @@ record NotifySettings(
     }
 
     private static List<Manager> managers(List<String> items, List<String> problems) {
+        if (items.size() > MAX_MANAGERS) {
+            problems.add("snmp.managers has " + items.size() + " managers, expected at most " + MAX_MANAGERS
+                    + "; the others get no traps, so let a manager forward them");
+        }
         List<Manager> managers = new ArrayList<>();
-        for (String item : items) {
+        for (String item : items.subList(0, Math.min(items.size(), MAX_MANAGERS))) {
             Manager manager = manager(item);
             if (manager != null) {
                 managers.add(manager);

@@ -82,6 +82,17 @@ class NotifySettingsTest {
     }
 
     @Test
+    void usesOnlyTheFirst32Managers() {
+        assertEquals(
+                List.of(),
+                NotifySettings.of(Map.of("snmp.managers", "a ".repeat(32))).problems());
+
+        NotifySettings settings = NotifySettings.of(Map.of("snmp.managers", "a ".repeat(33)));
+        assertEquals(1, settings.problems().size());
+        assertEquals(32, settings.snmp().managers().size());
+    }
+
+    @Test
     void reportsInvalidSettingsAndAppliesTheRest() {
         NotifySettings settings = NotifySettings.of(Map.of(
                 "log", "perhaps",
