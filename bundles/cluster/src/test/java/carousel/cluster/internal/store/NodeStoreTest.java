@@ -132,6 +132,15 @@ class NodeStoreTest {
     }
 
     @Test
+    void validTokensAreLimited() throws Exception {
+        Tokens tokens = new Tokens(store(), () -> 1_000_000);
+        for (int i = 0; i < Tokens.MAX_VALID; i++) {
+            tokens.issue("", Duration.ofSeconds(1));
+        }
+        Failures.expect("32 valid tokens", () -> tokens.issue("", Duration.ofSeconds(1)));
+    }
+
+    @Test
     void tokensKeepTheirStateAcrossRestartsAndExpire() throws Exception {
         AtomicLong nowMillis = new AtomicLong(1_000_000);
         Tokens tokens = new Tokens(store(), nowMillis::get);
