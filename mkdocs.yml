@@ -100,6 +100,7 @@ nav:
       - reference/commands.md
       - reference/configuration-keys.md
       - reference/settings-files.md
+      - reference/limits.md
       - reference/metrics.md
       - reference/messages.md
       - reference/access.md
