@@ -38,12 +38,13 @@ class DevelopmentIT {
     @Test
     void worksOnAWindowsJdk() throws Exception {
         assumeTrue(Files.exists(Path.of(WINDOWS_JAVA)), "skipped: run itests/bin/install-windows-jdk first");
+        OlderJvmAgent.writeTo(directory.resolve("agent.jar"));
         // The end of the namespace would kill Wine's server before it has saved the registry. The next program would
         // then find no network driver.
         checkApplications(
                 "export WINEPREFIX=$PWD/wine WINEDEBUG=-all WINEDLLOVERRIDES=mscoree,mshtml=;"
                         + " trap 'wineserver --wait' EXIT",
-                List.of("wine", WINDOWS_JAVA),
+                List.of("wine", WINDOWS_JAVA, "-javaagent:agent.jar"),
                 ";");
     }
 
