@@ -168,8 +168,17 @@ class GroupLimitIT {
 
     @Test
     @Order(3)
-    void daemonSurvivesTheMergeOfTwoFullGroups() throws Exception {
+    void joinReturnsWhileTheRingIsStalled() throws Exception {
         ring.cluster().run("partition", "1", "2", "3");
+
+        // The client lists no member, so its join has returned before the ring delivered it.
+        assertEquals("members 1 0\n", joinAndList(2, "stalled").output());
+    }
+
+    @Test
+    @Order(4)
+    void daemonSurvivesTheMergeOfTwoFullGroups() throws Exception {
+        ring.cluster().run("partition", "1", "2", "3", "--instead");
         ring.awaitRing(1);
         ring.awaitRing(2);
         ring.awaitRing(3);
@@ -191,7 +200,7 @@ class GroupLimitIT {
     }
 
     @Test
-    @Order(4)
+    @Order(5)
     void namedGroupGrowsAndItsCClientsGetNoTruncatedList() throws Exception {
         ring.cluster().run("stop", "1");
         ring.awaitRing(2, 3);
@@ -208,7 +217,7 @@ class GroupLimitIT {
     }
 
     @Test
-    @Order(5)
+    @Order(6)
     void daemonStartsInARingWithoutNamedGroups() throws Exception {
         for (int node = 2; node <= 3; node++) {
             rewrite(ring.configuration(node), "large_groups: other, fleet", "");

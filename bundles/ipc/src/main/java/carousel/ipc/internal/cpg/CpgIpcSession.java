@@ -141,8 +141,7 @@ final class CpgIpcSession implements IpcSession {
         fragments = new FragmentSender(client, created.session(), longMessages);
         client.setFlowGroup(group);
         state = State.JOIN_STARTED;
-        // Corosync responds immediately, but only the delivery of the join shows whether the group has a place.
-        return replies.status(CpgResponses.JOIN, created.session().joined());
+        return replies.status(CpgResponses.JOIN, created.response.await(created.session()));
     }
 
     private Progress leave() {
@@ -278,6 +277,7 @@ final class CpgIpcSession implements IpcSession {
         private final GroupName group;
         private final int processId;
         private final ByteBuffer messageHead;
+        private final JoinResponse response;
         private @Nullable ByteBuffer partHead;
         private @Nullable CpgSession session;
         private boolean wasTruncated;
@@ -286,6 +286,7 @@ final class CpgIpcSession implements IpcSession {
             this.group = group;
             this.processId = processId;
             messageHead = CpgResponses.newMessage(group);
+            response = new JoinResponse(cpg, group, client.loop());
         }
 
         CpgSession session() {
@@ -363,7 +364,7 @@ final class CpgIpcSession implements IpcSession {
 
         @Override
         public void sessionEnded(String reason) {
-            if (state == State.JOIN_STARTED) {
+            if (state == State.JOIN_STARTED && response.sessionEnded()) {
                 leftGroup(); // The response to the join has the error, and the client may try again.
                 return;
             }
