@@ -52,7 +52,10 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
          */
         long marker;
 
-        boolean isMarkerDelivered;
+        /** The processes for which the admission has sent a leave, or null once the marker has been delivered. */
+        @Nullable
+        Set<CpgMessages.GroupProcess> removed;
+
         /** The processes whose group leaves the satellite has requested and the ring has not delivered yet. */
         final List<CpgMessages.GroupProcess> pendingLeaves = new ArrayList<>();
         /**
@@ -133,7 +136,8 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
         sender.sendFirst(nodeId, NO_OP_MESSAGE);
         satellite.marker = sendMarker(satellite); // The marker's sender differs, so the no-op gets its own frame.
         // A parent that has failed sent no leaves. Without them, the other members would not learn of the gap.
-        sendLeaves(nodeId, processes(Set.of(nodeId)).getOrDefault(nodeId, List.of()), Reason.NODEDOWN);
+        satellite.removed = new LinkedHashSet<>(processes(Set.of(nodeId)).getOrDefault(nodeId, List.of()));
+        sendLeaves(nodeId, satellite.removed, Reason.NODEDOWN);
         satellite.processes.forEach(process -> sender.sendFirst(
                 nodeId, CpgMessages.process(CpgMessages.PROCJOIN, process.group(), process.processId(), Reason.JOIN)));
         service.wake();
@@ -502,15 +506,22 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
     private void numberedMarkerDelivered(long marker) {
         Satellite satellite = markers.remove(marker);
         if (satellite != null) {
-            satellite.isMarkerDelivered |= satellite.marker == marker;
+            satellite.removed = satellite.marker == marker ? null : satellite.removed;
             satellite.rejoinMarker = satellite.rejoinMarker == marker ? 0 : satellite.rejoinMarker;
         }
         sendQueueAvailable();
     }
 
     private void joined(int node, Satellite satellite, CpgMessages.GroupProcess process) {
-        if (satellite.isMarkerDelivered && satellite.pendingJoins.remove(process)) {
-            admitIfJoined(node, satellite);
+        if (satellite.removed == null) {
+            if (satellite.pendingJoins.remove(process)) {
+                admitIfJoined(node, satellite);
+            }
+        } else if (satellite.removed.add(process)) {
+            // The leaves of the admission have missed this join. The previous parent may have lost the process's later
+            // messages, or its leave. If the process still runs, the delivery of this leave makes it rejoin.
+            sendLeaves(node, List.of(process), Reason.NODEDOWN);
+            service.wake();
         }
     }
 

@@ -200,6 +200,36 @@ class SatelliteRelayTest {
     }
 
     @Test
+    void membersLearnOfTheGapAfterAJoinThatAFailedParentHadInFlight() {
+        begin();
+        RecordingListener late = new RecordingListener();
+        two.join("h", late);
+        ring.run();
+        late.lines.clear();
+        FakeSatellite.Carrier next = new FakeSatellite.Carrier();
+        two.service.relay().setListener(next);
+        CpgSession joining = satellite.join("h", new RecordingListener());
+        satellite.loseParent();
+        one.service.relay().handOver(1001);
+        satellite.connect(two, next);
+        for (int process : List.of(joining.self().processId(), 4242)) { // The second process has exited.
+            ByteBuffer join = CpgMessages.process(CpgMessages.PROCJOIN, GroupName.of("h"), process, Reason.JOIN);
+            one.service.deliver(CpgMessages.PROCJOIN, 1001, join.duplicate().order(join.order()));
+            two.service.deliver(CpgMessages.PROCJOIN, 1001, join);
+        }
+        ring.run();
+        send(joining, "after the gap");
+        ring.run();
+
+        assertEquals(
+                List.of(
+                        "members [2] left [1001NODEDOWN] joined []",
+                        "members [2, 1001] left [] joined [1001JOIN]",
+                        "message 1001 after the gap"),
+                late.lines.subList(Math.max(0, late.lines.size() - 3), late.lines.size()));
+    }
+
+    @Test
     void disconnectedSatelliteLeavesWithNodedown() {
         begin();
         satellite.cut();
