@@ -1,6 +1,7 @@
 package carousel.itests.upgrade;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.EarlierDistribution;
@@ -103,7 +104,10 @@ final class RollingSatellites {
         }
         Traffic traffic = member.lightTraffic(id, Traffic.SIZES);
         awaitMessages(peers);
-        other.shell("satellites drain " + id);
+        String drained = other.shell("satellites drain " + id);
+        if (cluster.replacements() >= 2) { // From then on, the other node runs this release.
+            assertTrue(drained.contains("have missed the messages in between"), drained);
+        }
         for (int satellite : satellites.keySet()) {
             Await.until(
                     "satellite " + satellite + " has left node " + id,

@@ -8,15 +8,19 @@ import carousel.console.internal.action.ActionPlanner.Plan;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.NodeServices;
 import carousel.console.internal.view.QuorumStatus.Outcome;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Plans the assignment of satellites to parents. Previews contain no counts, which change while satellites move. */
 final class SatellitePlanner {
-    private static final Outcome MOVES = new Outcome(
-            false,
-            "Clients do not notice a move. Only if the satellite or a parent runs release 0.8.0, they leave and rejoin"
-                    + " their groups, and can lose their locks.");
+    private static final Outcome MOVES = new Outcome(false, "Clients do not notice a move.");
+    private static final Outcome FAILOVERS = new Outcome(
+            true,
+            "A satellite or a parent runs release 0.8.0, whose moves are failovers. The satellite's processes leave and"
+                    + " rejoin their groups, miss the messages in between, and can lose their locks.");
     private static final Outcome NO_MOVES = new Outcome(false, "No connected satellite moves immediately.");
 
     private final NodeServices services;
@@ -34,7 +38,7 @@ final class SatellitePlanner {
         return plan(
                 "Move " + satellite.name() + " to " + name(parent),
                 "The satellite is pinned to that parent, so automatic rebalancing does not move it away.",
-                MOVES,
+                impact(Stream.of(satellite.nodeId(), satellite.parentId(), parent.nodeId())),
                 satellites -> satellites.moveAndWait(satellite.nodeId(), parent.nodeId()));
     }
 
@@ -53,7 +57,9 @@ final class SatellitePlanner {
         return plan(
                 "Drain " + name(parent),
                 "Its satellites move to other parents. It accepts no satellites until you resume it or it restarts.",
-                isLast ? new Outcome(true, "No other parent accepts satellites.") : MOVES,
+                isLast
+                        ? new Outcome(true, "No other parent accepts satellites.")
+                        : impactOnAny(satellite -> satellite.parentId() == parent.nodeId()),
                 satellites -> satellites.drainAndWait(parent.nodeId()));
     }
 
@@ -70,8 +76,20 @@ final class SatellitePlanner {
         return plan(
                 "Spread the satellites evenly",
                 "All pins are removed, and the satellites without preferred parents are redistributed now.",
-                MOVES,
+                impactOnAny(_ -> true),
                 Satellites::spread);
+    }
+
+    /** Returns the impact of moving these satellites to any parents. */
+    private Outcome impactOnAny(Predicate<SatelliteStatus> mayMove) {
+        return impact(Stream.concat(
+                overview.parents().stream().map(SatelliteOverview.Parent::nodeId),
+                overview.satellites().stream().filter(mayMove).map(SatelliteStatus::nodeId)));
+    }
+
+    private Outcome impact(Stream<Integer> participants) {
+        Set<Integer> lossy = services.query(SatelliteDryRun.class, SatelliteDryRun::nodesWithLossyMoves);
+        return participants.anyMatch(lossy::contains) ? FAILOVERS : MOVES;
     }
 
     private SatelliteStatus satellite(String id) {

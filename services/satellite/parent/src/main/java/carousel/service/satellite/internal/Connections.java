@@ -11,6 +11,7 @@ import carousel.api.node.NodeNames;
 import carousel.api.quorum.QuorumState;
 import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.SatelliteOverview.Rebalancing;
+import carousel.api.satellite.SatelliteStatus;
 import carousel.api.service.ServiceContext;
 import carousel.api.totem.RingId;
 import carousel.satellite.link.CertificateExpiry;
@@ -622,6 +623,18 @@ final class Connections implements SatelliteConnection.Owner, ParentGroup.Owner 
                     list.satellites(rebalancer.pins()), list.parents(), rebalancing, certificates);
         }
         return overview;
+    }
+
+    /** Returns the ids of the parents and satellites that run release 0.8.0. */
+    Set<Integer> nodesWithLossyMoves() {
+        Set<Integer> nodes = new HashSet<>(rebalancer.parentsWithLossyMoves());
+        for (SatelliteStatus satellite : overview().satellites()) {
+            // Only its own parent knows a satellite's protocol version, but all parents know its release.
+            if (satellite.release().startsWith("0.8.")) {
+                nodes.add(satellite.nodeId());
+            }
+        }
+        return nodes;
     }
 
     void check(RosterMessage request) {

@@ -8,9 +8,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Formats the output of {@link SatellitesCommand}. */
 record OverviewText(SatelliteOverview overview, Instant now) {
@@ -34,6 +36,30 @@ record OverviewText(SatelliteOverview overview, Instant now) {
             lines.add(name(satellite) + parent + (differs ? "; release " + satellite.release() : "") + warning);
         }
         return lines.toString();
+    }
+
+    /**
+     * Returns a line about the satellites that have failed over instead of moving, or an empty string.
+     *
+     * @param lossy the parents and satellites that run release 0.8.0
+     */
+    String gapsSince(SatelliteOverview before, Set<Integer> lossy) {
+        Map<Integer, Integer> earlierParents = before.satellites().stream()
+                .collect(Collectors.toMap(SatelliteStatus::nodeId, SatelliteStatus::parentId));
+        List<SatelliteStatus> moved = overview.satellites().stream()
+                .filter(satellite -> {
+                    int earlier = earlierParents.getOrDefault(satellite.nodeId(), 0);
+                    return earlier != 0
+                            && earlier != satellite.parentId()
+                            && Stream.of(satellite.nodeId(), earlier, satellite.parentId())
+                                    .anyMatch(lossy::contains);
+                })
+                .toList();
+        return moved.isEmpty()
+                ? ""
+                : "\nThe processes on these satellites have left and rejoined their groups, and have missed the"
+                        + " messages in between, because the satellite or a parent runs release 0.8.0: "
+                        + names(moved);
     }
 
     String status() {

@@ -266,6 +266,10 @@ final class Rebalancer {
         return reports.pins();
     }
 
+    List<Integer> parentsWithLossyMoves() {
+        return reports.withLossyMoves();
+    }
+
     Rebalancing status() {
         return reports.status(moves, owner.names());
     }

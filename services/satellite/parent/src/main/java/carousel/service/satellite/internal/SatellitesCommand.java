@@ -19,6 +19,7 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.felix.service.command.Descriptor;
@@ -89,19 +90,18 @@ public final class SatellitesCommand {
             case "config" -> sharedFile();
             case "move" ->
                 awaitMoves(
-                        service.moveAndWait(id(line, "SATELLITE", 0), id(line, "PARENT", 1)),
+                        RosterMessage.of(Kind.MOVE, id(line, "PARENT", 1), List.of(id(line, "SATELLITE", 0))),
                         "the satellite has moved");
             case "unpin" -> unpin(id(line, "SATELLITE", 0));
             case "drain" ->
-                awaitMoves(service.drainAndWait(id(line, "PARENT", 0)), "the parent has no satellites left");
+                awaitMoves(
+                        RosterMessage.of(Kind.DRAIN, id(line, "PARENT", 0), List.of()),
+                        "the parent has no satellites left");
             case "resume" ->
                 awaitMoves(
-                        service.submitAndWait(RosterMessage.of(Kind.RESUME, id(line, "PARENT", 0), List.of())),
+                        RosterMessage.of(Kind.RESUME, id(line, "PARENT", 0), List.of()),
                         "the parent accepts satellites again");
-            case "spread" ->
-                awaitMoves(
-                        service.submitAndWait(RosterMessage.of(Kind.SPREAD, 0, List.of())),
-                        "the satellites are spread");
+            case "spread" -> awaitMoves(RosterMessage.of(Kind.SPREAD, 0, List.of()), "the satellites are spread");
             default -> overview(line);
         };
     }
@@ -176,9 +176,11 @@ public final class SatellitesCommand {
         throw new CommandFailure("The parents have not received the request yet. It may still take effect.");
     }
 
-    private static String awaitMoves(CompletableFuture<Void> outcome, String success)
-            throws CommandFailure, InterruptedException {
-        return await(outcome.thenApply(_ -> success), MOVES_TIMEOUT_SECONDS);
+    private String awaitMoves(RosterMessage request, String success) throws CommandFailure, InterruptedException {
+        Set<Integer> lossy = await(service.nodesWithLossyMoves());
+        SatelliteOverview before = await(service.overview());
+        await(service.submitAndWait(request).thenApply(_ -> true), MOVES_TIMEOUT_SECONDS);
+        return success + new OverviewText(await(service.overview()), Instant.now()).gapsSince(before, lossy);
     }
 
     private static <T> T await(CompletableFuture<T> result) throws CommandFailure, InterruptedException {

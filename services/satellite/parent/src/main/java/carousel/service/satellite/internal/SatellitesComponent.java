@@ -12,6 +12,7 @@ import carousel.service.satellite.internal.roster.RosterMessage;
 import carousel.service.satellite.internal.roster.RosterMessage.Kind;
 import carousel.text.net.SatelliteSection;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -70,6 +71,11 @@ public final class SatellitesComponent implements Satellites, SatelliteDryRun, S
     @Override
     public CompletableFuture<Void> checkMove(int satelliteId, int parentId) {
         return run(connections -> connections.check(RosterMessage.of(Kind.MOVE, parentId, List.of(satelliteId))));
+    }
+
+    @Override
+    public CompletableFuture<Set<Integer>> nodesWithLossyMoves() {
+        return query(Connections::nodesWithLossyMoves);
     }
 
     @Override

@@ -8,6 +8,7 @@ import carousel.service.satellite.internal.roster.Notice;
 import carousel.service.satellite.internal.roster.Roster;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -98,6 +99,14 @@ public final class ParentReports {
         Map<Integer, Integer> pins = new HashMap<>();
         reports.forEach((parent, report) -> report.pinned().forEach(satellite -> pins.putIfAbsent(satellite, parent)));
         return pins;
+    }
+
+    /** Returns the parents that run release 0.8.0. */
+    public List<Integer> withLossyMoves() {
+        return reports.entrySet().stream()
+                .filter(report -> !report.getValue().isLossless())
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /** Returns the state of rebalancing, with the given number of moves. */
