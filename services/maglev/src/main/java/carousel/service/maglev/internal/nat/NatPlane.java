@@ -8,7 +8,6 @@ import carousel.api.maglev.PlaneStatus;
 import carousel.api.maglev.Verdict;
 import carousel.api.maglev.VirtualAddress;
 import carousel.service.maglev.internal.host.HostAddresses;
-import carousel.service.maglev.internal.nat.Netfilter.Connection;
 import carousel.service.maglev.internal.nat.Netfilter.Counter;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,10 +41,10 @@ public final class NatPlane implements DataPlane {
     /**
      * The rules that the kernel had when the plane last looked.
      *
-     * @param listing the table as nft printed it; empty if the table must be written again
-     * @param generation the kernel's generation before that listing
+     * @param digest the {@link Netfilter#digest} of the table; empty if the table must be written again
+     * @param generation the kernel's generation before that digest
      */
-    private record Installed(Ruleset rules, String listing, int generation) {}
+    private record Installed(Ruleset rules, String digest, int generation) {}
 
     private final Predicate<String> poolUsesSnat;
     private final LongSupplier clockNanos;
@@ -144,51 +143,43 @@ public final class NatPlane implements DataPlane {
     private void writeTable(Ruleset rules) throws IOException {
         Installed before = installed;
         boolean isIntact = before != null && isIntact(before);
-        if (before != null && isIntact && before.rules().definition().equals(rules.definition())) {
+        if (before != null && isIntact && before.rules().hasSameRules(rules)) {
             return;
         }
         int generationBefore = Netfilter.generation();
-        Nft.run(before != null && isIntact ? rules.updateScript(before.rules()) : rules.createScript());
-        if (before != null && !isIntact && !before.listing().isEmpty()) {
+        if (before != null && isIntact) {
+            Nft.run(script -> rules.writeUpdate(before.rules(), script));
+        } else {
+            Nft.run(rules::writeCreation);
+        }
+        if (before != null && !isIntact && !before.digest().isEmpty()) {
             LOG.warn("Restored the nftables table {}, which another program had changed", rules.table());
         }
-        Netfilter.deleteConnections(connection -> isStale(rules, connection));
         int generation = Netfilter.generation();
-        String listing = list(rules);
-        // A firewall that restarts may load a saved copy of the table just after its repair. The listing would include
+        String digest = Netfilter.digest(rules.table());
+        // A firewall that restarts may load a saved copy of the table just after its repair. The digest would include
         // it.
         boolean isReliable = isIntact || Netfilter.generation() == generationBefore + 1;
-        installed = isReliable ? new Installed(rules, listing, generation) : new Installed(rules, "", generationBefore);
+        if (before == null
+                || !isIntact
+                || !rules.destinations().keepsConnectionsOf(before.rules().destinations())) {
+            Netfilter.deleteConnections(rules.destinations()::isStale);
+        }
+        installed = isReliable ? new Installed(rules, digest, generation) : new Installed(rules, "", generationBefore);
     }
 
-    /**
-     * Returns whether a tracked connection leads to no usable backend. The kernel would keep it as long as packets
-     * arrive. This includes connections that began while the rules were missing.
-     */
-    private static boolean isStale(Ruleset rules, Connection connection) {
-        Optional<VirtualAddress> address = rules.addressOf(connection);
-        return address.isPresent()
-                && rules.backendsInUse(address.get()).stream()
-                        .noneMatch(backend -> backend.address().equals(connection.target())
-                                && (backend.port() == 0 || backend.port() == connection.targetPort()));
-    }
-
-    private static String list(Ruleset rules) throws IOException {
-        return Nft.run("list table inet " + rules.table() + "\n");
-    }
-
-    /** Compares the table with the last listing. It runs nft only if some table of the host has changed. */
+    /** Compares the table with the last digest. It reads the table only if some table of the host has changed. */
     private boolean isIntact(Installed expected) {
         try {
             int generation = Netfilter.generation();
             if (generation != expected.generation()) {
-                if (!list(expected.rules()).equals(expected.listing())) {
+                if (!Netfilter.digest(expected.rules().table()).equals(expected.digest())) {
                     return false;
                 }
-                installed = new Installed(expected.rules(), expected.listing(), generation);
+                installed = new Installed(expected.rules(), expected.digest(), generation);
             }
             return true;
-        } catch (IOException tableIsMissing) {
+        } catch (IOException withoutNftables) {
             return false;
         }
     }

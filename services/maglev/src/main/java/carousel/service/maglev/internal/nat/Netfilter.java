@@ -9,10 +9,11 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -25,15 +26,23 @@ public final class Netfilter {
     private static final int FAMILY_HEADER_BYTES = 4;
     private static final int ATTRIBUTE_HEADER_BYTES = 4;
     private static final int NESTED = 0x8000;
+    private static final int INET = 1;
+    private static final int MAX_DUMP_ATTEMPTS = 5;
 
     private static final int GET_CONNECTION = 0x101;
     private static final int DELETE_CONNECTION = 0x102;
+    private static final int GET_TABLE = 0xa01;
     private static final int GET_CHAIN = 0xa04;
+    private static final int GET_RULE = 0xa07;
     private static final int GET_GENERATION = 0xa10;
     private static final int GET_OBJECT = 0xa13;
 
     private static final int GENERATION_ID = 1;
     private static final int CHAIN_TABLE = 1;
+
+    /** The attribute of a table, a chain and a rule that has the table's name. */
+    private static final int TABLE_NAME = 1;
+
     private static final int CHAIN_HOOK = 4;
     private static final int HOOK_NUMBER = 1;
     private static final int FORWARD = 2;
@@ -95,6 +104,42 @@ public final class Netfilter {
         return tables;
     }
 
+    /**
+     * Returns a digest of a table with its chains and rules, which changes if any program changes them. It takes far less
+     * time than a listing by nft, because it skips the elements of maps. Those of a rule's own map cannot change.
+     */
+    static String digest(String table) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            int before = generation();
+            String digest = readDigest(table);
+            // A change of any table can make a dump skip or repeat objects.
+            if (generation() == before || attempt == MAX_DUMP_ATTEMPTS) {
+                return digest;
+            }
+        }
+    }
+
+    private static String readDigest(String table) throws IOException {
+        MessageDigest digest;
+        try {
+            digest = MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError("Every JVM must support SHA-256.", e);
+        }
+        // With the name, the kernel skips the rules of other tables, of which Kubernetes can have very many.
+        byte[] filter = encode(TABLE_NAME, StandardCharsets.UTF_8.encode(table + "\0"));
+        try (Netlink socket = Netlink.open(Subsystem.NETFILTER)) {
+            for (int type : new int[] {GET_TABLE, GET_CHAIN, GET_RULE}) {
+                exchange(socket, type, Netlink.DUMP, body(INET, filter), (family, attributes) -> {
+                    if (text(attribute(attributes, TABLE_NAME)).equals(table)) {
+                        digest.update(attributes);
+                    }
+                });
+            }
+        }
+        return HexFormat.of().formatHex(digest.digest());
+    }
+
     /** Returns the named counters of a table. */
     public static Map<String, Counter> counters(String table) throws IOException {
         Map<String, Counter> counters = new HashMap<>();
@@ -116,17 +161,16 @@ public final class Netfilter {
 
     /** Deletes the tracked connections that match, so that their next packet selects a backend again. */
     static void deleteConnections(Predicate<Connection> isStale) throws IOException {
-        List<ByteBuffer> deletions = new ArrayList<>();
-        try (Netlink socket = Netlink.open(Subsystem.NETFILTER)) {
-            exchange(socket, GET_CONNECTION, Netlink.DUMP, body(0, new byte[0]), (family, attributes) -> {
+        // The second socket deletes during the dump, because a list of millions of connections would fill the heap.
+        try (Netlink dump = Netlink.open(Subsystem.NETFILTER);
+                Netlink deletions = Netlink.open(Subsystem.NETFILTER)) {
+            exchange(dump, GET_CONNECTION, Netlink.DUMP, body(0, new byte[0]), (family, attributes) -> {
                 ByteBuffer original = attribute(attributes, ORIGINAL_TUPLE);
                 if (isStale.test(connection(original, attribute(attributes, REPLY_TUPLE)))) {
-                    deletions.add(body(family, nested(ORIGINAL_TUPLE, original)));
+                    ByteBuffer deletion = body(family, encode(ORIGINAL_TUPLE | NESTED, original));
+                    exchange(deletions, DELETE_CONNECTION, Netlink.ACKNOWLEDGE, deletion, (_, _) -> {});
                 }
             });
-            for (ByteBuffer deletion : deletions) {
-                exchange(socket, DELETE_CONNECTION, Netlink.ACKNOWLEDGE, deletion, (family, attributes) -> {});
-            }
         }
     }
 
@@ -164,12 +208,12 @@ public final class Netfilter {
         return value == null ? ByteBuffer.allocate(0) : value.order(ByteOrder.BIG_ENDIAN);
     }
 
-    private static byte[] nested(int type, ByteBuffer value) {
+    private static byte[] encode(int type, ByteBuffer value) {
         int length = ATTRIBUTE_HEADER_BYTES + value.remaining();
         return ByteBuffer.allocate(NetlinkMessage.aligned(length))
                 .order(ByteOrder.nativeOrder())
                 .putShort((short) length)
-                .putShort((short) (type | NESTED))
+                .putShort((short) type)
                 .put(value)
                 .array();
     }

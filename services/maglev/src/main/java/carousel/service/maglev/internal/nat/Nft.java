@@ -3,6 +3,7 @@ package carousel.service.maglev.internal.nat;
 import carousel.common.process.Program;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +14,11 @@ public final class Nft {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int MAX_ERROR_LENGTH = 200;
 
+    /** A script that may be too long for a string. */
+    interface Script {
+        void write(Appendable output) throws IOException;
+    }
+
     private Nft() {}
 
     /**
@@ -22,10 +28,16 @@ public final class Nft {
      * @throws IOException with the cause and the remedy
      */
     public static String run(String script) throws IOException {
+        return run(output -> output.append(script));
+    }
+
+    static String run(Script script) throws IOException {
         Path input = Files.createTempFile("carousel", ".nft");
         try {
-            Files.writeString(input, script);
-            Program.Result result = run(input);
+            try (Writer output = Files.newBufferedWriter(input)) {
+                script.write(output);
+            }
+            Program.Result result = runFile(input);
             if (result.timedOut()) {
                 throw new IOException(
                         "nft did not finish within " + TIMEOUT.toMillis() + " ms. Check the host's load.");
@@ -43,7 +55,7 @@ public final class Nft {
         }
     }
 
-    private static Program.Result run(Path script) throws IOException {
+    private static Program.Result runFile(Path script) throws IOException {
         try {
             // A truncated listing would hide changes to the end of a large table.
             return Program.of(List.of("nft", "--stateless", "--terse", "--file", script.toString()))

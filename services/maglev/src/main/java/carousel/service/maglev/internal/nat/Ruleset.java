@@ -6,20 +6,21 @@ import carousel.api.maglev.Backend;
 import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.Pool;
 import carousel.api.maglev.VirtualAddress;
-import carousel.service.maglev.internal.nat.Netfilter.Connection;
 import carousel.service.maglev.internal.packet.ip.Protocol;
+import java.io.IOException;
 import java.math.BigInteger;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.UUID;
@@ -32,12 +33,6 @@ import java.util.stream.Collectors;
  * the rules only as digests, so they cannot change the script's syntax.
  */
 final class Ruleset {
-    /**
-     * The number of leading slots that the rules use, because nft takes too long for a whole table. Each backend's
-     * slots are spread evenly, so a prefix has about the same shares and changes as little.
-     */
-    static final int MAX_SLOTS = 16_384;
-
     private static final int MAX_CLIENTS_PER_BACKEND = 262_144;
     private static final String HAS_PORTS = "meta l4proto { tcp, udp, sctp }";
 
@@ -63,6 +58,11 @@ final class Ruleset {
 
     /** The definitions of the counters, sets and chains, by kind and name, such as {@code chain select}. */
     private final Map<String, StringBuilder> objects = new LinkedHashMap<>();
+
+    /** The only rule of each chain that selects a backend by hash, by the chain's key in {@link #objects}. */
+    private final Map<String, SlotMap> slotMaps = new HashMap<>();
+
+    private final Destinations destinations = new Destinations();
 
     /** {@code lastSourcePort} is that of {@link ResetGuard#lastPort}. */
     Ruleset(ForwardingState state, Predicate<String> poolUsesSnat, int lastSourcePort) {
@@ -92,7 +92,7 @@ final class Ruleset {
                 addEcho(address, poolUsesSnat.test(address.pool()));
             }
         }
-        addresses.stream().map(VirtualAddress::address).distinct().forEach(this::dropOtherPackets);
+        dropOtherPackets();
     }
 
     String table() {
@@ -125,13 +125,8 @@ final class Ruleset {
                 .toList();
     }
 
-    /** Returns the virtual address to which these rules assign a connection. */
-    Optional<VirtualAddress> addressOf(Connection connection) {
-        return addresses.stream()
-                .filter(address -> address.address().equals(connection.address())
-                        && (address.protocol() == 0 || address.protocol() == connection.protocol())
-                        && (address.port() == 0 || address.port() == connection.port()))
-                .findFirst();
+    Destinations destinations() {
+        return destinations;
     }
 
     /** Returns a script that deletes the table if it exists. */
@@ -139,29 +134,60 @@ final class Ruleset {
         return "add table inet " + table + "\ndelete table inet " + table + "\n";
     }
 
-    /** Returns a script that replaces the table, whatever it contains. */
-    String createScript() {
-        return deleteScript() + definition();
+    /** Writes a script that replaces the table, whatever it contains. */
+    void writeCreation(Appendable script) throws IOException {
+        script.append(deleteScript());
+        define(objects.keySet(), script);
     }
 
-    /** Returns a script that replaces the rules of {@code installed}, and keeps its counts and affinities. */
-    String updateScript(Ruleset installed) {
-        StringBuilder script = new StringBuilder("flush table inet " + table + "\n");
-        for (String object : installed.objects.keySet()) {
-            if (!objects.containsKey(object)) {
-                script.append("delete ")
-                        .append(object.replace(" ", " inet " + table + " "))
-                        .append('\n');
+    /** Writes a script that replaces the chains that differ from {@code installed}. Counts and affinities stay. */
+    void writeUpdate(Ruleset installed, Appendable script) throws IOException {
+        for (String object : installed.differingFrom(this)) {
+            if (object.startsWith("chain ")) {
+                script.append(command("flush", object));
             }
         }
-        return script + definition();
+        for (String object : installed.objects.keySet()) {
+            if (!objects.containsKey(object)) {
+                script.append(command("delete", object));
+            }
+        }
+        define(differingFrom(installed), script);
     }
 
-    String definition() {
-        StringBuilder text = new StringBuilder("table inet " + table + " {\n");
-        objects.forEach((object, body) ->
-                text.append(object).append(" {\n").append(body).append("}\n"));
-        return text.append("}\n").toString();
+    boolean hasSameRules(Ruleset other) {
+        return objects.size() == other.objects.size() && differingFrom(other).isEmpty();
+    }
+
+    /** Returns the objects that the other rules lack or define differently. */
+    private List<String> differingFrom(Ruleset other) {
+        List<String> differing = new ArrayList<>();
+        objects.forEach((object, body) -> {
+            StringBuilder otherBody = other.objects.get(object);
+            if (otherBody == null
+                    || body.compareTo(otherBody) != 0
+                    || !Objects.equals(slotMaps.get(object), other.slotMaps.get(object))) {
+                differing.add(object);
+            }
+        });
+        return differing;
+    }
+
+    private String command(String verb, String object) {
+        return verb + " " + object.replace(" ", " inet " + table + " ") + "\n";
+    }
+
+    private void define(Collection<String> selected, Appendable script) throws IOException {
+        script.append("table inet " + table + " {\n");
+        for (String object : selected) {
+            script.append(object).append(" {\n").append(objects.get(object));
+            SlotMap map = slotMaps.get(object);
+            if (map != null) {
+                map.write(script);
+            }
+            script.append("}\n");
+        }
+        script.append("}\n");
     }
 
     private void rule(String chain, String rule) {
@@ -235,7 +261,9 @@ final class Ruleset {
         }
         rule(select, counter("vip." + address.name() + ".", true));
         rule(observe, counter("vip." + address.name() + ".", false));
-        for (Backend backend : backendsInUse(address)) {
+        List<Backend> inUse = backendsInUse(address);
+        destinations.add(address, inUse);
+        for (Backend backend : inUse) {
             String toBackend = destination(backend.address())
                     + (backend.port() == 0 ? "" : " " + HAS_PORTS + " th dport " + backend.port());
             String remember = "";
@@ -327,19 +355,16 @@ final class Ruleset {
     private String slotsChain(Pool pool, String key) {
         String chain = name("slots", pool.name(), key);
         if (!objects.containsKey("chain " + chain)) {
-            int slots = Math.min(pool.table().size(), MAX_SLOTS);
-            String[] chains = new String[pool.backends().size()];
-            StringJoiner verdicts = new StringJoiner(", ", "{ ", " }");
-            for (int slot = 0; slot < slots; slot++) {
-                int index = pool.table().backend(slot);
-                if (chains[index] == null) {
-                    chains[index] = backendChain(pool, pool.backends().get(index));
-                }
-                verdicts.add(slot + ": goto " + chains[index]);
+            Map<Integer, String> chains = new HashMap<>();
+            for (int slot = 0; slot < SlotMap.slots(pool.table()); slot++) {
+                chains.computeIfAbsent(
+                        pool.table().backend(slot),
+                        index -> backendChain(pool, pool.backends().get(index)));
             }
             // Anyone who may list the rules sees the seed, so it reveals only a digest of the hash key.
             int seed = name("seed", state.settings().hashKey()).hashCode();
-            rule(chain, String.format(Locale.ROOT, "jhash %s mod %d seed 0x%x vmap %s", key, slots, seed, verdicts));
+            objects.put("chain " + chain, new StringBuilder());
+            slotMaps.put("chain " + chain, new SlotMap(key, seed, pool.table(), chains));
         }
         return chain;
     }
@@ -366,12 +391,18 @@ final class Ruleset {
         Pool pool = state.poolOf(address);
         if (address.echo() == VirtualAddress.Echo.REPLY) {
             ruleForAllClients("select", echo + "redirect");
-        } else if (address.echo() == VirtualAddress.Echo.FORWARD && pool.table().size() > 0) {
-            ruleForAllClients(
-                    "select",
-                    echo + "goto "
-                            + backendChain(
-                                    pool, pool.backends().get(pool.table().backend(0))));
+        } else if (address.echo() == VirtualAddress.Echo.FORWARD) {
+            // With a chain of its own, a change of the backend leaves the chains that all addresses share alone.
+            String chain = name("echo", address.address());
+            ruleForAllClients("select", echo + "goto " + chain);
+            rule(
+                    chain,
+                    pool.table().size() == 0
+                            ? "accept"
+                            : "goto "
+                                    + backendChain(
+                                            pool,
+                                            pool.backends().get(pool.table().backend(0))));
             if (usesSnat) {
                 String original = "ct status dnat ct original " + destination(address.address());
                 rule("source", original + " meta l4proto " + icmp + " masquerade");
@@ -380,12 +411,15 @@ final class Ruleset {
     }
 
     /** Keeps the host from routing the remaining packets back to the network, unless another plane or the host serves them. */
-    private void dropOtherPackets(InetAddress address) {
-        boolean isShared = state.addresses().stream()
-                .anyMatch(other -> other.address().equals(address)
-                        && (other.otherPortsLocal() || !state.poolOf(other).isTranslated()));
-        if (!isShared) {
-            rule("observe", destination(address) + " drop");
-        }
+    private void dropOtherPackets() {
+        Set<InetAddress> shared = state.addresses().stream()
+                .filter(other -> other.otherPortsLocal() || !state.poolOf(other).isTranslated())
+                .map(VirtualAddress::address)
+                .collect(Collectors.toSet());
+        addresses.stream()
+                .map(VirtualAddress::address)
+                .distinct()
+                .filter(address -> !shared.contains(address))
+                .forEach(address -> rule("observe", destination(address) + " drop"));
     }
 }

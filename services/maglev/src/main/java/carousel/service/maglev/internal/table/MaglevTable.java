@@ -22,6 +22,14 @@ public final class MaglevTable {
     /** The maximum weight of a backend. */
     public static final int MAX_WEIGHT = 65_535;
 
+    /** The number of leading slots that NAT uses, because nft takes too long for more. */
+    public static final int MAX_NAT_SLOTS = 16_384;
+
+    /** The steps are wide, because another size moves most flows. */
+    private static final List<Integer> NAT_SIZES = List.of(1021, 4093, 16_381);
+
+    private static final int MIN_NAT_SLOTS_PER_BACKEND = 63;
+
     private static final int CERTAINTY = 30;
 
     private MaglevTable() {}
@@ -29,6 +37,14 @@ public final class MaglevTable {
     /** Returns whether the size is in range and prime. Only a prime lets every permutation reach every slot. */
     public static boolean isValidSize(int size) {
         return size >= MIN_SIZE && size <= MAX_SIZE && BigInteger.valueOf(size).isProbablePrime(CERTAINTY);
+    }
+
+    /** Returns the default number of slots for a pool that uses NAT. Each slot costs nft and the kernel much more. */
+    public static int natSize(int backends) {
+        return NAT_SIZES.stream()
+                .filter(size -> size / MIN_NAT_SLOTS_PER_BACKEND >= backends)
+                .findFirst()
+                .orElse(NAT_SIZES.getLast());
     }
 
     /**

@@ -122,6 +122,7 @@ class NatPlaneTest {
                 "--mount",
                 java,
                 "-XX:TieredStopAtLevel=1",
+                "-Xmx32m",
                 "-cp",
                 classPath,
                 NatPlaneTest.class.getName());
@@ -162,6 +163,7 @@ class NatPlaneTest {
         test.hostSendsNoResetWhileNatIsOff();
         test.listingOfEveryKindOfServiceLoads();
         test.savedRulesLoadAndAreCorrected();
+        test.changesOneOfAHundredPools();
         test.plane.stop(test.state);
         assertEquals("", run("nft", "list", "ruleset"));
         assertFalse(run("sh", "-c", "ip rule; ip -6 rule").contains("blackhole"));
@@ -439,6 +441,21 @@ class NatPlaneTest {
         load("flush ruleset\n" + saved);
         assertEquals(saved, run("nft", "list", "ruleset"));
         watch.stop();
+    }
+
+    private void changesOneOfAHundredPools() throws Exception {
+        ForwardingState many = RulesetTest.pools(100);
+        plane.install(many);
+        run("nft", "flush ruleset");
+        assertEquals(100, plane.reconcile(many).forwarded().size());
+        for (Backend.State next : List.of(Backend.State.DRAINING, Backend.State.DOWN, Backend.State.UP)) {
+            plane.install(RulesetTest.changed(many, next));
+            int generation = Netfilter.generation();
+            run("nft", "add table inet other; delete table inet other");
+            assertEquals(List.of(), plane.reconcile(many).problems());
+            assertTrue(Netfilter.generation() <= generation + 1, "the table is intact");
+            assertEquals(next != Backend.State.DOWN, plane.counters().containsKey("backend.p0.b0.packets"));
+        }
     }
 
     private void savedRulesLoadAndAreCorrected() throws Exception {
