@@ -26,6 +26,8 @@ public final class HostCheck {
 
     /** Exits with 1 if a node cannot start. The arguments are the distribution, settings and state directories. */
     public static void main(String[] arguments) throws IOException {
+        // carousel-check passes this on to the validators, whose JVM has other options.
+        System.out.println("carousel.node.heap=" + Runtime.getRuntime().maxMemory());
         Path home = Path.of(arguments[0]);
         List<Path> bundles = bundles(home.resolve("bundles"));
         boolean hasServer =

@@ -19,8 +19,10 @@ import carousel.service.maglev.internal.reconcile.RouteAnnouncer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
@@ -62,6 +64,7 @@ public final class MaglevComponent {
     private final ServiceRegistration<Runnable> startHook;
     private final ServiceRegistration<Runnable> applicationHook;
     private final ServiceRegistration<ProblemSource> problems;
+    private final ServiceRegistration<?> keyVeto;
     private final ServiceRegistration<DataPlane> plane;
     private final ServiceRegistration<DataPlane> natPlane;
 
@@ -86,6 +89,9 @@ public final class MaglevComponent {
                 FrameworkUtil.asDictionary(Map.of("carousel.sam.on-change", true)));
         service.onFloatingChange(() -> changeHooks.forEach(Runnable::run));
         problems = bundle.registerService(ProblemSource.class, service::fileProblems, null);
+        BiFunction<String, String, Optional<String>> veto = service::vetoOfKey;
+        keyVeto = bundle.registerService(
+                BiFunction.class.getName(), veto, FrameworkUtil.asDictionary(Map.of("carousel.cmap.veto", true)));
         registration = bundle.registerService(ClusterService.class, service, null);
     }
 
@@ -100,6 +106,7 @@ public final class MaglevComponent {
         startHook.unregister();
         applicationHook.unregister();
         problems.unregister();
+        keyVeto.unregister();
         installer.stop();
         thread.shutdown();
         if (!thread.awaitTermination(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {

@@ -9,6 +9,7 @@ import carousel.itest.fuzz.LoopbackGroup;
 import carousel.itest.fuzz.Violation;
 import carousel.service.maglev.internal.agreement.BalancerMessages;
 import carousel.service.maglev.internal.agreement.HealthResults;
+import carousel.service.maglev.internal.config.Capacity;
 import carousel.service.maglev.internal.config.MapKeys;
 import carousel.service.maglev.internal.file.LocalSection;
 import carousel.service.maglev.internal.health.CheckResult;
@@ -63,7 +64,8 @@ public final class BalancerTarget {
                 () -> "1".repeat(32),
                 new Installer(DISCARD, new RouteAnnouncer(DISCARD, loop::nanoTime, Duration.ZERO)),
                 (probe, answer) -> loop.execute(() -> answer.accept(CheckResult.PASSED)),
-                assignment -> {});
+                assignment -> {},
+                Capacity.ofNode());
         group.togglePeer();
     }
 

@@ -30,6 +30,7 @@ import java.util.TreeSet;
  *            kind 9 (claimed)  name string
  *            kind 10 (file)    overlay, current u8, the file's changes of the overlay's base, reread u8
  *            kind 11 (adoption)  view i32, version i64, changes, file (string, string)
+ *            kind 12 (small NAT tables)  nothing
  *            overlay           version i64, base (string, string), changes as in kind 2
  *            results           dead (string), complete u8
  * </pre>
@@ -47,12 +48,22 @@ public final class BalancerMessages {
     private static final int CLAIMED = 9;
     private static final int FILE = 10;
     private static final int ADOPTION = 11;
+    private static final int SMALL_NAT_TABLES = 12;
     private static final int MAX_TEXT_BYTES = 65_536;
 
     private BalancerMessages() {}
 
     public sealed interface Message
-            permits State, Change, Health, Steps, Settle, ElectionMessage, FlowReport, FileReport, Adoption {}
+            permits State,
+                    Change,
+                    Health,
+                    Steps,
+                    Settle,
+                    ElectionMessage,
+                    FlowReport,
+                    FileReport,
+                    Adoption,
+                    SmallNatTables {}
 
     /** A message about the owners of the floating addresses. */
     public sealed interface ElectionMessage extends Message permits OwnerCandidacy, LinkReport, Claimed {}
@@ -91,6 +102,12 @@ public final class BalancerMessages {
 
     /** A {@link Change} that makes the keys of {@code version} those of {@code file}, which all members have. */
     public record Adoption(Change change, long version, SortedMap<String, String> file) implements Message {}
+
+    /**
+     * Reports that the sender sizes the table of a NAT pool by its backends, which release 0.8.0 does not. It precedes
+     * the sender's {@link State}.
+     */
+    public record SmallNatTables() implements Message {}
 
     /** The sender's health check results, which it sends whenever they change. */
     public record Health(HealthResults results) implements Message {}
@@ -161,6 +178,7 @@ public final class BalancerMessages {
                 output.putByte(FLOWS);
                 report.write(output);
             }
+            case SmallNatTables _ -> output.putByte(SMALL_NAT_TABLES);
             case Claimed claimed -> {
                 output.putByte(CLAIMED);
                 output.putString(claimed.name());
@@ -212,6 +230,11 @@ public final class BalancerMessages {
         return message.remaining() > 1 && message.get(message.position() + 1) == FLOWS;
     }
 
+    /** Returns whether a message is {@link SmallNatTables}, without decoding it. */
+    public static boolean isSmallNatTables(ByteBuffer message) {
+        return message.remaining() > 1 && message.get(message.position() + 1) == SMALL_NAT_TABLES;
+    }
+
     /** Decodes a message, or returns nothing if it is malformed. Drops keys that nodes must not share. */
     public static Optional<Message> decode(ByteBuffer message) {
         Decoder input = new Decoder(message);
@@ -237,6 +260,7 @@ public final class BalancerMessages {
                 case LINKS -> CandidacyFormat.readReport(input);
                 case FLOWS -> FlowReport.read(input);
                 case CLAIMED -> new Claimed(text(input));
+                case SMALL_NAT_TABLES -> new SmallNatTables();
                 case FILE -> fileReport(input);
                 case ADOPTION -> adoption(input);
                 default -> throw new IllegalArgumentException("unknown message kind");

@@ -20,6 +20,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -31,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigurationParser {
     static final int MAX_PORT = 65_535;
     static final int MAX_INTERVAL_MILLIS = 3_600_000;
+
+    static final int DEFAULT_CONNECTIONS = 1 << 20;
 
     private static final int MAX_NUMBER = 999_999_999;
     private static final String NO_KEY = "0".repeat(2 * HashKey.LENGTH);
@@ -98,8 +101,9 @@ public final class ConfigurationParser {
     /** The UDP port for GUE. */
     private static final Key GUE_PORT = GENERAL_KEYS.add(Key.number("gue_port", 6080, 1, MAX_PORT));
 
-    /** The entries of the flow table, a power of two. Each takes 16 bytes. */
-    private static final Key CONNECTIONS = GENERAL_KEYS.add(Key.number("connections", 1 << 20, 1024, 1 << 26));
+    /** The entries of the flow table, a power of two. The default heap allows up to 4194304. */
+    private static final Key CONNECTIONS =
+            GENERAL_KEYS.add(Key.number("connections", DEFAULT_CONNECTIONS, 1024, 1 << 26));
 
     /** Flows above this rate are forwarded but not remembered. */
     private static final Key NEW_FLOWS = GENERAL_KEYS.add(Key.number("new_flows_per_second", 125_000, 0, MAX_NUMBER));
@@ -132,6 +136,15 @@ public final class ConfigurationParser {
     /** Parses keys that are given without the prefix {@code maglev.}. */
     public static MaglevSettings parse(SortedMap<String, String> values) throws InvalidConfigurationException {
         return parse(new KeyReader(values));
+    }
+
+    /** Returns the settings, or nothing if the keys are invalid. */
+    public static Optional<MaglevSettings> tryParse(SortedMap<String, String> values) {
+        try {
+            return Optional.of(parse(values));
+        } catch (InvalidConfigurationException e) {
+            return Optional.empty();
+        }
     }
 
     static MaglevSettings parse(KeyReader keys) throws InvalidConfigurationException {

@@ -101,7 +101,8 @@ public final class FloatingKeys {
 
     private final KeyReader keys;
     private final Map<String, Check> checks;
-    private final List<VirtualAddress> virtualAddresses;
+    private final Map<String, String> virtualAddressesByName = new HashMap<>();
+    private final Set<InetAddress> balanced = new HashSet<>();
 
     /** For each address, the names of the interfaces of each of its uses. */
     private final Map<InetAddress, List<List<String>>> uses = new HashMap<>();
@@ -111,7 +112,10 @@ public final class FloatingKeys {
     FloatingKeys(KeyReader keys, Map<String, Check> checks, List<VirtualAddress> virtualAddresses) {
         this.keys = keys;
         this.checks = checks;
-        this.virtualAddresses = virtualAddresses;
+        for (VirtualAddress address : virtualAddresses) {
+            virtualAddressesByName.put(address.name(), AddressText.of(address.address()));
+            balanced.add(address.address());
+        }
     }
 
     List<FloatingSettings> parse() throws InvalidConfigurationException {
@@ -156,11 +160,7 @@ public final class FloatingKeys {
 
     /** Reads {@code addr} and each {@code addr.PART}. The parts exist because a line of corosync.conf is short. */
     private List<Entry> addresses(String prefix, String name) throws InvalidConfigurationException {
-        String ofSameName = virtualAddresses.stream()
-                .filter(address -> address.name().equals(name))
-                .map(address -> AddressText.of(address.address()))
-                .findFirst()
-                .orElse("");
+        String ofSameName = virtualAddressesByName.getOrDefault(name, "");
         Interfaces common = interfaces(prefix + INTERFACE.name());
         List<Entry> addresses = new ArrayList<>();
         Set<String> parts = keys.sections(prefix + PART_ADDR.prefix());
@@ -183,7 +183,7 @@ public final class FloatingKeys {
 
     private Entry entry(String key, String text, Interfaces interfaces) throws InvalidConfigurationException {
         String[] parts = text.split("/", 2);
-        InetAddress address = KeyReader.literal(key, parts[0]);
+        InetAddress address = keys.countedAddress(key, parts[0]);
         int bits = address.getAddress().length * Byte.SIZE;
         String length = parts.length == 1 ? Integer.toString(bits) : parts[1];
         if (!PREFIX_LENGTH.matcher(length).matches() || Integer.parseInt(length) > bits) {
@@ -192,8 +192,7 @@ public final class FloatingKeys {
         if (address.isAnyLocalAddress() || address.isLoopbackAddress() || address.isMulticastAddress()) {
             throw KeyReader.invalid(key, text, "a unicast address that is not a loopback address");
         }
-        boolean isBalanced =
-                virtualAddresses.stream().anyMatch(other -> other.address().equals(address));
+        boolean isBalanced = balanced.contains(address);
         List<String> names = interfaces.names();
         List<List<String>> earlier = uses.computeIfAbsent(address, _ -> new ArrayList<>());
         if (!earlier.isEmpty() && (isBalanced || !LinkLocalIds.isPerInterface(address))) {

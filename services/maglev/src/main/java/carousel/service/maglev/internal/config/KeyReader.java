@@ -37,7 +37,11 @@ final class KeyReader extends ValueReader<InvalidConfigurationException> {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
     private static final Pattern INTERFACE = Pattern.compile("[^\\p{Cntrl}/]{1,15}");
 
+    /** The parser needs memory for each address before the {@link MemoryEstimate} is known. */
+    private static final int MAX_ADDRESSES = 65_536;
+
     private final SortedMap<String, String> values;
+    private int addressCount;
 
     /** Reads keys that are given without the prefix {@code maglev.}. */
     KeyReader(SortedMap<String, String> values) {
@@ -59,11 +63,20 @@ final class KeyReader extends ValueReader<InvalidConfigurationException> {
 
     /** Returns an IP address. Host names are rejected, because nodes could resolve them differently. */
     InetAddress address(String key, String defaultValue) throws InvalidConfigurationException {
-        return literal(key, text(key, defaultValue));
+        return countedAddress(key, text(key, defaultValue));
     }
 
     InetAddress address(Key key) throws InvalidConfigurationException {
         return address(key.name(), key.defaultValue());
+    }
+
+    /** Parses an address, and counts it against the limit for the whole section. */
+    InetAddress countedAddress(String key, String text) throws InvalidConfigurationException {
+        if (++addressCount > MAX_ADDRESSES) {
+            throw new InvalidConfigurationException("The section maglev has more than " + MAX_ADDRESSES
+                    + " addresses; remove backends, virtual addresses or floating addresses.");
+        }
+        return literal(key, text);
     }
 
     static InetAddress literal(String key, String text) throws InvalidConfigurationException {

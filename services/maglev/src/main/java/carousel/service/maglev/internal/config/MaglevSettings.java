@@ -54,7 +54,15 @@ public record MaglevSettings(
             @Nullable Check check,
             int slowStartMillis,
             @Nullable String fallback,
-            boolean snat) {}
+            boolean snat) {
+        boolean usesNat() {
+            return usesNat(backends);
+        }
+
+        static boolean usesNat(List<BackendSettings> backends) {
+            return !backends.isEmpty() && backends.getFirst().encapsulation() == Encapsulation.NAT;
+        }
+    }
 
     /** The administrative state of a backend. */
     public enum AdminState {
@@ -75,6 +83,26 @@ public record MaglevSettings(
             AdminState adminState,
             Encapsulation encapsulation,
             int port) {}
+
+    /** Returns a copy with another flow table and other floating addresses. Neither affects the choice of backends. */
+    MaglevSettings with(int otherConnections, List<FloatingSettings> otherFloating) {
+        return new MaglevSettings(
+                hashKey,
+                tunnels4,
+                tunnels6,
+                guePort,
+                mtuBytes,
+                newFlowsPerSecond,
+                otherConnections,
+                device,
+                interfaces,
+                persistent,
+                tracer,
+                addresses,
+                pools,
+                otherFloating,
+                hookIntervalMillis);
+    }
 
     /**
      * Returns whether a node forwards packets. It needs a tunnel address, unless the cluster uses no tunnels at all.

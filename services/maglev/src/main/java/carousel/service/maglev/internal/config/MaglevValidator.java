@@ -28,6 +28,11 @@ public final class MaglevValidator implements SectionValidator {
     @Override
     public List<String> validate(ClusterConfiguration configuration) {
         List<String> mistakes = new ArrayList<>(validate(configuration.keys()));
+        if (!configuration.isWitness()) {
+            ConfigurationParser.tryParse(MapKeys.ofFile(configuration.keys()))
+                    .flatMap(Capacity.ofNode()::excess)
+                    .ifPresent(excess -> mistakes.add("maglev: the section is rejected: " + excess));
+        }
         NodeNames names = NodeNames.of(configuration);
         NodeReferences.unknown(MapKeys.PREFIX, configuration.keys(), names)
                 .forEach(reference -> mistakes.add("maglev: " + reference.message(names)));

@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -79,7 +80,10 @@ public final class PoolKeys {
 
     static final KeyTable COMMON_KEYS = new KeyTable("maglev-pool", "maglev");
 
-    /** The slots of each pool's lookup table, a prime. */
+    /**
+     * The slots of each pool's lookup table, a prime. Without this key, a pool with {@code nat} has 1021 slots for up to
+     * 16 backends, 4093 for up to 64, and otherwise 16381.
+     */
     private static final Key TABLE_SIZE = COMMON_KEYS.add(
             Key.number("table_size", MaglevTable.DEFAULT_SIZE, MaglevTable.MIN_SIZE, MaglevTable.MAX_SIZE));
 
@@ -112,8 +116,13 @@ public final class PoolKeys {
 
     private PoolSettings pool(String name, int tableSize) throws InvalidConfigurationException {
         String prefix = "pool." + name + ".";
-        int size = tableSize(POOL_TABLE_SIZE.in(prefix).withDefault(tableSize));
         List<BackendSettings> backends = backends(prefix, name);
+        int size = tableSize;
+        if (keys.has(POOL_TABLE_SIZE.in(prefix))) {
+            size = tableSize(POOL_TABLE_SIZE.in(prefix).withDefault(tableSize));
+        } else if (!keys.has(TABLE_SIZE) && PoolSettings.usesNat(backends)) {
+            size = MaglevTable.natSize(backends.size());
+        }
         if (backends.size() > size) {
             throw new InvalidConfigurationException("The pool " + name + " has " + backends.size()
                     + " backends and a table of " + size + " slots; set a larger maglev." + prefix + "table_size.");
@@ -136,7 +145,7 @@ public final class PoolKeys {
         int port = keys.number(PORT.in(prefix));
         Map<String, BackendSettings> backends = new TreeMap<>(BY_BYTES);
         for (String text : keys.list(BACKENDS.in(prefix))) {
-            InetAddress address = KeyReader.literal(prefix + "backends", text);
+            InetAddress address = keys.countedAddress(prefix + "backends", text);
             String name = AddressText.of(address);
             if (backends.put(
                             name,
@@ -217,6 +226,18 @@ public final class PoolKeys {
                         name,
                         "the name of another pool whose backends all use encap gre");
             }
+        }
+    }
+
+    /**
+     * Adds the key that gives the NAT pools the tables of release 0.8.0, which sizes them like all others. A connection
+     * survives a failover only between balancers with equal tables.
+     */
+    public static void keepEarlierNatTables(SortedMap<String, String> values, MaglevSettings parsed) {
+        if (parsed.pools().values().stream()
+                .anyMatch(pool ->
+                        pool.usesNat() && !values.containsKey("pool." + pool.name() + "." + POOL_TABLE_SIZE.name()))) {
+            values.putIfAbsent(TABLE_SIZE.name(), Integer.toString(MaglevTable.DEFAULT_SIZE));
         }
     }
 

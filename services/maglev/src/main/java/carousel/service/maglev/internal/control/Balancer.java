@@ -22,17 +22,20 @@ import carousel.service.maglev.internal.agreement.AgreedState;
 import carousel.service.maglev.internal.agreement.BalancerMessages;
 import carousel.service.maglev.internal.agreement.BalancerMessages.ElectionMessage;
 import carousel.service.maglev.internal.agreement.BalancerMessages.FileReport;
+import carousel.service.maglev.internal.agreement.BalancerMessages.SmallNatTables;
 import carousel.service.maglev.internal.agreement.FlowReport;
 import carousel.service.maglev.internal.agreement.HealthResults;
 import carousel.service.maglev.internal.agreement.PendingChanges;
 import carousel.service.maglev.internal.agreement.SlowStart;
 import carousel.service.maglev.internal.agreement.SlowStartTimers;
 import carousel.service.maglev.internal.agreement.StateAgreement;
+import carousel.service.maglev.internal.config.Capacity;
 import carousel.service.maglev.internal.config.ConfigurationParser;
 import carousel.service.maglev.internal.config.InvalidConfigurationException;
 import carousel.service.maglev.internal.config.MaglevSettings;
 import carousel.service.maglev.internal.config.MaglevSettings.PoolSettings;
 import carousel.service.maglev.internal.config.MapKeys;
+import carousel.service.maglev.internal.config.PoolKeys;
 import carousel.service.maglev.internal.file.FileAdoption;
 import carousel.service.maglev.internal.file.LocalSection;
 import carousel.service.maglev.internal.floating.Elector;
@@ -42,6 +45,7 @@ import carousel.service.maglev.internal.reconcile.Installer;
 import carousel.service.maglev.internal.reconcile.StartupGate;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,6 +58,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -109,6 +114,13 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     private final CmapTrack ownerTrack;
     private final AutoCloseable ringTrack;
     private final RejoiningSession session;
+    private final Capacity capacity;
+    private final RunningConfiguration running;
+
+    /** The balancers that have sent {@link SmallNatTables}. Any other that has sent its state runs release 0.8.0. */
+    private final Set<GroupMember> withSmallNatTables = new HashSet<>();
+
+    private HealthResults results = HealthResults.NONE;
     private @Nullable StateAgreement agreement;
     private SortedMap<String, String> written = new TreeMap<>();
     private long writtenVersion;
@@ -132,7 +144,10 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
             Supplier<String> ownHashKey,
             Installer installer,
             BackendProber prober,
-            FloatingHost floatingHost) {
+            FloatingHost floatingHost,
+            Capacity capacity) {
+        this.capacity = capacity;
+        running = new RunningConfiguration(capacity, section.keys());
         this.nodeId = nodeId;
         this.loop = loop;
         this.keys = new MapKeys(map);
@@ -147,7 +162,7 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
             hosts.setStandby(draining);
             updatePlacement();
         });
-        fileAdoption = new FileAdoption(section, loop, isQuorate, this::send);
+        fileAdoption = new FileAdoption(section, loop, isQuorate, this::send, capacity);
         pendingChanges = new PendingChanges(loop);
         slowStartTimers = new SlowStartTimers(loop, this::step);
         startupGate = new StartupGate(nodeId, loop, installer);
@@ -229,6 +244,10 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
                     && BalancerMessages.decode(message).orElse(null) instanceof FlowReport report) {
                 installer.drainingFlows().delivered(sender.nodeId(), report);
             }
+        } else if (BalancerMessages.isSmallNatTables(message)) {
+            if (agreement.isMember(sender)) {
+                withSmallNatTables.add(sender);
+            }
         } else if (!BalancerMessages.isForElection(message)) {
             agreement.delivered(sender, message);
             updatePlacement();
@@ -253,6 +272,8 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
                             balancers.stream().map(GroupMember::nodeId).collect(Collectors.toSet()));
             elector.membershipChanged(balancers);
             fileAdoption.membershipChanged(balancers);
+            withSmallNatTables.retainAll(balancers);
+            send(BalancerMessages.encode(new SmallNatTables()));
             if (change.all().left().stream().anyMatch(left -> left.reason() == Reason.NODEDOWN)) {
                 current.nodeFailed();
             }
@@ -317,6 +338,9 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
         AgreedState agreed = current.agreed();
         String hashKey = agreed.keys().get(MapKeys.HASH_KEY);
         desired.computeIfAbsent(MapKeys.HASH_KEY, key -> hashKey == null ? ownHashKey.get() : hashKey);
+        if (hasEarlierRelease(agreed)) {
+            PoolKeys.keepEarlierNatTables(desired, current.configuration());
+        }
         SortedMap<String, Optional<String>> changes = MapKeys.difference(agreed.keys(), desired);
         if (changes.isEmpty() && current.isConfigurationValid()) {
             problem = "";
@@ -324,10 +348,9 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
                 return;
             }
         }
-        try {
-            var _ = ConfigurationParser.parse(desired);
-        } catch (InvalidConfigurationException e) {
-            reportProblem(e.reason());
+        Optional<String> rejection = rejection(current.configuration(), desired);
+        if (rejection.isPresent()) {
+            reportProblem(rejection.get());
             return;
         }
         if (isQuorate.getAsBoolean()) {
@@ -339,6 +362,20 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
                     "Without quorum, the maglev configuration cannot change. The change will be applied when quorum returns.");
         }
         proposal.start(POLL_INTERVAL_NANOS);
+    }
+
+    private boolean hasEarlierRelease(AgreedState agreed) {
+        return agreed.nodes().stream()
+                .anyMatch(node ->
+                        node != nodeId && withSmallNatTables.stream().noneMatch(member -> member.nodeId() == node));
+    }
+
+    private Optional<String> rejection(MaglevSettings agreed, SortedMap<String, String> desired) {
+        try {
+            return capacity.excessOfChange(agreed, ConfigurationParser.parse(desired));
+        } catch (InvalidConfigurationException e) {
+            return Optional.of(e.reason());
+        }
     }
 
     /**
@@ -443,17 +480,24 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
         writtenVersion = now.version();
         proposalDiscarded();
         fileAdoption.evaluate();
-        health.apply(current.configuration());
-        elector.configure(current.configuration().floating());
-        drainDelay.configure(current.configuration().floating());
+        boolean hadAgreedPools = running.hasAgreedPools();
+        MaglevSettings settings = running.follow(current.configuration());
+        health.apply(settings);
+        if (running.hasAgreedPools() != hadAgreedPools) {
+            report(results);
+        }
+        elector.configure(settings.floating());
+        drainDelay.configure(settings.floating());
         slowStartTimers.apply(now, current.configuration());
-        startupGate.apply(now, current.configuration());
+        startupGate.apply(now, settings);
         pendingChanges.agreed(now);
     }
 
-    private void report(HealthResults results) {
+    private void report(HealthResults own) {
+        results = own;
         if (agreement != null) {
-            agreement.report(results);
+            // A complete result would count as a vote for each backend that this node does not check.
+            agreement.report(running.hasAgreedPools() ? own : new HealthResults(own.dead(), false));
         }
     }
 
@@ -513,18 +557,18 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     /** Returns one setting of all configured backends, by {@link SlowStart#name}. */
     <T> Map<String, T> backendSettings(Function<MaglevSettings.BackendSettings, T> setting) {
         Map<String, T> values = new TreeMap<>();
-        StateAgreement current = agreement;
-        if (current != null) {
-            for (PoolSettings pool : current.configuration().pools().values()) {
-                pool.backends().forEach(backend -> values.put(SlowStart.name(pool, backend), setting.apply(backend)));
-            }
+        for (PoolSettings pool : running.settings().pools().values()) {
+            pool.backends().forEach(backend -> values.put(SlowStart.name(pool, backend), setting.apply(backend)));
         }
         return values;
     }
 
     /** Returns why the {@code maglev.*} keys in cmap are not in effect, or an empty string if they are. */
     String problem() {
-        return problem.isEmpty() && startupGate.isWaiting() ? StartupGate.WAITING : problem;
+        return Stream.of(problem, running.problem(), startupGate.isWaiting() ? StartupGate.WAITING : "")
+                .filter(text -> !text.isEmpty())
+                .findFirst()
+                .orElse("");
     }
 
     void stop() {

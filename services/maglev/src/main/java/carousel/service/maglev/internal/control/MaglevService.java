@@ -16,9 +16,11 @@ import carousel.api.service.ServiceContext;
 import carousel.api.totem.Lease;
 import carousel.api.totem.LeaseListener;
 import carousel.service.maglev.internal.agreement.AgreedState;
+import carousel.service.maglev.internal.config.Capacity;
 import carousel.service.maglev.internal.config.InactiveSections;
 import carousel.service.maglev.internal.config.MaglevSettings;
 import carousel.service.maglev.internal.config.MapKeys;
+import carousel.service.maglev.internal.config.SizeKeyVeto;
 import carousel.service.maglev.internal.file.LocalSection;
 import carousel.service.maglev.internal.file.SectionFile;
 import carousel.service.maglev.internal.floating.AddressKeeper;
@@ -36,6 +38,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -172,6 +175,12 @@ public final class MaglevService extends AbstractClusterService implements Local
         }
     }
 
+    /** Returns why a client must not set a cmap key, or nothing. It may be called on any thread. */
+    public Optional<String> vetoOfKey(String key, String value) {
+        Icmap keys = map;
+        return keys == null ? Optional.empty() : SizeKeyVeto.check(keys, Capacity.ofNode(), key, value);
+    }
+
     public void bindCpg(Cpg newCpg) {
         cpg = newCpg;
         restartOnLoop();
@@ -237,7 +246,17 @@ public final class MaglevService extends AbstractClusterService implements Local
         }
         keeper.setNodeId(node.nodeId());
         balancer = new Balancer(
-                node.nodeId(), node.loop(), keys, own, groups, this::isQuorate, hashKey, installer, prober, keeper);
+                node.nodeId(),
+                node.loop(),
+                keys,
+                own,
+                groups,
+                this::isQuorate,
+                hashKey,
+                installer,
+                prober,
+                keeper,
+                Capacity.ofNode());
         Quorum votes = quorum;
         if (votes != null) {
             balancer.nodeEnteredRing(votes.state().ring().sequence());

@@ -9,6 +9,8 @@ import carousel.service.maglev.internal.agreement.BalancerMessages;
 import carousel.service.maglev.internal.agreement.BalancerMessages.FileReport;
 import carousel.service.maglev.internal.agreement.Overlay;
 import carousel.service.maglev.internal.agreement.StateAgreement;
+import carousel.service.maglev.internal.config.Capacity;
+import carousel.service.maglev.internal.config.ConfigurationParser;
 import carousel.service.maglev.internal.config.MapKeys;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -42,6 +44,7 @@ public final class FileAdoption {
     private final LocalSection section;
     private final BooleanSupplier isQuorate;
     private final Consumer<ByteBuffer> group;
+    private final Capacity capacity;
     private final LoopTimer proposal;
     private final Map<GroupMember, FileReport> reports = new HashMap<>();
     private List<GroupMember> members = List.of();
@@ -62,7 +65,16 @@ public final class FileAdoption {
     /** The changes that would make the agreed keys those of this node's file. */
     private SortedMap<String, Optional<String>> pending = new TreeMap<>();
 
-    public FileAdoption(LocalSection section, EventLoop loop, BooleanSupplier isQuorate, Consumer<ByteBuffer> group) {
+    /** The limit that the {@link #pending} changes would exceed on this node. */
+    private Optional<String> excess = Optional.empty();
+
+    public FileAdoption(
+            LocalSection section,
+            EventLoop loop,
+            BooleanSupplier isQuorate,
+            Consumer<ByteBuffer> group,
+            Capacity capacity) {
+        this.capacity = capacity;
         this.section = section;
         this.isQuorate = isQuorate;
         this.group = group;
@@ -177,6 +189,10 @@ public final class FileAdoption {
         pending = file.isEmpty()
                 ? new TreeMap<>()
                 : MapKeys.difference(now.keys(), withHashKey(overlay.applyTo(own), hashKey));
+        excess = pending.isEmpty()
+                ? Optional.empty()
+                : ConfigurationParser.tryParse(MapKeys.changed(now.keys(), pending))
+                        .flatMap(next -> capacity.excessOfChange(current.configuration(), next));
         section.setPending(!pending.isEmpty() && !own.equals(overlay.base()));
         section.store(overlay);
         schedule();
@@ -217,7 +233,7 @@ public final class FileAdoption {
         }
         SortedMap<String, String> own = withoutHashKey(file);
         boolean endsRunTimeChanges = !pending.isEmpty() && haveAllReread();
-        if ((endsRunTimeChanges || !own.equals(overlay.base())) && Overlay.isValid(file)) {
+        if ((endsRunTimeChanges || !own.equals(overlay.base())) && excess.isEmpty() && Overlay.isValid(file)) {
             if (isQuorate.getAsBoolean()) {
                 current.proposeAdoption(pending, own);
             }
@@ -238,9 +254,10 @@ public final class FileAdoption {
                             "maglev",
                             "The load balancer does not run the values that corosync.conf gives to "
                                     + names(pending.keySet()) + ".",
-                            isRunTimeChange
-                                    ? "They were changed at run time. Write the change into the file, or reload to discard it."
-                                    : "The file takes effect when all balancers have read the same valid section and have quorum."));
+                            excess.orElse(
+                                    isRunTimeChange
+                                            ? "They were changed at run time. Write the change into the file, or reload to discard it."
+                                            : "The file takes effect when all balancers have read the same valid section and have quorum.")));
         }
         List<String> added = overlay.changes().keySet().stream()
                 .filter(key -> !Overlay.isBackendSetting(key) && !file.containsKey(key) && !pending.containsKey(key))

@@ -100,7 +100,7 @@ public final class LocalSection {
     }
 
     /** Returns the keys that the nodes replicate, without the prefix. */
-    SortedMap<String, String> keys() {
+    public SortedMap<String, String> keys() {
         return replicated;
     }
 

@@ -9,6 +9,7 @@ import carousel.api.maglev.Pool;
 import carousel.itest.doubles.FakeIcmap;
 import carousel.itest.doubles.ManualLoop;
 import carousel.itest.doubles.SimulatedGroup;
+import carousel.service.maglev.internal.config.Capacity;
 import carousel.service.maglev.internal.config.MapKeys;
 import carousel.service.maglev.internal.file.LocalSection;
 import carousel.service.maglev.internal.floating.FloatingHost;
@@ -36,12 +37,18 @@ import java.util.stream.Collectors;
 public final class TestCluster {
     static final int MAX_NODES = 5;
 
+    /** What the JVM reports for the distribution's -Xmx256m. */
+    public static final long DEFAULT_HEAP_BYTES = 259_522_560;
+
     final ManualLoop loop = new ManualLoop();
     final SimulatedGroup network;
     final Map<Integer, Node> nodes = new TreeMap<>();
 
     /** The content of each node's state file. */
     final Map<Integer, byte[]> disks = new TreeMap<>();
+
+    /** The heaps of the nodes that start next, if they are not the default. */
+    final Map<Integer, Long> heapBytes = new TreeMap<>();
 
     private final Executor reconciler;
     boolean isQuorate = true;
@@ -100,7 +107,8 @@ public final class TestCluster {
                     () -> "%032x".formatted(id),
                     installer,
                     this,
-                    next -> assignment = next);
+                    next -> assignment = next,
+                    new Capacity(heapBytes.getOrDefault(id, DEFAULT_HEAP_BYTES)));
             balancer.nodeEnteredRing(network.ringId(id).sequence());
         }
 
