@@ -1,5 +1,6 @@
 package carousel.service.maglev.internal;
 
+import carousel.api.maglev.ForwardingSettings;
 import carousel.api.maglev.ForwardingState;
 import carousel.api.os.FileErrors;
 import carousel.service.maglev.internal.plane.CapturePlane;
@@ -15,6 +16,9 @@ import java.util.stream.Collectors;
 
 /** Forwards the packets of a capture file into another capture file. The output file is replaced only on success. */
 final class Replay {
+    /** A replay has a flow table of its own, for which the node's limit on the balancer's memory leaves no space. */
+    private static final int MAX_CONNECTIONS = 1 << 20;
+
     private Replay() {}
 
     /**
@@ -25,7 +29,7 @@ final class Replay {
      */
     static String run(String from, String to, ForwardingState state) throws IOException {
         CapturePlane plane = new CapturePlane();
-        plane.install(state);
+        plane.install(withLimitedFlowTable(state));
         Path input = path(from);
         Path output = path(to);
         Path directory = output.getParent();
@@ -47,6 +51,23 @@ final class Replay {
                 .filter(counter -> counter.getValue() != 0)
                 .map(counter -> counter.getValue() + " " + counter.getKey())
                 .collect(Collectors.joining("\n"));
+    }
+
+    private static ForwardingState withLimitedFlowTable(ForwardingState state) {
+        ForwardingSettings all = state.settings();
+        ForwardingSettings limited = new ForwardingSettings(
+                all.hashKey(),
+                all.tunnel4(),
+                all.tunnel6(),
+                all.guePort(),
+                all.mtuBytes(),
+                all.newFlowsPerSecond(),
+                Math.min(all.connections(), MAX_CONNECTIONS),
+                all.device(),
+                all.interfaces(),
+                all.persistent(),
+                all.tracer());
+        return new ForwardingState(state.epoch(), limited, state.addresses(), state.pools(), state.balancers());
     }
 
     /** Requires an absolute path, because the user does not know the node's working directory. */

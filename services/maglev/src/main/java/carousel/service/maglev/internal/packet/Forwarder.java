@@ -77,6 +77,17 @@ public final class Forwarder {
                 selector.reset(state.settings().connections(), hasAffinity);
                 tables = next;
             }
+            registry.retainOnly(state);
+        }
+    }
+
+    /** Frees the flows and the tables. The forwarder then drops all packets until a state is installed. */
+    public void clear() {
+        synchronized (controlLock) {
+            synchronized (this) {
+                selector.clear();
+                tables = null;
+            }
         }
     }
 

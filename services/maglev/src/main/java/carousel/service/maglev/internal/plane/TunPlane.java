@@ -60,6 +60,7 @@ public final class TunPlane implements DataPlane, FlowKeeper, FlowStore, AutoClo
         }
         if (Service.of(state).isEmpty()) {
             remove(settings.device());
+            forwarder.clear();
             installed = state;
             return;
         }

@@ -1,10 +1,15 @@
 package carousel.service.maglev.internal.packet.counter;
 
 import carousel.api.maglev.DropReason;
+import carousel.api.maglev.ForwardingState;
+import carousel.api.maglev.VirtualAddress;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** The registry of counters by name. Counters persist when a new forwarding state is installed. */
+/** The registry of counters by name. A counter persists as long as its address or backend is configured. */
 public final class CounterRegistry {
     public final EnumCounters<DropReason> drops = new EnumCounters<>(DropReason.class);
 
@@ -33,6 +38,23 @@ public final class CounterRegistry {
 
     public EnumCounters<TargetCounter> target(String pool, String name) {
         return targets.computeIfAbsent(pool + "." + name, key -> new EnumCounters<>(TargetCounter.class));
+    }
+
+    /** Drops the counters of everything that the state lacks, which would pile up where backends come and go. */
+    public void retainOnly(ForwardingState state) {
+        Set<String> addresses =
+                state.addresses().stream().map(VirtualAddress::name).collect(Collectors.toSet());
+        Set<String> backends = Stream.concat(state.pools().values().stream(), Stream.of(state.balancers()))
+                .flatMap(pool -> pool.backends().stream().map(backend -> pool.name() + "." + backend.name()))
+                .collect(Collectors.toSet());
+        services.keySet().retainAll(addresses);
+        serviceDrops.keySet().retainAll(addresses);
+        targets.keySet().retainAll(backends);
+        traffic.keySet()
+                .retainAll(Stream.concat(
+                                addresses.stream().map(name -> "vip." + name + "."),
+                                backends.stream().map(name -> "backend." + name + "."))
+                        .collect(Collectors.toSet()));
     }
 
     public void report(Map<String, Long> to) {

@@ -74,6 +74,13 @@ public final class BackendSelector {
         warnIfRejected(rejectedFlows, hasAffinity ? rejectedClients : 0);
     }
 
+    /** Frees this plane's own tables. */
+    public void clear() {
+        recent.clear();
+        connections.clear();
+        clients.clear();
+    }
+
     /** Sets the time for the following calls. */
     public void tick(long nowNanos) {
         int second = (int) (nowNanos / NANOS_PER_SECOND);

@@ -40,6 +40,10 @@ final class FlowDirectory {
         return own;
     }
 
+    void clear() {
+        own = new FlowTable(FlowTable.MIN_CAPACITY, keyBits);
+    }
+
     /** Changes the capacity of this plane's table. Returns the number of established entries that did not fit. */
     int resize(int capacity, int nowSeconds) {
         if (own.capacity() == capacity) {
