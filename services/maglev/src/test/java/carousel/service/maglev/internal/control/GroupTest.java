@@ -97,6 +97,32 @@ class GroupTest {
         assertTrue(agreed != null && !agreed.keys().containsKey("hook"), "it is not passed on to other nodes either");
     }
 
+    @Test
+    void natTablesStayThoseOfAnEarlierReleaseUntilTheKeyIsDeleted() {
+        Map<String, String> keys = TestCluster.keys();
+        keys.put("pool.web.encap", "nat");
+        List.of(1, 2).forEach(id -> cluster.add(id, keys));
+        loop.advanceMillis(1000);
+        assertEquals(1021, cluster.node(1).pool().table().size());
+        // Like release 0.8.0, this balancer sends its state without SmallNatTables.
+        joinAsBalancer(3, (sender, message) -> {
+            if (sender.nodeId() == 1
+                    && BalancerMessages.decode(message).orElse(null) instanceof BalancerMessages.State state) {
+                var _ = cluster.network.sessions(3).get(0).multicast(BalancerMessages.encode(state));
+            }
+        });
+        loop.advanceMillis(1000);
+        cluster.network.kill(3);
+        loop.advanceMillis(1000);
+        cluster.add(3, keys);
+        loop.advanceMillis(1000);
+        assertEquals(65_537, cluster.node(3).pool().table().size());
+        cluster.assertAllEqual();
+        cluster.node(2).map.delete("maglev.table_size");
+        loop.advanceMillis(1000);
+        assertEquals(1021, cluster.node(3).pool().table().size());
+    }
+
     /** A node that starts alone sees many events before it merges, but its file must still lose. */
     @Test
     void fileOfJoiningNodeDoesNotOverrideCluster() {
