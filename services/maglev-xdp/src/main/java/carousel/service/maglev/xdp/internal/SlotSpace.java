@@ -2,9 +2,11 @@ package carousel.service.maglev.xdp.internal;
 
 import carousel.api.maglev.LookupTable;
 import java.nio.ByteBuffer;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -31,11 +33,29 @@ final class SlotSpace {
         this.capacity = capacity;
     }
 
+    private SortedMap<Integer, Integer> gaps() {
+        SortedMap<Integer, Integer> gaps = new TreeMap<>();
+        int first = 0;
+        for (Placed placed : current.values().stream()
+                .sorted(Comparator.comparingInt(Placed::first))
+                .toList()) {
+            if (placed.first > first) {
+                gaps.put(first, placed.first - first);
+            }
+            first = placed.first + placed.table.size();
+        }
+        gaps.put(first, capacity - first);
+        return gaps;
+    }
+
     /**
      * The table allocations for a new forwarding state. The current state's space stays reserved until {@link #commit}.
      */
     final class Change {
         private final Map<String, Placed> next = new HashMap<>();
+
+        /** The lengths of the free ranges, by their first slot. */
+        private final SortedMap<Integer, Integer> gaps = gaps();
 
         /** Places a pool's table and returns its first slot, or {@link #NO_SPACE} if it does not fit. */
         int place(String pool, LookupTable table, List<Integer> rows) {
@@ -47,7 +67,7 @@ final class SlotSpace {
                 next.put(pool, before);
                 return before.first;
             }
-            int first = findSpace(table.size());
+            int first = takeSpace(table.size());
             if (first != NO_SPACE) {
                 for (int slot = 0; slot < table.size(); slot++) {
                     slots.putShort(
@@ -59,18 +79,17 @@ final class SlotSpace {
             return first;
         }
 
-        private int findSpace(int wanted) {
-            TreeMap<Integer, Integer> taken = new TreeMap<>();
-            current.values().forEach(placed -> taken.put(placed.first, placed.table.size()));
-            next.values().forEach(placed -> taken.put(placed.first, placed.table.size()));
-            int first = 0;
-            for (Map.Entry<Integer, Integer> other : taken.entrySet()) {
-                if (other.getKey() - first >= wanted) {
-                    return first;
-                }
-                first = other.getKey() + other.getValue();
+        private int takeSpace(int wanted) {
+            int first = gaps.entrySet().stream()
+                    .filter(gap -> gap.getValue() >= wanted)
+                    .map(Map.Entry::getKey)
+                    .findFirst()
+                    .orElse(NO_SPACE);
+            Integer length = gaps.remove(first);
+            if (length != null && length > wanted) {
+                gaps.put(first + wanted, length - wanted);
             }
-            return capacity - first >= wanted ? first : NO_SPACE;
+            return first;
         }
 
         /** Frees the previous state's space. Call when no packet uses that state any more. */

@@ -3,14 +3,16 @@ package carousel.service.maglev.internal.agreement;
 import carousel.common.wire.Decoder;
 import carousel.common.wire.Encoder;
 import carousel.service.maglev.internal.config.ConfigurationParser;
-import carousel.service.maglev.internal.config.InvalidConfigurationException;
 import carousel.service.maglev.internal.config.MapKeys;
 import carousel.service.maglev.internal.config.PoolKeys;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -44,7 +46,11 @@ public record Overlay(long version, SortedMap<String, String> base, SortedMap<St
      */
     public SortedMap<String, String> applyTo(SortedMap<String, String> file) {
         SortedMap<String, Optional<String>> kept = new TreeMap<>(changes);
-        kept.keySet().removeIf(key -> !persists(key, file));
+        // The list of a pool is parsed once, however many of its backends have changes.
+        Map<String, Set<String>> parsed = new HashMap<>();
+        Function<String, Set<String>> listed =
+                list -> parsed.computeIfAbsent(list, _ -> Set.copyOf(PoolKeys.listedNames(list)));
+        kept.keySet().removeIf(key -> !persists(key, file, listed));
         if (!kept.isEmpty() && !isValid(MapKeys.changed(file, kept))) {
             kept.keySet().removeIf(key -> !isBackendSetting(key));
             if (!isValid(MapKeys.changed(file, kept))) {
@@ -56,31 +62,26 @@ public record Overlay(long version, SortedMap<String, String> base, SortedMap<St
 
     /** Returns whether the keys are a configuration that a balancer accepts. */
     public static boolean isValid(SortedMap<String, String> keys) {
-        try {
-            ConfigurationParser.parse(keys);
-            return true;
-        } catch (InvalidConfigurationException e) {
-            return false;
-        }
+        return ConfigurationParser.tryParse(keys).isPresent();
     }
 
-    private boolean persists(String key, SortedMap<String, String> file) {
+    private boolean persists(String key, SortedMap<String, String> file, Function<String, Set<String>> listed) {
         if (!Objects.equals(base.get(key), file.get(key)) || (file.containsKey(key) && !isBackendSetting(key))) {
             return false;
         }
         Matcher backend = BACKEND_KEY.matcher(key);
-        if (backend.matches() && hasBackend(base, backend) && !hasBackend(file, backend)) {
+        if (backend.matches() && hasBackend(base, backend, listed) && !hasBackend(file, backend, listed)) {
             return false;
         }
         Matcher section = SECTION_KEY.matcher(key);
         return !section.matches() || !hasPrefix(base, section.group(1)) || hasPrefix(file, section.group(1));
     }
 
-    private static boolean hasBackend(SortedMap<String, String> keys, Matcher backend) {
+    private static boolean hasBackend(
+            SortedMap<String, String> keys, Matcher backend, Function<String, Set<String>> listed) {
         String pool = backend.group(1);
         return hasPrefix(keys, pool + "backend." + backend.group(2) + ".")
-                || PoolKeys.listedNames(keys.getOrDefault(pool + "backends", ""))
-                        .contains(backend.group(2));
+                || listed.apply(keys.getOrDefault(pool + "backends", "")).contains(backend.group(2));
     }
 
     private static boolean hasPrefix(SortedMap<String, String> keys, String prefix) {

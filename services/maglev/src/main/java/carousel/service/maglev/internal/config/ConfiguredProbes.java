@@ -10,35 +10,43 @@ import carousel.service.maglev.internal.health.ServicePath;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /** Derives the probes that a node runs from the configuration. */
 public final class ConfiguredProbes {
     private ConfiguredProbes() {}
 
     public static Collection<Probe> of(MaglevSettings configuration, int nodeId) {
+        Map<String, List<VirtualAddress>> byPool =
+                configuration.addresses().stream().collect(Collectors.groupingBy(VirtualAddress::pool));
         Map<String, Probe> probes = new TreeMap<>();
+        Map<String, Set<ServicePath>> paths = new HashMap<>();
         for (PoolSettings pool : configuration.pools().values()) {
             Check check = pool.check();
             if (check == null) {
                 continue;
             }
-            Optional<VirtualAddress> address = addressToCheck(configuration, pool, check);
+            Optional<VirtualAddress> address = addressToCheck(byPool.getOrDefault(pool.name(), List.of()), check);
             for (BackendSettings backend : pool.backends()) {
+                String name = Probe.name(check, backend.address());
+                probes.putIfAbsent(name, new Probe(name, check, backend.address(), List.of()));
                 // With NAT, the backend's own address is the real path.
-                List<ServicePath> paths = address.filter(found -> backend.encapsulation() != Encapsulation.NAT).stream()
-                        .map(found -> path(configuration, nodeId, found, backend))
-                        .toList();
-                Probe probe = new Probe(Probe.name(check, backend.address()), check, backend.address(), paths);
-                probes.merge(probe.name(), probe, ConfiguredProbes::merge);
+                if (address.isPresent() && backend.encapsulation() != Encapsulation.NAT) {
+                    paths.computeIfAbsent(name, _ -> new LinkedHashSet<>())
+                            .add(path(configuration, nodeId, address.get(), backend));
+                }
             }
         }
+        probes.replaceAll((name, probe) ->
+                new Probe(name, probe.check(), probe.address(), List.copyOf(paths.getOrDefault(name, Set.of()))));
         configuration.floating().forEach(floating -> floating.probes().forEach(own -> probes.put(own.name(), own)));
         return probes.values();
     }
@@ -65,11 +73,7 @@ public final class ConfiguredProbes {
      * else the first one. Checking all of them would take the pool down when an address is added before the backends
      * have it.
      */
-    private static Optional<VirtualAddress> addressToCheck(
-            MaglevSettings configuration, PoolSettings pool, Check check) {
-        List<VirtualAddress> own = configuration.addresses().stream()
-                .filter(address -> address.pool().equals(pool.name()))
-                .toList();
+    private static Optional<VirtualAddress> addressToCheck(List<VirtualAddress> own, Check check) {
         return own.stream()
                 .filter(address -> address.name().equals(check.vip()))
                 .findFirst()
@@ -90,12 +94,5 @@ public final class ConfiguredProbes {
                         ? configuration.tunnels4().get(nodeId)
                         : configuration.tunnels6().get(nodeId),
                 configuration.guePort());
-    }
-
-    private static Probe merge(Probe first, Probe second) {
-        List<ServicePath> paths = Stream.concat(first.paths().stream(), second.paths().stream())
-                .distinct()
-                .toList();
-        return new Probe(first.name(), first.check(), first.address(), paths);
     }
 }

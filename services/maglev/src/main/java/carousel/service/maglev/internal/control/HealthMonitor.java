@@ -17,6 +17,7 @@ import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -145,11 +146,17 @@ final class HealthMonitor {
             if (!equals(watches.get(probe.name()))) {
                 return; // the probe was removed or replaced
             }
+            HealthFinding before = isKnown() ? finding() : null;
+            boolean wasDead = isDead;
+            String earlierReason = notRunReason;
             notRunReason = result.outcome() == CheckResult.Outcome.UNAVAILABLE ? result.detail() : null;
             if (notRunReason == null) {
                 count(result);
             }
-            scheduleReport();
+            // A report visits all probes, and most results repeat the previous one.
+            if (!finding().equals(before) || isDead != wasDead || !Objects.equals(notRunReason, earlierReason)) {
+                scheduleReport();
+            }
         }
 
         /**
@@ -243,16 +250,18 @@ final class HealthMonitor {
         if (monitored == null) {
             return;
         }
+        Set<InetAddress> unreachable = new HashSet<>();
         for (PoolSettings pool : monitored.pools().values()) {
             for (BackendSettings backend : pool.backends()) {
                 String name = "backend." + pool.name() + "." + backend.name() + ".passive_signals";
                 if (counters.getOrDefault(name, 0L) > before.getOrDefault(name, 0L)) {
-                    watches.values().stream()
-                            .filter(watch -> watch.probe.address().equals(backend.address()))
-                            .forEach(ProbeState::check);
+                    unreachable.add(backend.address());
                 }
             }
         }
+        watches.values().stream()
+                .filter(watch -> unreachable.contains(watch.probe.address()))
+                .forEach(ProbeState::check);
     }
 
     /**

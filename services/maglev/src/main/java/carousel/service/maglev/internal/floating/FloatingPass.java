@@ -339,10 +339,7 @@ final class FloatingPass {
 
     /** Returns whether the owner puts an address on its interface, because the host itself must get packets. */
     private boolean isLeased(Address address) {
-        return !address.isBalanced()
-                || readiness.configuration().addresses().stream()
-                        .anyMatch(service ->
-                                service.otherPortsLocal() && service.address().equals(address.address()));
+        return !address.isBalanced() || readiness.hasLocalPorts(address.address());
     }
 
     private static <T extends Comparable<T>> T worse(T first, T second) {

@@ -4,8 +4,8 @@ import carousel.api.cpg.GroupMember;
 import carousel.service.maglev.internal.agreement.OwnerCandidacy;
 import carousel.service.maglev.internal.agreement.OwnerCandidacy.Bid;
 import carousel.service.maglev.internal.agreement.OwnerCandidacy.Tenure;
-import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +14,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,10 @@ final class OwnerElection {
     private List<GroupMember> members = List.of();
     private final Map<GroupMember, OwnerCandidacy> candidacies = new TreeMap<>();
     private final SortedMap<String, GroupMember> owners = new TreeMap<>();
+
+    /** How often each member occurs in {@link #owners}. */
+    private final Map<GroupMember, Integer> loads = new HashMap<>();
+
     private boolean isExchanging;
 
     /** Starts an exchange. {@code now} is empty if this node has left the group. */
@@ -38,6 +43,7 @@ final class OwnerElection {
         isExchanging = !now.isEmpty();
         if (now.isEmpty()) {
             owners.clear();
+            loads.clear();
         }
     }
 
@@ -68,14 +74,20 @@ final class OwnerElection {
         if (isExchanging) {
             isExchanging = false;
             owners.clear();
+            loads.clear();
             // When partitions merge, several nodes may own the same addresses.
             for (String name : names) {
                 best(name, entry -> entry.bid().tenure() == Tenure.THIS_NODE).ifPresent(won -> assign(name, won));
             }
         }
         owners.entrySet().removeIf(owner -> bid(owner.getKey(), owner.getValue()) == null);
+        loads.clear();
+        owners.values().forEach(owner -> loads.merge(owner, 1, Integer::sum));
+        Map<String, Long> favourites = names.stream().collect(Collectors.toMap(name -> name, this::countFavourites));
         // Sets with a clear favourite go first, so that the others can even out the load.
-        names.stream().sorted(Comparator.comparingLong(this::countFavourites)).forEach(this::fillVacancy);
+        names.stream()
+                .sorted(Comparator.comparing(name -> favourites.getOrDefault(name, 0L)))
+                .forEach(this::fillVacancy);
         names.forEach(this::preempt);
     }
 
@@ -115,7 +127,11 @@ final class OwnerElection {
     }
 
     private void assign(String name, Entry winner) {
-        owners.put(name, winner.member());
+        GroupMember previous = owners.put(name, winner.member());
+        if (previous != null) {
+            loads.merge(previous, -1, Integer::sum);
+        }
+        loads.merge(winner.member(), 1, Integer::sum);
     }
 
     private Optional<Entry> best(String name, Predicate<Entry> filter) {
@@ -136,7 +152,7 @@ final class OwnerElection {
     }
 
     private int load(GroupMember member) {
-        return Collections.frequency(owners.values(), member);
+        return loads.getOrDefault(member, 0);
     }
 
     private List<Entry> entries(String name) {

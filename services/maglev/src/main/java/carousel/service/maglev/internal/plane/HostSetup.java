@@ -161,7 +161,7 @@ final class HostSetup {
         if (elsewhere.isEmpty() && !isNewState) {
             return; // listing the routes is slow on a host with a large routing table
         }
-        List<Route> current = routes.list(Routes.MAIN_TABLE, device);
+        Set<Route> current = new LinkedHashSet<>(routes.list(Routes.MAIN_TABLE, device));
         for (Route route : current) {
             if (!wanted.contains(route.address())) {
                 delete(routes, route);

@@ -13,6 +13,7 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -131,12 +132,12 @@ final class LocalBackends {
 
     private void setRoutes(Set<InetAddress> addresses, int deviceIndex) throws IOException {
         Routes routes = new Routes(netlink);
-        List<Route> wanted = new ArrayList<>();
+        Set<Route> wanted = new LinkedHashSet<>();
         for (InetAddress address : addresses) {
             wanted.add(new Route(address, table, deviceIndex));
             wanted.add(new Route(address, table, Routes.BLACKHOLE));
         }
-        List<Route> current = routes.list(table, 0);
+        Set<Route> current = new LinkedHashSet<>(routes.list(table, 0));
         for (Route route : current) {
             if (!wanted.contains(route)) {
                 routes.delete(route);

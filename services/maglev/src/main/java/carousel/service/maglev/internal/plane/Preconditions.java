@@ -32,6 +32,10 @@ final class Preconditions {
     private final BackendRoutes routes;
     private final DirectSockets direct;
     private final Obstacles obstacles;
+
+    /** The addresses of the real interfaces. The loopback interface can have every virtual address. */
+    private final List<HostNetwork.Address> subnets;
+
     private final boolean forwardsV6 = Sysctl.FORWARDING_V6.read() > 0;
     private final Map<String, Boolean> forwardsV4 = new HashMap<>();
 
@@ -46,6 +50,9 @@ final class Preconditions {
         this.routes = routes;
         this.direct = direct;
         this.obstacles = obstacles;
+        subnets = host.addresses().stream()
+                .filter(own -> own.link() != HostNetwork.LOOPBACK)
+                .toList();
     }
 
     /** Blocks each address whose packets cannot arrive, or that has backends but can reach none of them. */
@@ -70,8 +77,8 @@ final class Preconditions {
 
     /** Checks the interfaces of the address's subnet, or all if it is in none, because any of them may get its packets. */
     private void checkIngress(InetAddress address) {
-        Set<Integer> onLink = host.addresses().stream()
-                .filter(own -> own.link() != HostNetwork.LOOPBACK && own.isOnLink(address))
+        Set<Integer> onLink = subnets.stream()
+                .filter(own -> own.isOnLink(address))
                 .map(HostNetwork.Address::link)
                 .collect(Collectors.toSet());
         List<String> links = host.links().stream()

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Decides for each virtual address whether this node can forward its packets now. Immutable. */
@@ -66,6 +67,8 @@ public final class AddressReadiness {
     /** The addresses that a plane could forward, but that have no backend on any balancer. */
     private final Set<InetAddress> withoutBackend = new HashSet<>();
 
+    private final Set<InetAddress> withLocalPorts;
+
     AddressReadiness(
             ForwardingState state,
             MaglevSettings configuration,
@@ -86,6 +89,10 @@ public final class AddressReadiness {
         this.state = state;
         this.configuration = configuration;
         this.findings = findings;
+        withLocalPorts = configuration.addresses().stream()
+                .filter(VirtualAddress::otherPortsLocal)
+                .map(VirtualAddress::address)
+                .collect(Collectors.toSet());
         Set<InetAddress> forwardable = PlaneStatus.forwardable(planes);
         Map<InetAddress, List<Pool>> pools = new LinkedHashMap<>();
         Map<InetAddress, List<Pool>> draining = new HashMap<>();
@@ -227,10 +234,12 @@ public final class AddressReadiness {
     }
 
     private boolean servesOnlyOtherPorts(InetAddress address) {
-        return of(address).level() == Level.BLOCKED
-                && state.addresses().stream()
-                        .anyMatch(service ->
-                                service.otherPortsLocal() && service.address().equals(address));
+        return of(address).level() == Level.BLOCKED && addresses.containsKey(address) && hasLocalPorts(address);
+    }
+
+    /** Returns whether the configuration leaves the other ports of an address to the host. */
+    public boolean hasLocalPorts(InetAddress address) {
+        return withLocalPorts.contains(address);
     }
 
     /** Returns the readiness of all addresses that this node balances. */

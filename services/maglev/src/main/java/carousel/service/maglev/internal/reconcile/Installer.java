@@ -257,12 +257,13 @@ public final class Installer {
     }
 
     private static void logChanges(List<Problem> before, List<Problem> now) {
-        now.stream().filter(problem -> !before.contains(problem)).forEach(problem -> LOG.warn("{}", problem));
+        Set<Problem> known = Set.copyOf(before);
+        Set<String> subjects = now.stream().map(Problem::subject).collect(Collectors.toSet());
+        now.stream().filter(problem -> !known.contains(problem)).forEach(problem -> LOG.warn("{}", problem));
         before.stream()
                 .map(Problem::subject)
                 .distinct()
-                .filter(subject ->
-                        now.stream().noneMatch(problem -> problem.subject().equals(subject)))
+                .filter(subject -> !subjects.contains(subject))
                 .forEach(subject -> LOG.info("{}: The problem no longer exists.", subject));
     }
 

@@ -1,7 +1,9 @@
 package carousel.service.maglev.internal.table;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
+import java.util.PriorityQueue;
 
 /** The state of a lookup table while the backends take turns to fill it. */
 final class TableBuilder {
@@ -10,6 +12,9 @@ final class TableBuilder {
      * often and the JIT compiles it early while the first table is built.
      */
     private static final int TURNS_PER_CALL = 16;
+
+    /** If fewer than one in this many backends claim a slot in each round, a queue is faster than visiting all. */
+    private static final int MAX_VISITS_PER_SLOT = 64;
 
     private final int[] weights;
     private final int maxWeight;
@@ -49,10 +54,37 @@ final class TableBuilder {
 
     /** Fills all slots and returns the backend index of each. */
     int[] finish() {
+        if (Arrays.stream(weights).asLongStream().sum() * MAX_VISITS_PER_SLOT < (long) maxWeight * weights.length) {
+            fillInOrderOfTurns();
+        }
         while (free.count() > 0) {
             fillNextSlots();
         }
         return slots;
+    }
+
+    /** Fills the same slots as {@link #fillNextSlots}, without visiting the backends that skip a round. */
+    private void fillInOrderOfTurns() {
+        // A turn is its round times the number of backends, plus the backend's index.
+        PriorityQueue<Long> turns = new PriorityQueue<>();
+        for (int i = 0; i < weights.length; i++) {
+            if (weights[i] != 0) {
+                turns.add((long) weights.length + i);
+            }
+        }
+        while (free.count() > 0) {
+            long turn = turns.remove();
+            int i = (int) (turn % weights.length);
+            claimSlot(i);
+            long nextRound = Math.max(turn / weights.length + 1, Math.ceilDiv(due[i], weights[i]));
+            turns.add(nextRound * weights.length + i);
+        }
+    }
+
+    private void claimSlot(int index) {
+        due[index] += maxWeight;
+        next[index] = free.take(next[index], skip[index]);
+        slots[next[index]] = index;
     }
 
     private void fillNextSlots() {
@@ -60,10 +92,7 @@ final class TableBuilder {
         int left = Math.min(free.count(), TURNS_PER_CALL);
         while (left > 0) {
             if (weights[i] != 0 && round * weights[i] >= due[i]) {
-                due[i] += maxWeight;
-                int slot = free.take(next[i], skip[i]);
-                next[i] = slot;
-                slots[slot] = i;
+                claimSlot(i);
                 left--;
             }
             if (++i == next.length) {

@@ -132,6 +132,35 @@ class MaglevTableTest {
     }
 
     @Test
+    void veryUnequalWeightsGiveTheTableOfTheReferenceAlgorithm() {
+        int size = 4093;
+        List<String> names = names(1000);
+        int[] weights = new Random(1).ints(names.size(), 0, 9).toArray();
+        weights[700] = 1000;
+        long[] tried = new long[names.size()];
+        long[] due = new long[names.size()];
+        int[] slots = new int[size];
+        Arrays.fill(slots, -1);
+        for (int turn = 0, filled = 0; filled < size; turn++) {
+            int backend = turn % names.size();
+            if (weights[backend] > 0 && (turn / names.size() + 1L) * weights[backend] >= due[backend]) {
+                byte[] name = names.get(backend).getBytes(StandardCharsets.UTF_8);
+                long offset = Long.remainderUnsigned(XxHash64.hash(name, 0), size);
+                long skip = Long.remainderUnsigned(XxHash64.hash(name, 1), size - 1L) + 1;
+                int slot;
+                do {
+                    slot = (int) ((offset + tried[backend]++ * skip) % size);
+                } while (slots[slot] >= 0);
+                slots[slot] = backend;
+                due[backend] += weights[700];
+                filled++;
+            }
+        }
+        assertEquals(
+                IntBuffer.wrap(slots), MaglevTable.fill(names, weights, size).slots());
+    }
+
+    @Test
     void sizesArePrimesWithinLimits() {
         for (int size : new int[] {251, 65537, 655373, 5000011}) {
             assertTrue(MaglevTable.isValidSize(size), "size " + size);
