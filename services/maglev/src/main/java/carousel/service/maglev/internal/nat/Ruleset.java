@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -45,6 +46,12 @@ final class Ruleset {
     record Statistic(String counter, String keyPrefix, boolean countsFlows) {}
 
     private record Port(boolean isV4, int number) {}
+
+    /** A base chain's lookup of the client's destination among the virtual addresses of one family. */
+    private record Dispatch(String chain, String family) {}
+
+    /** The elements of each lookup. With them, a packet passes only the rules of its own address. */
+    private final Map<Dispatch, List<String>> dispatches = new LinkedHashMap<>();
 
     /** The backends of the masqueraded TCP connections that the {@link ResetGuard} protects. */
     private final Map<Port, List<InetAddress>> guarded = new LinkedHashMap<>();
@@ -92,6 +99,7 @@ final class Ruleset {
                 addEcho(address, poolUsesSnat.test(address.pool()));
             }
         }
+        dispatches.forEach(this::addDispatch);
         dropOtherPackets();
     }
 
@@ -196,10 +204,27 @@ final class Ruleset {
                 .append('\n');
     }
 
-    /** Adds a rule to a base chain, and to its counterpart for the host's own packets. */
-    private void ruleForAllClients(String chain, String rule) {
+    /** Adds a rule that a base chain runs only for the connections to one address. */
+    private void ruleFor(InetAddress address, String baseChain, String rule) {
+        String chain = name("address", baseChain, address);
+        if (!objects.containsKey("chain " + chain)) {
+            dispatches
+                    .computeIfAbsent(new Dispatch(baseChain, family(address)), _ -> new ArrayList<>())
+                    .add(AddressText.of(address) + " : goto " + chain);
+        }
         rule(chain, rule);
-        rule(chain + "_own", rule);
+    }
+
+    /** Adds a rule to a base chain, and to its counterpart for the host's own packets. */
+    private void ruleForAllClients(InetAddress address, String baseChain, String rule) {
+        ruleFor(address, baseChain, rule);
+        ruleFor(address, baseChain + "_own", rule);
+    }
+
+    private void addDispatch(Dispatch dispatch, List<String> elements) {
+        // Only the chains that select a backend see a packet before its translation.
+        String original = dispatch.chain().startsWith("select") ? "" : "ct status dnat ct original ";
+        rule(dispatch.chain(), original + dispatch.family() + " daddr vmap { " + String.join(", ", elements) + " }");
     }
 
     private String counter(String keyPrefix, boolean countsFlows) {
@@ -236,13 +261,14 @@ final class Ruleset {
         String observe = name("observe", address.name());
         String port = address.port() == 0 ? "" : " th dport " + address.port();
         String selection = destination(address.address()) + protocol(address) + port + " goto " + select;
-        rule("select", selection);
+        ruleFor(address.address(), "select", selection);
         // A health check must reach its backend, also if that backend has the virtual address.
         if (!backendAddresses.contains(address.address())) {
-            rule("select_own", selection);
+            ruleFor(address.address(), "select_own", selection);
         }
         if (usesSnat && guard(address)) {
-            rule(
+            ruleFor(
+                    address.address(),
                     "source",
                     translated(address, " meta l4proto tcp") + " masquerade to :" + ResetGuard.FIRST_PORT + "-"
                             + lastSourcePort);
@@ -252,12 +278,21 @@ final class Ruleset {
                 ? List.of(" meta l4proto tcp", " meta l4proto udp", " meta l4proto sctp")
                 : List.of(protocol(address));
         for (String protocol : protocols) {
-            ruleForAllClients("observe", "ct direction original " + translated(address, protocol) + " goto " + observe);
+            ruleForAllClients(
+                    address.address(),
+                    "observe",
+                    "ct direction original " + translated(address, protocol) + " goto " + observe);
             if (!usesSnat) {
                 // The responses to this host's own connections must not take the route through another balancer.
-                rule("source", translated(address, protocol) + " fib saddr type local masquerade");
+                ruleFor(
+                        address.address(),
+                        "source",
+                        translated(address, protocol) + " fib saddr type local masquerade");
             }
-            rule("source", translated(address, protocol) + (usesSnat ? " masquerade" : " accept"));
+            ruleFor(
+                    address.address(),
+                    "source",
+                    translated(address, protocol) + (usesSnat ? " masquerade" : " accept"));
         }
         rule(select, counter("vip." + address.name() + ".", true));
         rule(observe, counter("vip." + address.name() + ".", false));
@@ -390,22 +425,13 @@ final class Ruleset {
         String echo = destination(address.address()) + " " + icmp + " type echo-request ";
         Pool pool = state.poolOf(address);
         if (address.echo() == VirtualAddress.Echo.REPLY) {
-            ruleForAllClients("select", echo + "redirect");
-        } else if (address.echo() == VirtualAddress.Echo.FORWARD) {
-            // With a chain of its own, a change of the backend leaves the chains that all addresses share alone.
-            String chain = name("echo", address.address());
-            ruleForAllClients("select", echo + "goto " + chain);
-            rule(
-                    chain,
-                    pool.table().size() == 0
-                            ? "accept"
-                            : "goto "
-                                    + backendChain(
-                                            pool,
-                                            pool.backends().get(pool.table().backend(0))));
+            ruleForAllClients(address.address(), "select", echo + "redirect");
+        } else if (address.echo() == VirtualAddress.Echo.FORWARD && pool.table().size() > 0) {
+            Backend first = pool.backends().get(pool.table().backend(0));
+            ruleForAllClients(address.address(), "select", echo + "goto " + backendChain(pool, first));
             if (usesSnat) {
                 String original = "ct status dnat ct original " + destination(address.address());
-                rule("source", original + " meta l4proto " + icmp + " masquerade");
+                ruleFor(address.address(), "source", original + " meta l4proto " + icmp + " masquerade");
             }
         }
     }
@@ -420,6 +446,8 @@ final class Ruleset {
                 .map(VirtualAddress::address)
                 .distinct()
                 .filter(address -> !shared.contains(address))
-                .forEach(address -> rule("observe", destination(address) + " drop"));
+                .collect(Collectors.groupingBy(
+                        Ruleset::family, TreeMap::new, Collectors.mapping(AddressText::of, Collectors.joining(", "))))
+                .forEach((family, all) -> rule("observe", family + " daddr { " + all + " } drop"));
     }
 }
