@@ -4,10 +4,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** Formats rows in columns that are as wide as their widest cell. Numeric columns are right-aligned. */
 public final class TextTable {
     private static final String GAP = "  ";
+    private static final Pattern NUMBER = Pattern.compile("-?[0-9]+([.][0-9]+)?|-");
 
     private final List<List<String>> rows = new ArrayList<>();
     private final Map<Position, Colour> cellColours = new HashMap<>();
@@ -44,16 +46,24 @@ public final class TextTable {
     /** Returns the table, with colours if requested. */
     public String text(boolean colours) {
         int columns = rows.get(0).size();
+        int[] widths = new int[columns];
+        boolean[] areNumeric = new boolean[columns];
+        for (int column = 0; column < columns; column++) {
+            widths[column] = width(column);
+            areNumeric[column] = isNumeric(column);
+        }
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < rows.size(); i++) {
             StringBuilder line = new StringBuilder();
             for (int column = 0; column < columns; column++) {
                 String cell = rows.get(i).get(column);
-                String padding = " ".repeat(width(column) - cell.length());
+                // One long cell in the last column must not make every line expensive.
+                boolean isPadded = areNumeric[column] || column < columns - 1;
+                String padding = isPadded ? " ".repeat(widths[column] - cell.length()) : "";
                 Colour colour = cellColours.get(new Position(i, column));
                 String shown = colour == null ? cell : colour.apply(cell, colours);
                 line.append(column == 0 ? "" : GAP);
-                line.append(isNumeric(column) ? padding + shown : shown + padding);
+                line.append(areNumeric[column] ? padding + shown : shown + padding);
             }
             text.append(text.length() == 0 ? "" : "\n").append(line.toString().stripTrailing());
         }
@@ -66,6 +76,8 @@ public final class TextTable {
 
     private boolean isNumeric(int column) {
         return rows.size() > 1
-                && rows.stream().skip(1).allMatch(row -> row.get(column).matches("-?[0-9]+([.][0-9]+)?|-"));
+                && rows.stream()
+                        .skip(1)
+                        .allMatch(row -> NUMBER.matcher(row.get(column)).matches());
     }
 }
