@@ -27,6 +27,8 @@ public enum CorosyncStatus {
     INTERRUPT(16),
     /** No object has the given name or number. */
     NAME_NOT_FOUND(17),
+    /** The node has reached a limit, for example on cmap keys or trackers. The message names the limit. */
+    NO_RESOURCES(18),
     /** The operation is not supported for this object. */
     NOT_SUPPORTED(19),
     /** The operation was attempted and failed. */

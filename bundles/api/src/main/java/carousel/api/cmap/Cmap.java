@@ -22,12 +22,17 @@ import org.osgi.annotation.versioning.ProviderType;
  *   <li>ACCESS: the key is read-only
  *   <li>INVALID_PARAM: the value is too long, has the wrong type, or is not a valid setting
  *   <li>NOT_SUPPORTED: the statistics map does not support the operation
+ *   <li>NO_RESOURCES: the keys would exceed an eighth of the Java heap
+ *   <li>TRY_AGAIN: a listener of the key is behind, and unhandled events have reached an eighth of the Java heap
  *   <li>LIBRARY: the node is not running, or stops before the request completes
  * </ul>
  */
 @ProviderType
 public interface Cmap {
-    /** Returns the value of a key. Fails with NOT_EXIST if the key does not exist. */
+    /**
+     * Returns the value of a key. Fails with NOT_EXIST if the key does not exist. A counter can be up to a second old
+     * if its {@link StatisticsSource} has more than 256 keys.
+     */
     CompletableFuture<CmapValue> get(CmapMap map, String key);
 
     /** Returns the value of a key. Fails with INVALID_PARAM if the value is not of the given type. */
@@ -73,7 +78,8 @@ public interface Cmap {
      *
      * @param kinds the kinds of change to report
      * @param listener called on a thread of the shared executor
-     * @throws carousel.api.CorosyncException LIBRARY if the node is not running
+     * @throws carousel.api.CorosyncException LIBRARY if the node is not running; NO_RESOURCES if the node has one
+     *     tracker per 8 KiB of Java heap
      */
     CmapTrack track(CmapMap map, String key, Set<CmapEvent.Kind> kinds, CmapListener listener);
 
@@ -85,7 +91,7 @@ public interface Cmap {
      * @param kinds the kinds of change to report
      * @param listener called on a thread of the shared executor
      * @throws carousel.api.CorosyncException LIBRARY if the node is not running; NOT_SUPPORTED for the statistics map
-     *     unless {@code kinds} contains both ADD and DELETE
+     *     unless {@code kinds} contains both ADD and DELETE; NO_RESOURCES as for {@link #track}
      */
     CmapTrack trackAll(CmapMap map, String prefix, Set<CmapEvent.Kind> kinds, CmapListener listener);
 }

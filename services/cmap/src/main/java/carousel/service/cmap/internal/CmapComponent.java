@@ -8,6 +8,8 @@ import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.StatisticsSource;
+import carousel.api.internal.CmapRange;
+import carousel.api.internal.DirectCmap;
 import carousel.api.log.FlightRecorder;
 import carousel.api.process.ThreadPools;
 import carousel.api.service.ClusterService;
@@ -33,7 +35,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 /** Publishes the {@link Cmap} service (id 0), and handles the keys that trigger a dump or a new ring when set. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = Cmap.class, immediate = true)
 @Capability(namespace = ClusterService.NAMESPACE, attribute = "name=cmap")
-public final class CmapComponent implements Cmap {
+public final class CmapComponent implements Cmap, DirectCmap {
     /** The polling interval for tracked statistics (services reference 5.3). */
     private static final long POLL_INTERVAL_MILLIS = 1500;
 
@@ -41,7 +43,7 @@ public final class CmapComponent implements Cmap {
 
     private final NodeAccess node = new NodeAccess(ThreadPools.shared());
     private final FlightDump flightDump = new FlightDump(node);
-    private final Sources sources = new Sources();
+    private final Sources sources = new Sources(ThreadPools.shared(), System::nanoTime);
     private final MapAccess access;
     private final List<CmapTrack> triggers;
     private final ServiceRegistration<ClusterService> registration;
@@ -60,6 +62,7 @@ public final class CmapComponent implements Cmap {
                 store,
                 sources,
                 node,
+                CmapLimits.ofHeap(),
                 ThreadPools.shared(),
                 CompletableFuture.delayedExecutor(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS, ThreadPools.shared()));
         triggers = List.of(
@@ -157,6 +160,17 @@ public final class CmapComponent implements Cmap {
     @Override
     public CompletableFuture<NavigableMap<String, CmapValue>> entries(CmapMap map, String prefix) {
         return access.entries(map, prefix);
+    }
+
+    @Override
+    public CompletableFuture<NavigableMap<String, CmapValue>> page(CmapMap map, CmapRange range) {
+        return access.page(map, range);
+    }
+
+    @Override
+    public CmapTrack trackDirectly(
+            CmapMap map, String key, boolean isPrefix, Set<CmapEvent.Kind> kinds, CmapListener listener) {
+        return access.trackDirectly(map, key, isPrefix, kinds, listener);
     }
 
     @Override

@@ -9,9 +9,14 @@ import carousel.api.cmap.CmapMap;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
+import carousel.api.cmap.StatisticsSource;
 import carousel.api.config.ConfigurationException;
+import carousel.api.internal.CmapRange;
+import carousel.api.internal.DirectCmap;
 import carousel.api.internal.SubsystemLog;
 import carousel.common.concurrent.SerialExecutor;
+import carousel.common.log.LogLimiter;
+import java.time.Duration;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -19,12 +24,14 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Implements client access to the maps: write protection, status codes, and keys that take effect immediately. */
-final class MapAccess implements Cmap {
+final class MapAccess implements Cmap, DirectCmap {
     private static final Logger LOG = SubsystemLog.of("CMAP");
     private static final String CLEAR = "stats.clear.";
     private static final Set<String> CLEAR_NAMES = Set.of("knet", "ipc", "totem", "schedmiss", "all");
@@ -42,15 +49,33 @@ final class MapAccess implements Cmap {
     /** Runs the listeners. */
     private final Executor threads;
 
-    /** Runs a task after the polling interval for counters. */
-    private final Executor pollScheduler;
+    /** Copies many keys, one request at a time, so that concurrent requests cannot fill the heap. */
+    private final Executor copies;
 
-    MapAccess(KeyStore store, Sources sources, NodeAccess node, Executor threads, Executor pollScheduler) {
+    private final CmapLimits limits;
+    private final SourcePoller icmapPoller;
+    private final SourcePoller statisticsPoller;
+    private final AtomicInteger queuedTrackers = new AtomicInteger();
+
+    /** Guarded by itself. */
+    private final LogLimiter rejections = LogLimiter.every(Duration.ofSeconds(10));
+
+    /** @param pollScheduler runs a task after the polling interval for counters */
+    MapAccess(
+            KeyStore store,
+            Sources sources,
+            NodeAccess node,
+            CmapLimits limits,
+            Executor threads,
+            Executor pollScheduler) {
         this.store = store;
         this.sources = sources;
         this.node = node;
+        this.limits = limits;
         this.threads = threads;
-        this.pollScheduler = pollScheduler;
+        copies = new SerialExecutor(threads, failure -> LOG.error("Copying cmap keys failed", failure));
+        icmapPoller = new SourcePoller(CmapMap.ICMAP, sources, store.trackers(), pollScheduler);
+        statisticsPoller = new SourcePoller(CmapMap.STATS, sources, sources.trackers(), pollScheduler);
     }
 
     /** Runs a request, and returns an immediate rejection as a failed future instead of throwing it. */
@@ -59,8 +84,20 @@ final class MapAccess implements Cmap {
             node.requireNode();
             return request.get();
         } catch (CorosyncException e) {
-            return CompletableFuture.failedFuture(e);
+            return CompletableFuture.failedFuture(logIfLimit(e));
         }
+    }
+
+    /** Logs that a limit was reached, because a C client receives only the status. */
+    private CorosyncException logIfLimit(CorosyncException rejection) {
+        if (rejection.status() == CorosyncStatus.NO_RESOURCES || rejection.status() == CorosyncStatus.TRY_AGAIN) {
+            synchronized (rejections) {
+                if (rejections.tryAcquire(System.nanoTime())) {
+                    LOG.warn("Rejected a cmap request: {}{}", rejection.getMessage(), rejections.takeSuffix());
+                }
+            }
+        }
+        return rejection;
     }
 
     private static CompletableFuture<Void> done() {
@@ -75,13 +112,18 @@ final class MapAccess implements Cmap {
             if (stored != null) {
                 return CompletableFuture.completedFuture(stored);
             }
-            return sources.read(map, key).thenApply(entries -> {
-                CmapValue value = entries.get(key);
-                if (value == null) {
-                    throw missing(key);
-                }
-                return value;
-            });
+            return sources.read(
+                            map,
+                            CmapRange.first(key, 1),
+                            source -> key.startsWith(source.prefix()),
+                            SourceReader::recent)
+                    .thenApply(entries -> {
+                        CmapValue value = entries.get(key);
+                        if (value == null) {
+                            throw missing(key);
+                        }
+                        return value;
+                    });
         });
     }
 
@@ -111,11 +153,24 @@ final class MapAccess implements Cmap {
             KeyValidation.check(key, value);
             WriteProtectedKeys.check(key);
             if (isConfiguration(key)) {
+                store.requireCapacity(key, value, limits);
+                requireCapacityInSection(key);
                 return change(key, value);
             }
-            store.set(key, value);
+            store.set(key, value, limits);
             return done();
         });
+    }
+
+    private void requireCapacityInSection(String key) {
+        String section = key.substring(0, key.indexOf('.') + 1);
+        int max = CmapLimits.MAX_SECTION_KEYS;
+        if (store.get(key) == null && store.page(CmapRange.first(section, max)).size() == max) {
+            throw new CorosyncException(
+                    CorosyncStatus.NO_RESOURCES,
+                    "Cannot add " + key + ", because the limit of " + max + " settings that start with \"" + section
+                            + "\" is reached. Give an application's keys a prefix of their own.");
+        }
     }
 
     private CompletableFuture<Void> clear(String key) {
@@ -169,6 +224,7 @@ final class MapAccess implements Cmap {
                 // node itself has published.
                 return change(key, null).thenRun(() -> store.delete(key));
             }
+            store.trackers().requireCapacity(key, limits.eventBytes());
             if (!store.delete(key)) {
                 throw missing(key); // deleted concurrently
             }
@@ -201,6 +257,7 @@ final class MapAccess implements Cmap {
             if (isConfiguration(key)) {
                 return change(key, Numbers.adjusted(key, before, step));
             }
+            store.trackers().requireCapacity(key, limits.eventBytes());
             store.adjust(key, step);
             return done();
         });
@@ -208,80 +265,88 @@ final class MapAccess implements Cmap {
 
     @Override
     public CompletableFuture<NavigableMap<String, CmapValue>> entries(CmapMap map, String prefix) {
-        return handle(() -> sources.read(map, prefix).thenApply(live -> {
-            NavigableMap<String, CmapValue> all = map == CmapMap.ICMAP ? store.entries(prefix) : new TreeMap<>();
-            all.putAll(live);
-            return all;
+        return handle(() -> sources.read(map, prefix).thenCompose(live -> {
+            NavigableMap<String, CmapValue> first = stored(map, CmapRange.first(prefix, KeyStore.KEYS_PER_STEP));
+            if (first.size() < KeyStore.KEYS_PER_STEP) {
+                return CompletableFuture.completedFuture(merge(first, live));
+            }
+            return CompletableFuture.supplyAsync(() -> merge(store.entries(prefix), live), copies)
+                    .thenApplyAsync(all -> all, threads); // A caller's callback must not delay the next copy.
         }));
+    }
+
+    private NavigableMap<String, CmapValue> stored(CmapMap map, CmapRange range) {
+        return map == CmapMap.ICMAP ? store.page(range) : new TreeMap<>();
+    }
+
+    private static NavigableMap<String, CmapValue> merge(
+            NavigableMap<String, CmapValue> stored, NavigableMap<String, CmapValue> live) {
+        stored.putAll(live);
+        return stored;
+    }
+
+    @Override
+    public CompletableFuture<NavigableMap<String, CmapValue>> page(CmapMap map, CmapRange range) {
+        return handle(() -> {
+            NavigableMap<String, CmapValue> stored = stored(map, range);
+            Predicate<StatisticsSource> startsInPage =
+                    source -> stored.size() < range.limit() || source.prefix().compareTo(stored.lastKey()) <= 0;
+            return sources.read(map, range, startsInPage, SourceReader::recent)
+                    .thenApply(live -> live.isEmpty() ? stored : range.copyFrom(merge(stored, live)));
+        });
     }
 
     /** Tracks a key. Accepts any name, as Corosync does; an invalid name never produces an event. */
     @Override
     public CmapTrack track(CmapMap map, String key, Set<CmapEvent.Kind> kinds, CmapListener listener) {
-        node.requireNode();
-        if (map == CmapMap.STATS || sources.isLive(map, key)) {
-            return new SourcePoller(
-                            key,
-                            kinds,
-                            () -> sources.read(map, key).thenApply(entries -> only(entries, key)),
-                            listener,
-                            pollScheduler)
-                    .start();
-        }
-        return store.track(key, kinds, newListenerQueue(), listener);
-    }
-
-    private Executor newListenerQueue() {
-        return new SerialExecutor(threads, failure -> LOG.error("A cmap listener failed", failure));
-    }
-
-    private static NavigableMap<String, CmapValue> only(NavigableMap<String, CmapValue> entries, String key) {
-        return entries.subMap(key, true, key, true);
+        return trackWithQueue(map, key, false, kinds, listener);
     }
 
     @Override
     public CmapTrack trackAll(CmapMap map, String prefix, Set<CmapEvent.Kind> kinds, CmapListener listener) {
+        return trackWithQueue(map, prefix, true, kinds, listener);
+    }
+
+    @Override
+    public CmapTrack trackDirectly(
+            CmapMap map, String key, boolean isPrefix, Set<CmapEvent.Kind> kinds, CmapListener listener) {
+        return addTracker(map, key, isPrefix, kinds, Runnable::run, listener);
+    }
+
+    private CmapTrack trackWithQueue(
+            CmapMap map, String key, boolean isPrefix, Set<CmapEvent.Kind> kinds, CmapListener listener) {
+        Executor queue = new SerialExecutor(threads, failure -> LOG.error("A cmap listener failed", failure));
+        CmapTrack track = addTracker(map, key, isPrefix, kinds, queue, listener);
+        CmapTrack counted = () -> {
+            track.close();
+            queuedTrackers.decrementAndGet();
+        };
+        if (queuedTrackers.incrementAndGet() > limits.trackers()) {
+            counted.close();
+            throw logIfLimit(new CorosyncException(
+                    CorosyncStatus.NO_RESOURCES,
+                    "Java clients and satellites have reached the limit of " + limits.trackers()
+                            + " cmap trackers. Close trackers, track a prefix, or raise -Xmx in jvm.options."));
+        }
+        return counted;
+    }
+
+    private CmapTrack addTracker(
+            CmapMap map,
+            String key,
+            boolean isPrefix,
+            Set<CmapEvent.Kind> kinds,
+            Executor executor,
+            CmapListener listener) {
         node.requireNode();
         if (map == CmapMap.ICMAP) {
-            return trackStoredAndLive(prefix, kinds, listener);
+            return icmapPoller.track(key, isPrefix, kinds, executor, listener);
         }
-        if (!kinds.contains(CmapEvent.Kind.ADD) || !kinds.contains(CmapEvent.Kind.DELETE)) {
+        if (isPrefix && !(kinds.contains(CmapEvent.Kind.ADD) && kinds.contains(CmapEvent.Kind.DELETE))) {
             throw new CorosyncException(
                     CorosyncStatus.NOT_SUPPORTED,
                     "Tracking statistics by prefix requires both the ADD and the DELETE event.");
         }
-        Executor serial = newListenerQueue();
-        CmapListener inOrder = event -> serial.execute(() -> listener.changed(event));
-        CmapTrack announced = sources.subscribe(map, prefix, inOrder);
-        CmapTrack polled = new SourcePoller(
-                        prefix,
-                        Set.of(CmapEvent.Kind.ADD, CmapEvent.Kind.DELETE),
-                        () -> sources.readUnannounced(map, prefix),
-                        inOrder,
-                        pollScheduler)
-                .start();
-        return () -> {
-            announced.close();
-            polled.close();
-        };
-    }
-
-    private CmapTrack trackStoredAndLive(String prefix, Set<CmapEvent.Kind> kinds, CmapListener listener) {
-        Executor serial = newListenerQueue();
-        CmapTrack stored = store.trackAll(prefix, kinds, serial, listener);
-        if (!sources.mayHave(CmapMap.ICMAP, prefix)) {
-            return stored;
-        }
-        CmapTrack live = new SourcePoller(
-                        prefix,
-                        kinds,
-                        () -> sources.read(CmapMap.ICMAP, prefix),
-                        event -> serial.execute(() -> listener.changed(event)),
-                        pollScheduler)
-                .start();
-        return () -> {
-            stored.close();
-            live.close();
-        };
+        return statisticsPoller.track(key, isPrefix, kinds, executor, listener);
     }
 }

@@ -1,20 +1,24 @@
 package carousel.service.cmap.internal;
 
 import carousel.api.cmap.CmapEvent;
-import carousel.api.cmap.CmapListener;
 import carousel.api.cmap.CmapMap;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.StatisticsSource;
+import carousel.api.internal.CmapRange;
 import carousel.api.internal.SubsystemLog;
 import carousel.common.log.Futures;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 
@@ -22,120 +26,111 @@ import org.slf4j.Logger;
 final class Sources {
     private static final Logger LOG = SubsystemLog.of("CMAP");
 
-    private final List<StatisticsSource> sources = new CopyOnWriteArrayList<>();
+    private final Executor background;
+    private final LongSupplier nanoTime;
 
-    /** The listeners for keys that sources report as added or deleted. */
-    private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
+    /** Sorted by prefix, and therefore in the order of their keys. Replaced with the lock held. */
+    private volatile List<SourceReader> readers = List.of();
+
+    private final Trackers trackers = new Trackers();
 
     /** The subscription to each source that reports its own key changes. */
     private final Map<StatisticsSource, CmapTrack> announcing = new ConcurrentHashMap<>();
 
-    private record Subscriber(CmapMap map, String prefix, CmapListener listener) {}
+    /** @param background reads many keys, so that the event loop does not */
+    Sources(Executor background, LongSupplier nanoTime) {
+        this.background = background;
+        this.nanoTime = nanoTime;
+    }
 
-    void add(StatisticsSource source) {
-        sources.add(source);
-        if (source.announcesKeys()) {
-            announcing.put(source, source.trackKeys(event -> announced(source.map(), event)));
+    /** Returns the trackers of the statistics map. Its prefix trackers receive the changes that sources announce. */
+    Trackers trackers() {
+        return trackers;
+    }
+
+    synchronized void add(StatisticsSource source) {
+        List<SourceReader> all = new ArrayList<>(readers);
+        all.add(new SourceReader(source, background, nanoTime));
+        all.sort(Comparator.comparing(reader -> reader.source().prefix()));
+        readers = all;
+        if (isAnnouncing(source)) {
+            announcing.put(source, source.trackKeys(trackers::dispatchToPrefixes));
         }
     }
 
+    static boolean isAnnouncing(StatisticsSource source) {
+        return source.map() == CmapMap.STATS && source.announcesKeys();
+    }
+
     /** Removes a source. If it reports its key changes, its remaining keys are reported as deleted. */
-    void remove(StatisticsSource source) {
-        sources.remove(source);
+    synchronized void remove(StatisticsSource source) {
+        readers = readers.stream()
+                .filter(reader -> !reader.source().equals(source))
+                .toList();
         CmapTrack track = announcing.remove(source);
         if (track != null) {
             Futures.logFailure(
-                    read(source).thenAccept(keys -> {
+                    new SourceReader(source, background, nanoTime).current().thenAccept(keys -> {
                         track.close();
                         keys.forEach((key, value) ->
-                                announced(source.map(), new CmapEvent(CmapEvent.Kind.DELETE, key, null, value)));
+                                trackers.dispatchToPrefixes(new CmapEvent(CmapEvent.Kind.DELETE, key, null, value)));
                     }),
                     LOG,
                     "Reporting deleted statistics keys");
         }
     }
 
-    private void announced(CmapMap map, CmapEvent event) {
-        for (Subscriber subscriber : subscribers) {
-            if (subscriber.map() == map && event.key().startsWith(subscriber.prefix())) {
-                subscriber.listener().changed(event);
-            }
-        }
+    /** Returns whether any source may have keys with this prefix. */
+    boolean mayHave(CmapMap map, String prefix) {
+        CmapRange range = CmapRange.all(prefix);
+        return readers.stream().anyMatch(reader -> overlaps(reader.source(), map, range));
+    }
+
+    private static boolean overlaps(StatisticsSource source, CmapMap map, CmapRange range) {
+        return source.map() == map && range.overlaps(source.prefix());
+    }
+
+    /** Reads the current values of all keys with a prefix. */
+    CompletableFuture<NavigableMap<String, CmapValue>> read(CmapMap map, String prefix) {
+        return read(map, CmapRange.all(prefix), _ -> true, SourceReader::current);
     }
 
     /**
-     * Subscribes to the key additions and deletions that sources report themselves.
+     * Reads a range, skipping sources that fail. Sources after the end of the range are not read.
      *
-     * @param listener called on any thread; must not block
+     * @param which selects the sources
+     * @param allKeys chooses the reading of a source that can only return all its keys
      */
-    CmapTrack subscribe(CmapMap map, String prefix, CmapListener listener) {
-        Subscriber subscriber = new Subscriber(map, prefix, listener);
-        subscribers.add(subscriber);
-        return () -> subscribers.remove(subscriber);
-    }
-
-    /** Returns whether the key falls under a source's prefix. The key need not exist. */
-    boolean isLive(CmapMap map, String key) {
-        return sources.stream().anyMatch(source -> source.map() == map && key.startsWith(source.prefix()));
-    }
-
-    /** Returns whether any source may have keys with this prefix. */
-    boolean mayHave(CmapMap map, String prefix) {
-        return sources.stream().anyMatch(source -> overlaps(source, map, prefix));
-    }
-
-    private static boolean overlaps(StatisticsSource source, CmapMap map, String prefix) {
-        return source.map() == map
-                && (prefix.startsWith(source.prefix()) || source.prefix().startsWith(prefix));
-    }
-
-    /** Reads the keys with a prefix, skipping sources that fail. */
-    CompletableFuture<NavigableMap<String, CmapValue>> read(CmapMap map, String prefix) {
-        return read(map, prefix, source -> true);
-    }
-
-    /** Reads the keys of the sources that must be polled because they do not report changes. */
-    CompletableFuture<NavigableMap<String, CmapValue>> readUnannounced(CmapMap map, String prefix) {
-        return read(map, prefix, source -> !source.announcesKeys());
-    }
-
-    private CompletableFuture<NavigableMap<String, CmapValue>> read(
-            CmapMap map, String prefix, Predicate<StatisticsSource> which) {
+    CompletableFuture<NavigableMap<String, CmapValue>> read(
+            CmapMap map,
+            CmapRange range,
+            Predicate<StatisticsSource> which,
+            Function<SourceReader, CompletableFuture<NavigableMap<String, CmapValue>>> allKeys) {
         CompletableFuture<NavigableMap<String, CmapValue>> all = CompletableFuture.completedFuture(new TreeMap<>());
-        for (StatisticsSource source : sources) {
-            if (overlaps(source, map, prefix) && which.test(source)) {
-                all = all.thenCombine(read(source), (entries, values) -> {
-                    values.forEach((key, value) -> {
-                        if (key.startsWith(prefix)) {
-                            entries.put(key, value);
-                        }
-                    });
-                    return entries;
-                });
+        for (SourceReader reader : readers) {
+            if (overlaps(reader.source(), map, range) && which.test(reader.source())) {
+                all = all.thenCompose(found -> found.size() == range.limit()
+                        ? CompletableFuture.completedFuture(found)
+                        : reader.read(range, allKeys).thenApply(more -> {
+                            range.addTo(found, more);
+                            return found;
+                        }));
             }
         }
         return all;
     }
 
-    private static CompletableFuture<Map<String, CmapValue>> read(StatisticsSource source) {
-        try {
-            return source.read().toCompletableFuture().exceptionally(failure -> {
-                LOG.debug("Cannot read the statistics with the prefix {}", source.prefix(), failure);
-                return Map.of();
-            });
-        } catch (RuntimeException | LinkageError e) {
-            LOG.error("Cannot read the statistics with the prefix {}", source.prefix(), e);
-            return CompletableFuture.completedFuture(Map.of());
-        }
-    }
-
     /** Clears the statistics that have this name under {@code stats.clear.}, or all of them for {@code all}. */
     CompletableFuture<Void> clear(String name) {
-        return CompletableFuture.allOf(sources.stream()
-                .filter(source -> source.map() == CmapMap.STATS
-                        && !source.clearName().isEmpty()
-                        && (name.equals("all") || name.equals(source.clearName())))
-                .map(source -> source.clear().toCompletableFuture())
+        return CompletableFuture.allOf(readers.stream()
+                .filter(reader -> isClearedBy(reader.source(), name))
+                .map(SourceReader::clear)
                 .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private static boolean isClearedBy(StatisticsSource source, String name) {
+        return source.map() == CmapMap.STATS
+                && !source.clearName().isEmpty()
+                && (name.equals("all") || name.equals(source.clearName()));
     }
 }

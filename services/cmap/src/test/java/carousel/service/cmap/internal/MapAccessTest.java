@@ -42,9 +42,10 @@ class MapAccessTest {
     private final KeyStore store = new KeyStore();
     private final NodeAccess access = new NodeAccess(Runnable::run);
     private final CmapService service = new CmapService(access, new NodeKeys(store));
-    private final Sources sources = new Sources();
+    private final Sources sources = new Sources(Runnable::run, () -> 0);
     private final Queue<Runnable> polls = new ArrayDeque<>();
-    private final MapAccess cmap = new MapAccess(store, sources, access, Runnable::run, polls::add);
+    private final MapAccess cmap =
+            new MapAccess(store, sources, access, CmapLimits.ofHeap(), Runnable::run, polls::add);
 
     @BeforeEach
     void attach() {

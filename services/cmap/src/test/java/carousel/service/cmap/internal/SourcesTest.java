@@ -11,6 +11,7 @@ import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.StatisticsSource;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Counters of other bundles in the map. */
 class SourcesTest {
-    private final Sources sources = new Sources();
+    private final Sources sources = new Sources(Runnable::run, () -> 0);
     private final List<String> log = new ArrayList<>();
 
     private final class Source implements StatisticsSource {
@@ -78,8 +79,8 @@ class SourcesTest {
         assertEquals(List.of("read stats.ipcs."), log);
         assertEquals("[stats.ipcs.global.active, stats.ipcs.global.closed]", keys("stats."));
         assertEquals("{}", sources.read(CmapMap.ICMAP, "").join().toString());
-        assertTrue(sources.isLive(CmapMap.STATS, "stats.ipcs.x"));
-        assertFalse(sources.isLive(CmapMap.STATS, "stats."));
+        assertTrue(sources.mayHave(CmapMap.STATS, "stats.ipcs.x"));
+        assertFalse(sources.mayHave(CmapMap.STATS, "stats.x"));
         assertTrue(sources.mayHave(CmapMap.STATS, "stats."));
     }
 
@@ -151,21 +152,22 @@ class SourcesTest {
         }
     }
 
+    private CmapTrack subscribe(String prefix, CmapListener listener) {
+        return sources.trackers().add(prefix, true, EnumSet.allOf(CmapEvent.Kind.class), Runnable::run, listener);
+    }
+
     @Test
     void forwardsAnnouncedKeysImmediately() {
         Announcer announcer = new Announcer();
-        CmapTrack early = sources.subscribe(CmapMap.STATS, "stats.ipcs.", event -> log.add("early " + event.key()));
+        CmapTrack early = subscribe("stats.ipcs.", event -> log.add("early " + event.key()));
         sources.add(announcer);
-        sources.subscribe(CmapMap.STATS, "stats.ipcs.b", event -> log.add("late " + event.key()));
+        subscribe("stats.ipcs.b", event -> log.add("late " + event.key()));
         announcer.add("stats.ipcs.a");
         announcer.add("stats.ipcs.b");
         early.close();
         announcer.add("stats.ipcs.bc");
         assertEquals(
-                List.of("early stats.ipcs.a", "early stats.ipcs.b", "late stats.ipcs.b", "late stats.ipcs.bc"), log);
-        assertEquals(
-                "{}",
-                sources.readUnannounced(CmapMap.STATS, "stats.ipcs.").join().toString());
+                List.of("early stats.ipcs.a", "late stats.ipcs.b", "early stats.ipcs.b", "late stats.ipcs.bc"), log);
         sources.remove(announcer);
         assertEquals(List.of(), announcer.listeners);
     }
@@ -174,11 +176,8 @@ class SourcesTest {
     void reportsKeysOfRemovedSourceAsDeleted() {
         Announcer announcer = new Announcer();
         sources.add(announcer);
-        sources.subscribe(
-                CmapMap.STATS,
-                "stats.ipcs.",
-                event -> log.add(event.kind() + " " + event.key() + " " + event.oldValue()));
-        sources.subscribe(CmapMap.STATS, "stats.ipcs.b", event -> log.add("another " + event.key()));
+        subscribe("stats.ipcs.", event -> log.add(event.kind() + " " + event.key() + " " + event.oldValue()));
+        subscribe("stats.ipcs.b", event -> log.add("another " + event.key()));
         sources.remove(announcer);
         assertEquals(List.of("DELETE stats.ipcs.a 1"), log);
         assertEquals(List.of(), announcer.listeners);
