@@ -13,10 +13,12 @@ import org.osgi.service.component.annotations.Reference;
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class CmapIpcService implements IpcService {
     private final Cmap cmap;
+    private final SharedState shared;
 
     @Activate
     public CmapIpcService(@Reference Cmap cmap) {
         this.cmap = cmap;
+        shared = SharedState.of(cmap, Runtime.getRuntime().maxMemory());
     }
 
     @Override
@@ -36,6 +38,6 @@ public final class CmapIpcService implements IpcService {
 
     @Override
     public IpcSession connected(IpcClient client) {
-        return new CmapIpcSession(cmap, client);
+        return new CmapIpcSession(cmap, shared, client);
     }
 }

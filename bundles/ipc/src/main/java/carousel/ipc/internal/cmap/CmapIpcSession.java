@@ -7,20 +7,23 @@ import carousel.api.cmap.CmapEvent;
 import carousel.api.cmap.CmapListener;
 import carousel.api.cmap.CmapMap;
 import carousel.api.cmap.CmapTrack;
-import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
+import carousel.api.internal.DirectCmap;
 import carousel.api.ipc.IpcClient;
 import carousel.api.ipc.IpcSession;
+import carousel.ipc.internal.cmap.Iterations.Iteration;
+import carousel.ipc.internal.cmap.Iterations.Listed;
+import carousel.ipc.internal.message.ClientQuota;
 import carousel.ipc.internal.message.ClientReplies;
 import carousel.ipc.internal.message.IpcMessages;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,17 +38,16 @@ final class CmapIpcSession implements IpcSession {
      */
     private static final CmapValue ANY_VALUE = CmapValue.of("");
 
-    /** How long after the start of an iteration its counters may be returned instead of current ones. */
+    /** How long after an iteration has read a page its counters may be returned instead of current ones. */
     static final long MAX_SNAPSHOT_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private record Track(CmapTrack track, long clientHandle) {}
 
-    private record Iteration(Iterator<Map.Entry<String, CmapValue>> entries, long startedNanos) {}
-
-    /** A counter from an iteration's snapshot. */
-    private record ListedCounter(String key, CmapValue value, long readNanos) {}
-
     private final Cmap cmap;
+    private final SharedState shared;
+    private final ClientQuota.Account iterationAccount;
+    private final ClientQuota.Account trackerAccount;
+    private final TrackerEvents.Recipient events;
     private final IpcClient client;
     private final ClientReplies replies;
     private final Map<Long, Iteration> iterations = new HashMap<>();
@@ -54,20 +56,24 @@ final class CmapIpcSession implements IpcSession {
     private long lastHandle;
 
     /**
-     * The counter that the previous request listed, or null. Tools request the value of each key that they list, and
-     * reading one counter reads all counters of its source. Such a request is therefore served from the snapshot.
+     * The key that the previous request listed, or null. Tools request the value of each key that they list, and
+     * reading one counter can read all counters of its source. Such a request is therefore served from the page.
      */
-    private @Nullable ListedCounter listed;
+    private @Nullable Listed listed;
 
-    CmapIpcSession(Cmap cmap, IpcClient client) {
+    CmapIpcSession(Cmap cmap, SharedState shared, IpcClient client) {
         this.cmap = cmap;
+        this.shared = shared;
+        iterationAccount = shared.iterationQuota().open(client);
+        trackerAccount = shared.trackerQuota().open(client);
+        events = shared.events().recipient(client);
         this.client = client;
         replies = new ClientReplies(client);
     }
 
     @Override
     public Progress request(int requestId, ByteBuffer request) {
-        ListedCounter justListed = listed;
+        Listed justListed = listed;
         listed = null;
         return switch (requestId) {
             case CmapRequests.SET -> set(request);
@@ -91,24 +97,22 @@ final class CmapIpcSession implements IpcSession {
             return replies.now(IpcMessages.error(CmapResponses.SET, CorosyncStatus.NAME_TOO_LONG));
         }
         byte[] bytes = CmapRequests.value(request);
-        CmapValue value = bytes == null ? null : ValueBytes.read(CmapRequests.valueType(request), bytes);
-        if (value == null && map == CmapMap.STATS) {
-            value = ANY_VALUE;
-        }
+        CmapValue parsed = bytes == null ? null : ValueBytes.read(CmapRequests.valueType(request), bytes);
+        CmapValue value = parsed == null && map == CmapMap.STATS ? ANY_VALUE : parsed;
         if (value == null) {
             return replies.now(IpcMessages.error(CmapResponses.SET, CorosyncStatus.INVALID_PARAM));
         }
-        return replies.status(CmapResponses.SET, cmap.set(map, key, value));
+        return replies.status(CmapResponses.SET, shared.events().write(() -> cmap.set(map, key, value)));
     }
 
     private Progress delete(ByteBuffer request) {
         String key = CmapRequests.name(request);
         return key == null
                 ? replies.now(IpcMessages.error(CmapResponses.DELETED, CorosyncStatus.NOT_EXIST))
-                : status(CmapResponses.DELETED, cmap.delete(map, key));
+                : status(CmapResponses.DELETED, () -> cmap.delete(map, key));
     }
 
-    private Progress get(ByteBuffer request, @Nullable ListedCounter justListed) {
+    private Progress get(ByteBuffer request, @Nullable Listed justListed) {
         String key = CmapRequests.name(request);
         long wanted = CmapRequests.valueLength(request);
         if (key == null) {
@@ -119,9 +123,10 @@ final class CmapIpcSession implements IpcSession {
         }
         int capacityBytes = (int) wanted;
         if (justListed != null
+                && justListed.counter() != null
                 && justListed.key().equals(key)
                 && client.loop().nanoTime() - justListed.readNanos() <= MAX_SNAPSHOT_AGE_NANOS) {
-            return replies.now(CmapResponses.value(justListed.value(), capacityBytes));
+            return replies.now(CmapResponses.value(justListed.counter(), capacityBytes));
         }
         return replies.when(
                 cmap.get(map, key), value -> CmapResponses.value(value, capacityBytes), CmapIpcSession::getError);
@@ -139,16 +144,19 @@ final class CmapIpcSession implements IpcSession {
         return status == CorosyncStatus.NAME_TOO_LONG ? CorosyncStatus.NOT_EXIST : status;
     }
 
-    private Progress status(int responseId, CompletableFuture<Void> done) {
+    private Progress status(int responseId, Supplier<CompletableFuture<Void>> write) {
         return replies.when(
-                done, _ -> IpcMessages.ok(responseId), status -> IpcMessages.error(responseId, forExistingKey(status)));
+                shared.events().write(write),
+                _ -> IpcMessages.ok(responseId),
+                status -> IpcMessages.error(responseId, forExistingKey(status)));
     }
 
     private Progress adjust(ByteBuffer request) {
+        int step = CmapRequests.step(request);
         String key = CmapRequests.name(request);
         return key == null
                 ? replies.now(IpcMessages.error(CmapResponses.ADJUSTED, CorosyncStatus.NOT_EXIST))
-                : status(CmapResponses.ADJUSTED, cmap.adjust(map, key, CmapRequests.step(request)));
+                : status(CmapResponses.ADJUSTED, () -> cmap.adjust(map, key, step));
     }
 
     // ---- iteration
@@ -158,12 +166,15 @@ final class CmapIpcSession implements IpcSession {
         if (prefix == null) {
             return replies.now(CmapResponses.handleError(CmapResponses.ITERATION, CorosyncStatus.NAME_TOO_LONG));
         }
-        long startedNanos = client.loop().nanoTime();
+        Iteration iteration = shared.iterations().begin(map, prefix);
         return replies.when(
-                cmap.entries(map, prefix),
-                entries -> {
-                    iterations.put(
-                            ++lastHandle, new Iteration(entries.entrySet().iterator(), startedNanos));
+                iteration.read(client.loop().nanoTime()),
+                page -> {
+                    if (!iterationAccount.tryTake(1)) {
+                        return CmapResponses.handleError(CmapResponses.ITERATION, CorosyncStatus.NO_RESOURCES);
+                    }
+                    iteration.accept(page);
+                    iterations.put(++lastHandle, iteration);
                     return CmapResponses.handle(CmapResponses.ITERATION, lastHandle);
                 },
                 status -> CmapResponses.handleError(CmapResponses.ITERATION, status));
@@ -174,26 +185,33 @@ final class CmapIpcSession implements IpcSession {
         if (iteration == null) {
             return replies.now(CmapResponses.nextError(CorosyncStatus.BAD_HANDLE.number()));
         }
-        if (!iteration.entries().hasNext()) {
-            return replies.now(CmapResponses.nextError(CmapResponses.NO_SECTIONS));
+        if (!iteration.needsPage()) {
+            return replies.now(next(iteration));
         }
-        Map.Entry<String, CmapValue> entry = iteration.entries().next();
-        CmapValue value = entry.getValue();
-        if (map == CmapMap.STATS) {
-            listed = new ListedCounter(entry.getKey(), value, iteration.startedNanos());
-        }
-        boolean counterText = map == CmapMap.STATS && value.type() == CmapType.STRING;
-        return replies.now(CmapResponses.next(
-                entry.getKey(),
-                counterText ? 0 : ValueBytes.of(value).length,
-                value.type().code()));
+        return replies.when(
+                iteration.read(client.loop().nanoTime()),
+                page -> {
+                    iteration.accept(page);
+                    return next(iteration);
+                },
+                status -> CmapResponses.nextError(status.number()));
+    }
+
+    private ByteBuffer next(Iteration iteration) {
+        Listed next = iteration.next();
+        listed = next;
+        return next == null
+                ? CmapResponses.nextError(CmapResponses.NO_SECTIONS)
+                : CmapResponses.next(next.key(), next.lengthBytes(), next.type());
     }
 
     private Progress endIteration(ByteBuffer request) {
-        return replies.now(
-                iterations.remove(CmapRequests.handle(request)) == null
-                        ? IpcMessages.error(CmapResponses.ITERATION_END, CorosyncStatus.BAD_HANDLE)
-                        : IpcMessages.ok(CmapResponses.ITERATION_END));
+        Iteration iteration = iterations.remove(CmapRequests.handle(request));
+        if (iteration == null) {
+            return replies.now(IpcMessages.error(CmapResponses.ITERATION_END, CorosyncStatus.BAD_HANDLE));
+        }
+        close(iteration);
+        return replies.now(IpcMessages.ok(CmapResponses.ITERATION_END));
     }
 
     // ---- tracks
@@ -209,19 +227,25 @@ final class CmapIpcSession implements IpcSession {
             return replies.now(CmapResponses.handleError(CmapResponses.TRACK, CorosyncStatus.INVALID_PARAM));
         }
         long clientHandle = CmapRequests.trackHandle(request);
-        CmapListener listener = event -> client.loop().execute(() -> {
-            if (client.isOpen()) {
-                client.send(CmapResponses.changed(clientHandle, event));
-            }
-        });
+        if (!trackerAccount.tryTake(1)) {
+            return replies.now(CmapResponses.handleError(CmapResponses.TRACK, CorosyncStatus.NO_RESOURCES));
+        }
         try {
-            boolean prefix = (type & CmapRequests.PREFIX) != 0 || key.isEmpty();
-            CmapTrack track = prefix ? cmap.trackAll(map, key, kinds, listener) : cmap.track(map, key, kinds, listener);
+            boolean isPrefix = (type & CmapRequests.PREFIX) != 0 || key.isEmpty();
+            CmapTrack track = track(key, isPrefix, kinds, event -> events.add(clientHandle, event));
             tracks.put(++lastHandle, new Track(track, clientHandle));
             return replies.now(CmapResponses.handle(CmapResponses.TRACK, lastHandle));
         } catch (CorosyncException e) {
+            trackerAccount.release(1);
             return replies.now(CmapResponses.handleError(CmapResponses.TRACK, e.status()));
         }
+    }
+
+    private CmapTrack track(String key, boolean isPrefix, Set<CmapEvent.Kind> kinds, CmapListener listener) {
+        if (cmap instanceof DirectCmap direct) {
+            return direct.trackDirectly(map, key, isPrefix, kinds, listener);
+        }
+        return isPrefix ? cmap.trackAll(map, key, kinds, listener) : cmap.track(map, key, kinds, listener);
     }
 
     /** Returns the event kinds that a track request's bits select, or null if an unknown bit is set. */
@@ -266,12 +290,19 @@ final class CmapIpcSession implements IpcSession {
 
     @Override
     public void closed() {
-        tracks.values().forEach(CmapIpcSession::close);
+        tracks.values().forEach(this::close);
         tracks.clear();
+        iterations.values().forEach(this::close);
         iterations.clear();
     }
 
-    private static void close(Track track) {
+    private void close(Iteration iteration) {
+        iteration.dropPage();
+        iterationAccount.release(1);
+    }
+
+    private void close(Track track) {
+        trackerAccount.release(1);
         try {
             track.track().close();
         } catch (CorosyncException e) {

@@ -7,6 +7,7 @@ import carousel.api.ipc.IpcSession;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
 import carousel.api.os.SharedMemory;
+import carousel.ipc.internal.message.ClientQuota;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.osgi.service.component.annotations.Activate;
@@ -25,6 +26,7 @@ public final class CpgIpcService implements IpcService {
     private final CompletableFuture<Integer> nodeId;
     private final LargeGroups largeGroups = new LargeGroups();
     private final MappingQuota buffers = MappingQuota.ofSystem();
+    private final ClientQuota iterations = Iteration.quota(Runtime.getRuntime().maxMemory());
     private final LongMessageBudget longMessages =
             new LongMessageBudget(Runtime.getRuntime().maxMemory());
 
@@ -57,6 +59,7 @@ public final class CpgIpcService implements IpcService {
                 new ZeroCopyBuffers(memory, SHARED_MEMORY, client.userId(), buffers),
                 longMessages,
                 largeGroups,
+                iterations.open(client),
                 nodeId,
                 client);
     }

@@ -13,6 +13,7 @@ import carousel.api.cpg.JoinRequest;
 import carousel.api.ipc.IpcClient;
 import carousel.api.ipc.IpcSession;
 import carousel.api.totem.RingId;
+import carousel.ipc.internal.message.ClientQuota;
 import carousel.ipc.internal.message.ClientReplies;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -46,6 +47,7 @@ final class CpgIpcSession implements IpcSession {
     private final IpcClient client;
     private final ClientReplies replies;
     private final Map<Long, Iteration> iterations = new HashMap<>();
+    private final ClientQuota.Account iterationAccount;
     private final AutoCloseable ringSubscription;
     private final ZeroCopyBuffers zeroCopy;
     private final LongMessageBudget longMessages;
@@ -61,10 +63,12 @@ final class CpgIpcSession implements IpcSession {
             ZeroCopyBuffers zeroCopy,
             LongMessageBudget longMessages,
             LargeGroups largeGroups,
+            ClientQuota.Account iterationAccount,
             CompletableFuture<Integer> nodeId,
             IpcClient client) {
         this.longMessages = longMessages;
         this.largeGroups = largeGroups;
+        this.iterationAccount = iterationAccount;
         this.zeroCopy = zeroCopy;
         this.cpg = cpg;
         this.nodeId = nodeId;
@@ -219,7 +223,11 @@ final class CpgIpcSession implements IpcSession {
             return respond(CpgResponses.error(CpgResponses.ITERATE, CorosyncStatus.INVALID_PARAM));
         }
         return respondWhenDone(CpgResponses.ITERATE, cpg.groups(), groups -> {
-            iterations.put(++lastHandle, new Iteration(type, group, groups));
+            Iteration iteration = new Iteration(type, group, groups);
+            if (!iterationAccount.tryTake(iteration.size())) {
+                return CpgResponses.error(CpgResponses.ITERATE, CorosyncStatus.NO_RESOURCES);
+            }
+            iterations.put(++lastHandle, iteration);
             return CpgResponses.iteration(lastHandle);
         });
     }
@@ -234,10 +242,12 @@ final class CpgIpcSession implements IpcSession {
     }
 
     private Progress endIteration(ByteBuffer request) {
-        return respond(
-                iterations.remove(CpgRequests.handle(request)) == null
-                        ? CpgResponses.error(CpgResponses.ITERATION_END, CorosyncStatus.LIBRARY)
-                        : CpgResponses.ok(CpgResponses.ITERATION_END));
+        Iteration iteration = iterations.remove(CpgRequests.handle(request));
+        if (iteration == null) {
+            return respond(CpgResponses.error(CpgResponses.ITERATION_END, CorosyncStatus.LIBRARY));
+        }
+        iterationAccount.release(iteration.size());
+        return respond(CpgResponses.ok(CpgResponses.ITERATION_END));
     }
 
     // ---- closing
@@ -245,6 +255,7 @@ final class CpgIpcSession implements IpcSession {
     @Override
     public void closed() {
         abandon();
+        iterations.values().forEach(iteration -> iterationAccount.release(iteration.size()));
         iterations.clear();
         zeroCopy.close();
         try {

@@ -4,8 +4,8 @@ import carousel.api.cmap.CmapValue;
 import java.util.SortedMap;
 
 /**
- * The counters of one connection, published under {@code stats.ipcs.serviceS.PID.PTR.} (services reference 5). Use them
- * on the event loop only.
+ * The counters of one connection, published under {@code stats.ipcs.serviceS.PID.PTR.} (services reference 5). Only the
+ * event loop changes them. Other threads read them without a lock, because a counter may be slightly out of date.
  */
 final class ConnectionStatistics {
     private final String prefix;
@@ -31,6 +31,10 @@ final class ConnectionStatistics {
     ConnectionStatistics(String prefix, String processName) {
         this.prefix = prefix;
         this.processName = processName;
+    }
+
+    String prefix() {
+        return prefix;
     }
 
     /** Resets the queue figures when the event backlog has been sent. */

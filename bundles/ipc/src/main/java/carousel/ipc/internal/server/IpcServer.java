@@ -10,6 +10,8 @@ import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.StatisticsSource;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.SystemConfiguration.IpcType;
+import carousel.api.internal.CmapRange;
+import carousel.api.internal.OrderedStatistics;
 import carousel.api.ipc.IpcService;
 import carousel.api.loop.EventLoop;
 import carousel.api.node.Node;
@@ -18,6 +20,7 @@ import carousel.api.os.LocalSockets;
 import carousel.api.os.RegionPool;
 import carousel.api.os.SharedMemory;
 import carousel.api.os.SystemCallException;
+import carousel.ipc.internal.message.MappingLimit;
 import carousel.ipc.internal.message.TextBytes;
 import carousel.loop.NettyEventLoop;
 import io.netty.channel.epoll.EpollDomainSocketChannel;
@@ -31,6 +34,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -60,11 +64,10 @@ import org.slf4j.LoggerFactory;
  */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = StatisticsSource.class, immediate = true)
 @Capability(namespace = "carousel.ipc", attribute = "name=libqb")
-public final class IpcServer implements StatisticsSource {
+public final class IpcServer implements OrderedStatistics {
     private static final Logger LOG = LoggerFactory.getLogger("QB");
     private static final Logger MAIN_LOG = LoggerFactory.getLogger("MAIN");
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
-    private static final String PREFIX = "stats.ipcs.";
     static final int EADDRINUSE = 98;
 
     /** The highest id of Corosync's own services. */
@@ -81,6 +84,9 @@ public final class IpcServer implements StatisticsSource {
     private final Admission admission;
     private final OrphanedBuffers orphanedBuffers;
     private final List<CmapListener> keyListeners = new CopyOnWriteArrayList<>();
+    private final IpcStatistics statistics = new IpcStatistics();
+    private final ConnectionLimit connectionLimit =
+            new ConnectionLimit(Runtime.getRuntime().maxMemory(), MappingLimit.read());
 
     /** The socket of each registered service, even if it could not be opened. Event loop only. */
     private final Map<IpcService, ServiceSocket> services = new LinkedHashMap<>();
@@ -98,7 +104,6 @@ public final class IpcServer implements StatisticsSource {
     private boolean mayShareHost;
 
     private long connectionNumber;
-    private long closedConnections;
     private boolean stopped;
 
     @Activate
@@ -302,6 +307,10 @@ public final class IpcServer implements StatisticsSource {
         return admission;
     }
 
+    ConnectionLimit connectionLimit() {
+        return connectionLimit;
+    }
+
     void logDenied(int userId, int groupId) {
         MAIN_LOG.error(
                 "Denied connection attempt from {}:{}",
@@ -323,8 +332,8 @@ public final class IpcServer implements StatisticsSource {
             ClientChannels channels,
             EpollDomainSocketChannel setup,
             Consumer<ClientConnection> gone) {
-        String prefix = PREFIX + "service" + service.id() + "." + Integer.toUnsignedString(client.processId()) + ".0x"
-                + Long.toHexString(++connectionNumber) + ".";
+        String prefix = IpcStatistics.PREFIX + "service" + service.id() + "."
+                + Integer.toUnsignedString(client.processId()) + ".0x" + Long.toHexString(++connectionNumber) + ".";
         return new ClientConnection(
                 service,
                 client,
@@ -353,13 +362,16 @@ public final class IpcServer implements StatisticsSource {
     }
 
     void connected(ClientConnection connection) {
+        connectionLimit.connected(connection.processId());
+        statistics.add(connection.statistics());
         LOG.debug("Process {} is connected", connection.processId());
         keys(connection)
                 .forEach((key, value) -> notifyKeyListeners(new CmapEvent(CmapEvent.Kind.ADD, key, value, null)));
     }
 
     void disconnected(ClientConnection connection) {
-        closedConnections++;
+        connectionLimit.disconnected(connection.processId());
+        statistics.remove(connection.statistics());
         orphanedBuffers.scheduleCleanup();
         LOG.debug("Process {} has disconnected", connection.processId());
         keys(connection)
@@ -380,7 +392,7 @@ public final class IpcServer implements StatisticsSource {
 
     @Override
     public String prefix() {
-        return PREFIX;
+        return IpcStatistics.PREFIX;
     }
 
     @Override
@@ -389,19 +401,8 @@ public final class IpcServer implements StatisticsSource {
     }
 
     @Override
-    public CompletionStage<Map<String, CmapValue>> read() {
-        return loop.inEventLoop()
-                ? CompletableFuture.completedFuture(counters())
-                : CompletableFuture.supplyAsync(this::counters, loop);
-    }
-
-    private Map<String, CmapValue> counters() {
-        SortedMap<String, CmapValue> keys = new TreeMap<>();
-        List<ClientConnection> all = connections();
-        keys.put(PREFIX + "global.active", CmapValue.unsigned64(all.size()));
-        keys.put(PREFIX + "global.closed", CmapValue.unsigned64(closedConnections));
-        all.forEach(connection -> connection.statistics().put(keys));
-        return keys;
+    public NavigableMap<String, CmapValue> read(CmapRange range) {
+        return statistics.read(range);
     }
 
     @Override
@@ -417,17 +418,6 @@ public final class IpcServer implements StatisticsSource {
 
     @Override
     public CompletionStage<Void> clear() {
-        return CompletableFuture.runAsync(
-                () -> {
-                    closedConnections = 0;
-                    connections().forEach(connection -> connection.statistics().clear());
-                },
-                loop);
-    }
-
-    private List<ClientConnection> connections() {
-        return services.values().stream()
-                .flatMap(socket -> socket.connections().stream())
-                .toList();
+        return CompletableFuture.runAsync(statistics::clear, loop);
     }
 }

@@ -141,10 +141,6 @@ final class ServiceSocket {
         return service.name();
     }
 
-    Set<ClientConnection> connections() {
-        return connections;
-    }
-
     void close() {
         closed = true;
         if (isOpen()) {
@@ -289,6 +285,8 @@ final class ServiceSocket {
                                 service.name(),
                                 MAX_MESSAGE_BYTES);
                         reject(ENOMEM);
+                    } else if (!server.connectionLimit().admits(processId)) {
+                        reject(ENOMEM);
                     } else {
                         accept(new ClientIdentity(
                                 processId, userId, groupId, Math.max(requestedBytes, SetupMessages.RESPONSE_BYTES)));
@@ -338,8 +336,8 @@ final class ServiceSocket {
             connections.add(created);
             Futures.ignore(channel.writeAndFlush(
                     Unpooled.wrappedBuffer(SetupMessages.welcome(channels.names(), identity.maxMessageBytes()))));
+            server.connected(created); // First, because the session may fail and close the connection.
             created.begin();
-            server.connected(created);
         }
     }
 }

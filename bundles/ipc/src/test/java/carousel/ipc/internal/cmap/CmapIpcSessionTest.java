@@ -21,7 +21,7 @@ class CmapIpcSessionTest {
     private static final long CURRENT = 2;
 
     private final FakeClient client = new FakeClient();
-    private final CmapIpcSession session = new CmapIpcSession(cmap(), client);
+    private final CmapIpcSession session = new CmapIpcSession(cmap(), SharedState.of(cmap(), 1 << 28), client);
 
     private static Cmap cmap() {
         return (Cmap) Proxy.newProxyInstance(

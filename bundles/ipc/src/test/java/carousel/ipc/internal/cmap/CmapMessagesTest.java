@@ -119,7 +119,7 @@ class CmapMessagesTest {
                 Cmap.class.getClassLoader(),
                 new Class<?>[] {Cmap.class},
                 (proxy, method, arguments) -> CompletableFuture.completedFuture(CmapValue.of("text")));
-        CmapIpcSession session = new CmapIpcSession(cmap, client);
+        CmapIpcSession session = new CmapIpcSession(cmap, SharedState.of(cmap, 1 << 28), client);
         for (long length : new long[] {Long.MIN_VALUE, -1, 1L << 32, client.maxMessageBytes()}) {
             ByteBuffer request = FakeClient.request(CmapRequests.GET, 288).putLong(280, length);
             session.request(CmapRequests.GET, request);
