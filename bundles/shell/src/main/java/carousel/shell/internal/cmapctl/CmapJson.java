@@ -1,7 +1,9 @@
 package carousel.shell.internal.cmapctl;
 
 import carousel.api.cmap.CmapValue;
+import carousel.shell.internal.command.Lines;
 import carousel.text.Json.JsonObject;
+import carousel.text.command.ToolOutput;
 import java.math.BigDecimal;
 import java.util.Map;
 
@@ -9,11 +11,24 @@ import java.util.Map;
 final class CmapJson {
     private CmapJson() {}
 
-    /** Returns a JSON object with one property for each cmap key. */
-    static String of(Map<String, CmapValue> entries) {
-        JsonObject keys = new JsonObject();
-        entries.forEach((key, value) -> keys.with(key, withValue(new JsonObject(), value)));
-        return keys.text();
+    /** Prints a JSON object with one property for each cmap key. The text of a full map would not fit the heap. */
+    static void print(Map<String, CmapValue> entries, ToolOutput output) throws InterruptedException {
+        if (entries.isEmpty()) {
+            output.line(new JsonObject().text());
+            return;
+        }
+        try (Lines lines = new Lines(output)) {
+            lines.add("{");
+            int remaining = entries.size();
+            for (Map.Entry<String, CmapValue> entry : entries.entrySet()) {
+                String object = new JsonObject()
+                        .with(entry.getKey(), withValue(new JsonObject(), entry.getValue()))
+                        .text();
+                String property = object.substring("{\n".length(), object.length() - "\n}".length());
+                lines.add(--remaining == 0 ? property : property + ",");
+            }
+            lines.add("}");
+        }
     }
 
     /** Returns a change event on one line. */

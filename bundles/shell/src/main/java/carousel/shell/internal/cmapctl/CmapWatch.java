@@ -17,17 +17,22 @@ import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** Prints key changes as they occur, until the command is interrupted. */
 final class CmapWatch implements CmapListener {
     /** The queue limit for a slow terminal. Further events are dropped and counted. */
     private static final int MAX_QUEUED_EVENTS = 10_000;
 
+    /** The queue's second limit, because a value can have 16 KiB. */
+    private static final int MAX_QUEUED_BYTES = 2 << 20;
+
     private final Cmap cmap;
     private final CmapctlOptions options;
     private final ToolOutput output;
     private final BlockingQueue<CmapEvent> events = new ArrayBlockingQueue<>(MAX_QUEUED_EVENTS);
     private final AtomicLong dropped = new AtomicLong();
+    private final AtomicLong queuedBytes = new AtomicLong();
 
     CmapWatch(Cmap cmap, CmapctlOptions options, ToolOutput output) {
         this.cmap = cmap;
@@ -37,9 +42,22 @@ final class CmapWatch implements CmapListener {
 
     @Override
     public void changed(CmapEvent event) {
-        if (!events.offer(event)) {
+        long bytes = sizeBytes(event);
+        if (queuedBytes.addAndGet(bytes) > MAX_QUEUED_BYTES || !events.offer(event)) {
+            queuedBytes.addAndGet(-bytes);
             dropped.incrementAndGet();
         }
+    }
+
+    private static long sizeBytes(CmapEvent event) {
+        return sizeBytes(event.newValue()) + sizeBytes(event.oldValue());
+    }
+
+    private static long sizeBytes(@Nullable CmapValue value) {
+        if (value instanceof CmapValue.StringValue string) {
+            return string.text().length();
+        }
+        return value instanceof CmapValue.BinaryValue binary ? binary.bytes().length : 0;
     }
 
     void run(String quitHint) throws CommandFailure, InterruptedException {
@@ -52,7 +70,9 @@ final class CmapWatch implements CmapListener {
                 output.line(quitHint);
             }
             while (true) {
-                print(events.take());
+                CmapEvent event = events.take();
+                queuedBytes.addAndGet(-sizeBytes(event));
+                print(event);
                 long lost = dropped.getAndSet(0);
                 if (lost > 0) {
                     output.error(lost + " changes were dropped because the terminal is too slow");
@@ -71,7 +91,7 @@ final class CmapWatch implements CmapListener {
                     : cmap.trackAll(options.map(), key, all, this);
         } catch (CorosyncException e) {
             throw new CommandFailure(
-                    "Failed to add track on key " + Printable.of(key) + ". Error " + Responses.errorName(e));
+                    "Failed to add track on key " + Printable.of(key) + ". Error " + Responses.errorNameAndLimit(e));
         }
     }
 

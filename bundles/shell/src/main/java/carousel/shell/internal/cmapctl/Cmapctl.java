@@ -5,6 +5,7 @@ import carousel.api.cmap.CmapMap;
 import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
 import carousel.api.os.FileErrors;
+import carousel.shell.internal.command.Lines;
 import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.Usage;
 import carousel.text.Printable;
@@ -17,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -67,11 +69,12 @@ final class Cmapctl {
     /** Waits for a response. If the node rejects the request, the error message starts with {@code failure}. */
     private static <T> T await(CompletableFuture<T> future, String failure)
             throws CommandFailure, InterruptedException {
+        Responses.stopIfInterrupted();
         return Responses.await(
                 future,
                 Responses.TIMEOUT_SECONDS,
                 Responses.NO_RESPONSE,
-                rejected -> Printable.of(failure) + ". Error " + Responses.errorName(rejected));
+                rejected -> Printable.of(failure) + ". Error " + Responses.errorNameAndLimit(rejected));
     }
 
     private void print() throws CommandFailure, InterruptedException {
@@ -79,20 +82,24 @@ final class Cmapctl {
         for (String prefix : options.operands().isEmpty() ? List.of("") : options.operands()) {
             NavigableMap<String, CmapValue> entries = await(cmap.entries(options.map(), prefix), NOT_INITIALIZED);
             found.putAll(entries);
-            entries.forEach(this::show);
+            if (!options.json()) {
+                try (Lines lines = new Lines(output)) {
+                    for (Map.Entry<String, CmapValue> entry : entries.entrySet()) {
+                        lines.add(line(entry.getKey(), entry.getValue()));
+                    }
+                }
+            }
         }
         if (options.json()) {
-            output.line(CmapJson.of(found));
+            CmapJson.print(found, output);
         }
         if (found.isEmpty()) {
             throw new CommandFailure(ExitStatus.FAILED, "");
         }
     }
 
-    private void show(String key, CmapValue value) {
-        if (!options.json()) {
-            output.line(CmapText.line(key, value, options.quiet(), options.showsBytes()));
-        }
+    private String line(String key, CmapValue value) {
+        return CmapText.line(key, value, options.quiet(), options.showsBytes());
     }
 
     private void get() throws CommandFailure, InterruptedException {
@@ -100,10 +107,12 @@ final class Cmapctl {
         for (String key : options.operands()) {
             CmapValue value = await(cmap.get(options.map(), key), "Can't get key " + key);
             found.put(key, value);
-            show(key, value);
+            if (!options.json()) {
+                output.line(line(key, value));
+            }
         }
         if (options.json()) {
-            output.line(CmapJson.of(found));
+            CmapJson.print(found, output);
         }
     }
 

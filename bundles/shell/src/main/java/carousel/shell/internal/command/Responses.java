@@ -1,6 +1,7 @@
 package carousel.shell.internal.command;
 
 import carousel.api.CorosyncException;
+import carousel.api.CorosyncStatus;
 import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ApplicationStops;
 import carousel.api.node.Node;
@@ -104,6 +105,22 @@ public final class Responses {
     /** Returns Corosync's name for the reason of a rejection, such as {@code CS_ERR_ACCESS}. */
     public static String errorName(CorosyncException rejected) {
         return "CS_ERR_" + rejected.status().name();
+    }
+
+    /** Returns the name of the error, followed by the node's explanation if the request exceeded a limit. */
+    public static String errorNameAndLimit(CorosyncException rejected) {
+        return errorName(rejected)
+                + (rejected.status() == CorosyncStatus.NO_RESOURCES ? "\n" + FailureMessages.of(rejected) : "");
+    }
+
+    /**
+     * Ends a command whose client has gone or pressed Ctrl-C. Call it in a long loop, because neither a write nor a wait
+     * for a completed future notices an interrupt.
+     */
+    public static void stopIfInterrupted() throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
     }
 
     /** Prints on standard error what the applications are waiting for, until the result is closed. */

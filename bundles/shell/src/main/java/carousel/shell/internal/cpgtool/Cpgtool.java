@@ -4,6 +4,7 @@ import carousel.api.cfg.Cfg;
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
+import carousel.shell.internal.command.Lines;
 import carousel.shell.internal.command.Responses;
 import carousel.text.Json.JsonObject;
 import carousel.text.command.CommandFailure;
@@ -41,9 +42,16 @@ final class Cpgtool {
             output.line(json(groups, options.namesOnly()).text());
             return;
         }
+        try (Lines lines = new Lines(output)) {
+            print(groups, options, lines);
+        }
+    }
+
+    private void print(SortedMap<GroupName, List<GroupMember>> groups, CpgtoolOptions options, Lines lines)
+            throws InterruptedException {
         String delimiter = options.delimiter();
         if (!options.namesOnly()) {
-            output.line(
+            lines.add(
                     delimiter == null
                             ? String.format("%s\t%10s\t%10s", "Group Name", "PID", "Node ID")
                             : String.join(delimiter, "GRP_NAME", "PID", "NODEID"));
@@ -53,15 +61,15 @@ final class Cpgtool {
                     ? group.getKey().toString()
                     : escaped(group.getKey().bytes());
             if (options.namesOnly()) {
-                output.line(delimiter == null ? name : name + delimiter);
+                lines.add(delimiter == null ? name : name + delimiter);
             } else if (delimiter == null) {
-                output.line(name);
+                lines.add(name);
                 for (GroupMember member : group.getValue()) {
-                    output.line(row(member));
+                    lines.add(row(member));
                 }
             } else {
                 for (GroupMember member : group.getValue()) {
-                    output.line(String.join(
+                    lines.add(String.join(
                             delimiter,
                             name,
                             Integer.toUnsignedString(member.processId()),

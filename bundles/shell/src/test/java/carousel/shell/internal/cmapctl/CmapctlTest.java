@@ -3,6 +3,7 @@ package carousel.shell.internal.cmapctl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cmap.CmapEvent;
@@ -18,6 +19,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,6 +89,28 @@ class CmapctlTest {
     private void fails(String text, String... arguments) throws Exception {
         assertEquals(1, run(arguments));
         assertEquals(text, err.toString(StandardCharsets.UTF_8).strip());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"many.", "--json many."})
+    void printsALongListingInBlocksAndStopsWhenItsClientHasGone(String line) {
+        for (int i = 0; i < 100_000; i++) {
+            cmap.icmap.put("many." + i, CmapValue.unsigned32(i));
+        }
+        List<Integer> writes = new ArrayList<>();
+        PrintStream leaving = new PrintStream(out, false, StandardCharsets.UTF_8) {
+            @Override
+            public void write(byte[] bytes, int offset, int length) {
+                writes.add(length);
+                Thread.currentThread().interrupt();
+            }
+        };
+        ToolOutput output = new ToolOutput(leaving, leaving);
+        assertThrows(
+                InterruptedException.class,
+                () -> new Cmapctl(cmap, CmapctlOptions.parse(List.of(line.split(" ", -1))), output, new Input()).run());
+        assertEquals(1, writes.size());
+        assertEquals(16, writes.getFirst() >> 10);
     }
 
     @Test
