@@ -21,7 +21,11 @@ import org.jspecify.annotations.Nullable;
 final class MapCollector implements MultiCollector {
     private static final Pattern LISTED_ID = Pattern.compile("nodelist\\.node\\.\\d+\\.nodeid");
     private static final Pattern MEMBER_STATUS = Pattern.compile("runtime\\.members\\.(\\d+)\\.status");
+    private static final String CLIENTS = "stats.ipcs.service";
     private static final CmapValue LEFT = CmapValue.of("left");
+
+    /** The sections that have metrics. Clients may store 100,000 keys elsewhere, which a scrape must not read. */
+    private static final List<String> SECTIONS = List.of("nodelist.", "quorum.", "runtime.");
 
     private final Cmap cmap;
 
@@ -31,13 +35,27 @@ final class MapCollector implements MultiCollector {
 
     @Override
     public MetricSnapshots collect() {
-        CompletableFuture<NavigableMap<String, CmapValue>> statistics = cmap.entries(CmapMap.STATS, "stats.");
-        CompletableFuture<NavigableMap<String, CmapValue>> state = cmap.entries(CmapMap.ICMAP, "");
+        CompletableFuture<NavigableMap<String, CmapValue>> statistics =
+                cmap.entries(CmapMap.STATS, "stats.").thenApply(MapCollector::withoutClients);
+        CompletableFuture<NavigableMap<String, CmapValue>> state = CompletableFuture.completedFuture(new TreeMap<>());
+        for (String section : SECTIONS) {
+            state = state.thenCombine(cmap.entries(CmapMap.ICMAP, section), (all, more) -> {
+                all.putAll(more);
+                return all;
+            });
+        }
         List<MetricSnapshot> snapshots = new ArrayList<>();
         add(snapshots, CmapMap.STATS, MonitoringQueries.await(statistics, "statistics"));
         NavigableMap<String, CmapValue> entries = MonitoringQueries.await(state, "map");
         add(snapshots, CmapMap.ICMAP, entries == null ? null : withoutRemovedNodes(entries));
         return new MetricSnapshots(snapshots);
+    }
+
+    /** Omits the counters of each C client, which have no metrics, so that the rules need not be matched with them. */
+    private static NavigableMap<String, CmapValue> withoutClients(NavigableMap<String, CmapValue> statistics) {
+        NavigableMap<String, CmapValue> remaining = new TreeMap<>(statistics.headMap(CLIENTS));
+        remaining.putAll(statistics.tailMap(CLIENTS + Character.MAX_VALUE));
+        return remaining;
     }
 
     /**
