@@ -7,6 +7,7 @@ import carousel.api.cpg.GroupName;
 import carousel.api.loop.EventLoop;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -41,20 +42,24 @@ final class JoinResponse {
             }
         });
         if (!result.isDone()) {
-            loop.newTimer(this::stopWaiting).start(MAX_WAIT_NANOS);
+            loop.newTimer(this::queryMembers).start(MAX_WAIT_NANOS / 2);
         }
         return result;
     }
 
-    private void stopWaiting() {
+    /** A satellite queries its parent for the members, so the response must not wait for them. */
+    private void queryMembers() {
         if (!result.isDone()) {
-            var _ = cpg.members(group).thenAcceptAsync(this::acceptUnlessFull, loop);
+            CompletableFuture<List<GroupMember>> members = cpg.members(group);
+            loop.newTimer(() -> acceptUnlessFull(members)).start(MAX_WAIT_NANOS / 2);
         }
     }
 
-    private void acceptUnlessFull(List<GroupMember> members) {
+    private void acceptUnlessFull(Future<List<GroupMember>> members) {
         // Only a group that is named as large has more members than the limit.
-        if (!hasSessionEnded && members.size() != Cpg.MAX_GROUP_MEMBERS) {
+        boolean isFull =
+                members.state() == Future.State.SUCCESS && members.resultNow().size() == Cpg.MAX_GROUP_MEMBERS;
+        if (!hasSessionEnded && !isFull) {
             result.complete(null);
         }
     }

@@ -34,7 +34,8 @@ class JoinResponseTest {
     }
 
     private void stall() {
-        loop.advanceNanos(JoinResponse.MAX_WAIT_NANOS);
+        loop.advanceNanos(JoinResponse.MAX_WAIT_NANOS / 2);
+        loop.advanceNanos(JoinResponse.MAX_WAIT_NANOS / 2);
         loop.run();
     }
 
@@ -48,6 +49,17 @@ class JoinResponseTest {
         stall();
 
         assertEquals(expected, result.state());
+    }
+
+    @Test
+    void frozenParentDoesNotDelayTheJoinOfASatellitesClient() {
+        Cpg cpg = returning(Cpg.class, new CompletableFuture<>());
+        CompletableFuture<Void> result =
+                new JoinResponse(cpg, GroupName.of("g"), loop).await(returning(CpgSession.class, delivery));
+
+        stall();
+
+        assertEquals(State.SUCCESS, result.state());
     }
 
     @Test
