@@ -60,6 +60,11 @@ SU_INIT_SCRIPT = f"""#!/bin/sh
 [ "$1" != start ] || su root -c "{SERVE} {SHARED}/su-init" &
 """
 
+# su exits, and leaves the server in its login session without the unit's environment.
+SU_DAEMON_SCRIPT = f"""#!/bin/sh
+[ "$1" != start ] || su - root -c "{SERVE} {SHARED}/su-daemon --daemonize yes --pidfile /run/su-daemon.pid"
+"""
+
 
 def notifying_unit(directory: str) -> str:
     return f"[Service]\nType=notify\nExecStart={SERVE} {SHARED}/{directory} --supervised systemd\n"
@@ -113,4 +118,5 @@ ROWS = [
     simple_unit("su-unit", *scripted("su-unit", SU)),
     Row("runuser", {f"{UNITS}/runuser.service": RUNUSER_UNIT}, unit="runuser.service"),
     Row("su-init", {"/etc/init.d/by-su": SU_INIT_SCRIPT}, unit="by-su.service", setup="chmod 755 /etc/init.d/by-su"),
+    Row("su-daemon", {"/etc/init.d/lone": SU_DAEMON_SCRIPT}, unit="lone.service", setup="chmod 755 /etc/init.d/lone"),
 ]

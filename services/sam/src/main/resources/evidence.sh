@@ -106,7 +106,7 @@ is_inactive() {
     [ -z "$job" ] && { [ "$active" = inactive ] || [ "$active" = failed ]; }
 }
 
-# Sets "processes" to the ids in the unit's cgroup. Fails if they are unknown.
+# Sets "processes" to the ids in the unit's cgroup, which is below "hierarchy". Fails if they are unknown.
 read_processes() {
     processes=''
     [ -n "$unit_cgroup" ] || return 0

@@ -7,6 +7,7 @@
 #   sessions.pl                               for all applications of the host; LoginSessions runs this at a shutdown
 # stop-order.pl loads this file for its functions. Like the subreaper, it uses no module.
 my $OPENING_STATUS = 3;
+my $SESSIONS = '/run/systemd/sessions';
 my $status = 0;
 
 sub read_proc {
@@ -82,11 +83,32 @@ sub move_to {
     }
 }
 
+# Returns the processes that a su of the unit has left behind, such as a daemon. The variable XDG_SESSION_DESKTOP from the
+# unit's drop-in makes logind record the unit's name for the session, even if su clears the environment.
+sub left_by_su {
+    my ($processes, $unit) = @_;
+    my %is_scope;
+    opendir my $directory, $SESSIONS or return;
+    # The other entries are pipes, which would block.
+    for my $id (grep { /^\w+$/ } readdir $directory) {
+        open my $file, '<', "$SESSIONS/$id" or next;
+        my %session = map { /^(\w+)=(.*)$/ } <$file>;
+        next if $session{DESKTOP} =~ s/\\\\/\\/gr ne $unit || $session{SERVICE} !~ /^(su|runuser)(-l)?$/;
+        $is_scope{ $session{SCOPE} } = 1 if !$processes->{ $session{LEADER} };
+    }
+    return %is_scope ? grep { cgroup_of($_) =~ m{([^/]+)$} && $is_scope{$1} } keys %$processes : ();
+}
+
 # Only the variable from the unit's drop-in identifies a su whose parent has exited.
 sub fetch_unit {
     my ($processes, $unit, $cgroup, $main, @roots) = @_;
+    $cgroup ||= "/system.slice/$unit";
+    if (my @orphans = left_by_su($processes, $unit)) {
+        move_to($cgroup, @orphans);
+        move_to($cgroup, left_by_su(read_processes(), $unit));
+    }
     push @roots, grep { is_named_su($processes->{$_}) && has_mark($_, "CAROUSEL_SAM_UNIT=$unit\0") } keys %$processes;
-    leave_sessions($processes, $cgroup || "/system.slice/$unit", $main, @roots);
+    leave_sessions($processes, $cgroup, $main, @roots);
 }
 
 sub fetch_all {

@@ -19,7 +19,8 @@ take_over_signals() {
     drop_in=$(signal_drop_in)
     mkdir -p "${drop_in%/*}" && {
         printf '%s\n' '# Carousel sends the stop signals of this unit while it runs, so that all processes can finish.' \
-            '[Service]' Environment=CAROUSEL_SAM_UNIT=%n KillSignal=SIGCONT
+            '[Service]' 'Environment=CAROUSEL_SAM_UNIT=%n XDG_SESSION_DESKTOP=%n' \
+            SendSIGHUP=no RestartKillSignal=SIGCONT KillSignal=SIGCONT
         [ "$kill_mode" != mixed ] || echo KillMode=control-group
     } > "$drop_in" && request systemctl daemon-reload
 }
@@ -39,13 +40,23 @@ own_setting() {
     echo "${value:-$2}"
 }
 
-# signal_in_order SIGNAL: signals "processes". The sender outlasts a SIGTERM to this script's process group.
+# signal_in_order SIGNALS [CGROUP]: signals "processes", and those that have joined them in the cgroup's directory.
+# The sender outlasts a SIGTERM to this script's process group.
 signal_in_order() {
     (
         trap '' TERM
         # shellcheck disable=SC2086 # one id a word
-        perl "${0%/*}/.stop-order.pl" "$1" $processes || kill -s "$1" $processes
+        CAROUSEL_SAM_CGROUP=${2:-} perl "${0%/*}/.stop-order.pl" "$1" $processes || kill -s "${1%,*}" $processes
     ) 9>&- > /dev/null 2>&1 &
+}
+
+# Prints the signals with which the unit's own settings begin this stop, separated by a comma.
+own_signals() {
+    signals=$(own_setting RestartKillSignal '')
+    [ -n "$signals" ] && systemctl list-jobs --no-legend -- "$unit" | grep -q ' restart ' ||
+        signals=$(own_setting KillSignal TERM)
+    case $(own_setting SendSIGHUP no) in 1 | [YyTt]* | [Oo][Nn]) signals=$signals,HUP ;; esac
+    echo "${signals#SIG}"
 }
 
 # Sends the signals that systemd would have sent by now. Under KillMode=mixed or process, the main process gets the
@@ -56,12 +67,12 @@ send_stop_signals() {
     case $sent_signals in *"$stage"*) return 0 ;; esac
     # The defaults are better than no signal if the unit's files have been deleted.
     unit_files=$(request systemctl cat -- "$unit" 2> /dev/null)
-    own_signal=$(own_setting KillSignal TERM)
+    own_signal=$(own_signals) whole_cgroup=''
     fetch_from_sessions
     read_processes || return 0
     sent_signals=$sent_signals$stage
     if [ "$(own_setting KillMode control-group)" = control-group ]; then
-        step=all
+        step=all whole_cgroup=$hierarchy$unit_cgroup
     elif [ "$main_id" != 0 ]; then
         step=main processes=$main_id
     else
@@ -71,7 +82,7 @@ send_stop_signals() {
     step=$step${has_post:+:$sub}
     case $sent_signals in *" $unit:$invocation:$step "*) return 0 ;; esac
     sent_signals="$sent_signals $unit:$invocation:$step "
-    signal_in_order "${own_signal#SIG}"
+    signal_in_order "$own_signal" "$whole_cgroup"
 }
 
 # signal_stopping_parts LIST: serves each part that systemd is stopping, as for "systemctl stop" or a dependency.

@@ -4,9 +4,9 @@
 #   - A program dies of SIGPIPE when the reader of its output has gone, so a reader waits until its writers have exited.
 #     It then gets the signal only if it has a handler, because it would otherwise lose the input that it has read.
 #
-#   stop-order.pl SIGNAL TARGET...   exits when all signals are sent. Status 1: no process has got one
-# SIGNAL is a name or a number. A TARGET is a pid, or a process group with a minus sign. Like the subreaper, this script
-# uses no module.
+#   stop-order.pl SIGNAL[,HUP] TARGET...   exits when all signals are sent. Status 1: no process has got one
+# SIGNAL is a name or a number. A TARGET is a pid, or a process group with a minus sign. CAROUSEL_SAM_CGROUP can name the
+# directory of a cgroup whose processes are all targets. Like the subreaper, this script uses no module.
 require($0 =~ s/stop-order\.pl$/sessions.pl/r);
 
 my %SIGNAL_NUMBERS =
@@ -14,8 +14,15 @@ my %SIGNAL_NUMBERS =
 my $POLL_SECONDS = 0.05;
 
 my ($signal, @targets) = @ARGV;
+my $adds_hangup = $signal =~ s/,HUP$//;
 $signal = $SIGNAL_NUMBERS{$signal} // $signal;
 $signal = ($1 eq 'MIN' ? 34 : 64) + $2 if $signal =~ /^RT(MIN|MAX)([+-]\d+)?$/;
+
+sub send_signal {
+    my $count = kill $signal, @_;
+    kill 'HUP', @_ if $adds_hangup;
+    return $count;
+}
 
 # A process that reads its signals with signalfd or sigwait blocks them.
 sub has_handler {
@@ -58,8 +65,17 @@ sub has_source {
 }
 my %is_waiting = map { $_ => 1 } grep { has_source($_, { $_ => 1 }) } keys %writers;
 
+# A server that forks for each client has new children by now. Without any target, the cgroup may have a new instance.
+sub newcomers {
+    return if !$ENV{CAROUSEL_SAM_CGROUP};
+    open my $file, '<', "$ENV{CAROUSEL_SAM_CGROUP}/cgroup.procs" or return;
+    chomp(my @members = <$file>);
+    return if !grep { $is_target{$_} } @members;
+    return grep { $_ && !$is_target{$_} && !$is_recipient{$_} } @members;
+}
+
 # A signal to a group also reaches a process that was just being started.
-exit(kill($signal, @targets) ? 0 : 1) if !@su && !%is_waiting;
+exit(send_signal(@targets, newcomers()) ? 0 : 1) if !@su && !%is_waiting;
 
 # After "exec > >(tee)", a plain "wait" in bash also waits for the reader, which in turn waits for bash.
 sub awaits_only_readers {
@@ -74,13 +90,13 @@ sub release_readers {
         next if grep { !awaits_only_readers($_) } @writers;
         delete $is_waiting{$pid};
         # The id may belong to another process by now.
-        kill $signal, $pid if open_file($pid, $descriptor{$pid}) eq $pipe{$pid} && (@writers || has_handler($pid));
+        send_signal($pid) if open_file($pid, $descriptor{$pid}) eq $pipe{$pid} && (@writers || has_handler($pid));
     }
 }
 
 # A unit's own ExecStop may have signalled su already, which therefore must not run until its children have exited.
 kill 'STOP', @su;
-kill $signal, grep { !$is_waiting{$_} } keys %is_recipient;
+send_signal((grep { !$is_waiting{$_} } keys %is_recipient), newcomers());
 while (%is_waiting || @su) {
     select undef, undef, undef, $POLL_SECONDS;
     $processes = read_processes();

@@ -9,6 +9,7 @@ systemctl() {
     case $1 in
         show) [ "$2" != --property=Version ] || return 0; cat "systemd/$fake_unit" ;;
         cat) cat "systemd/$fake_unit.files" ;;
+        list-jobs) cat "systemd/$fake_unit.jobs" ;;
         stop) [ ! -e "systemd/$fake_unit.stopped" ] || cp "systemd/$fake_unit.stopped" "systemd/$fake_unit" ;;
     esac
     [ ! -e "systemd/$1.fails" ]

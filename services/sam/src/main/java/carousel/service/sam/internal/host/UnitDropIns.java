@@ -116,7 +116,9 @@ record UnitDropIns(Path stateDirectory, UnitScript script) {
     private static String signalSettings(boolean isMixed) {
         return "# The node sends the unit's own stop signal, in an order that lets all processes finish.\n"
                 + "[Service]\n"
-                + "Environment=CAROUSEL_SAM_UNIT=%n\n"
+                + "Environment=CAROUSEL_SAM_UNIT=%n XDG_SESSION_DESKTOP=%n\n"
+                + "SendSIGHUP=no\n"
+                + "RestartKillSignal=SIGCONT\n"
                 + NO_STOP_SIGNAL
                 + (isMixed ? WAIT_FOR_ALL : "");
     }

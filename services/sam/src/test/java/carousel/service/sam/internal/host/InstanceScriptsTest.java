@@ -73,6 +73,24 @@ class InstanceScriptsTest {
                 new Bug("unit", "&& awaits_signal", "&& false"));
     }
 
+    @Test
+    void unitWhoseRuntimeHasExpiredGetsItsSignalAndItsTimeToStop() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    guarded(host);
+                    host.write(
+                            "systemd/part",
+                            "ActiveState=deactivating\nSubState=stop-sigterm\nKillSignal=18\nResult=timeout\n"
+                                    + "ControlGroup=/part\nMainPID=7\n");
+                    host.write("sys/fs/cgroup/part/cgroup.procs", "7\n");
+                    host.define("perl() { echo \"perl $*\" >> calls; }; trap wait EXIT");
+                    assertEquals(99, host.run(RUN));
+                    assertTrue(host.hasCalled("perl ./.stop-order.pl TERM 7"));
+                },
+                new Bug("unit", " && [ \"$result\" != timeout ]", ""));
+    }
+
     @ParameterizedTest
     @CsvSource({"control-group, 15, KillSignal=SIGCONT", "mixed, 15, KillMode=control-group", "process, 18,"})
     void takesOverTheSignalsBeforeTheStart(String killMode, int signal, @Nullable String lastLine) throws Exception {

@@ -208,6 +208,34 @@ class ReleaseScriptsTest {
                 new Bug("signals", "zz-carousel\\(", "other\\("));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "RestartKillSignal=SIGUSR2, restart, USR2",
+        "RestartKillSignal=SIGUSR2, stop, TERM",
+        "SendSIGHUP=yes, stop, 'TERM,HUP'",
+        "SendSIGHUP=off, restart, TERM"
+    })
+    void sendsTheSignalsThatSystemdWouldHaveSent(String setting, String job, String signals) throws Exception {
+        ScriptHost.verify(directory, host -> {
+            started(
+                    host,
+                    "service",
+                    "ActiveState=deactivating\nSubState=stop-sigterm\nKillSignal=18\nControlGroup=/p\n");
+            host.write("sys/fs/cgroup/p/cgroup.procs", "7\n");
+            host.write("systemd/part.files", setting + "\n");
+            host.write("systemd/part.jobs", "12 part " + job + " running\n");
+            host.define("perl() { echo \"perl $* in ${CAROUSEL_SAM_CGROUP:-}\" >> calls; }; trap wait EXIT");
+            host.run("unit release ./db 900");
+            assertEquals(
+                    List.of(signals + " 7 in /p"),
+                    host.read("calls")
+                            .lines()
+                            .filter(call -> call.contains("stop-order.pl"))
+                            .map(call -> call.replaceFirst(".*pl (.* in ).*cgroup", "$1"))
+                            .toList());
+        });
+    }
+
     @Test
     void unitThatSystemdStopsOutOfTurnGetsItsSignalEvenWithoutPerl() throws Exception {
         ScriptHost.verify(
