@@ -47,6 +47,18 @@ final class ConfigurationLimits {
                     ring -> ring.refusedReload("sam {\napplication {\nname: chain\nunit:"
                             + repeat(33, number -> " u" + number + ".service") + "\n}\n}\n")),
             new Limit(
+                    "Memory of the section `maglev`",
+                    "half of the Java heap",
+                    ring -> ring.refusedReload("maglev {\nconnections: 16777216\n}\n")),
+            new Limit(
+                    "Slots of all NAT pools",
+                    "524288",
+                    ring -> ring.refusedReload(section("maglev", 33, ConfigurationLimits::natPool))),
+            new Limit(
+                    "Addresses in the section `maglev`",
+                    "65536",
+                    ring -> ring.refusedReload(section("maglev", 2700, ConfigurationLimits::backends))),
+            new Limit(
                     "Size of a settings file",
                     "more than 1048576 bytes",
                     ring -> logged(ring, "large.cfg", "key=value\n".repeat(1_000_000), "large\\.cfg")),
@@ -96,6 +108,21 @@ final class ConfigurationLimits {
 
     private static String node(int id) {
         return "node {\nnodeid: " + id + "\nring0_addr: 127.63." + id / 200 + "." + (id % 200 + 1) + "\n}\n";
+    }
+
+    private static String natPool(int number) {
+        return """
+                vip.p%1$d.addr: 127.64.0.%1$d
+                vip.p%1$d.port: 80
+                pool.p%1$d.backends: 127.65.0.%1$d
+                pool.p%1$d.encap: nat
+                pool.p%1$d.table_size: 65537
+                """.formatted(number);
+    }
+
+    private static String backends(int pool) {
+        String network = " 127." + (66 + pool / 256) + "." + pool % 256 + ".";
+        return "pool.p" + pool + ".backends:" + repeat(25, host -> network + host) + "\n";
     }
 
     private static String logged(LimitedRing ring, String name, String content, String pattern) throws Exception {
