@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.Clients;
 import carousel.itests.fixture.CorosyncCluster;
+import carousel.itests.fixture.ProgramRun;
 import carousel.itests.fixture.ShellConnection;
 import java.io.BufferedReader;
 import java.io.DataInputStream;
@@ -34,6 +35,9 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /** The limits of what clients and applications send to a running node. */
 final class ServiceLimits {
+    /** The output of {@code limitpeer} for {@code CS_ERR_NO_RESOURCES} after at least 100 accepted calls. */
+    private static final String NO_RESOURCES = "status 18 after \\d{3}";
+
     static final List<Limit> ALL = List.of(
             new Limit("Members of a group", "only 128 members", command("crowd 129 true")),
             new Limit("Unsent messages of a Java member", "1024 messages queued", command("queue 5000")),
@@ -41,6 +45,12 @@ final class ServiceLimits {
             new Limit(
                     "One message from a C client", "sent 26", ring -> client(ring, "sent", "state", "1", "300000000")),
             new Limit("Unread events of one C client", "lost 1", ring -> client(ring, "lost", "deaf", "1")),
+            new Limit("cmap keys and values", NO_RESOURCES, repeatCall("values", "limit.", "16000")),
+            new Limit(
+                    "cmap keys in `totem`, `quorum` or `logging`", NO_RESOURCES, repeatCall("values", "totem.x", "1")),
+            new Limit("Open cmap iterations of C clients", NO_RESOURCES, repeatCall("iterations")),
+            new Limit("cmap trackers of C clients", NO_RESOURCES, repeatCall("trackers")),
+            new Limit("Groups and members in open cpg iterations", NO_RESOURCES, repeatCall("groups")),
             new Limit("Name of a lock, map or counter", "at most 255", command("exceed name")),
             new Limit("Key of a map", "at most 1024", command("exceed key")),
             new Limit("Value of a map", "at most 262144", command("exceed value")),
@@ -73,9 +83,19 @@ final class ServiceLimits {
     }
 
     /** Skips the row on a machine that cannot run C clients. */
-    static void assumeClients() throws IOException, InterruptedException {
+    private static void assumeClients() throws IOException, InterruptedException {
         Optional<String> missing = Clients.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
+    }
+
+    private static Limit.Input repeatCall(String... arguments) {
+        return ring -> {
+            assumeClients();
+            Path directory = Files.createTempDirectory(ring.file(""), "client");
+            List<String> command = new ArrayList<>(List.of(arguments));
+            command.addFirst(CorosyncCluster.buildLimitPeer(directory).toString());
+            return ProgramRun.of(directory, command).toString();
+        };
     }
 
     /** Runs {@code misusepeer}, and returns its first line with a prefix. */
