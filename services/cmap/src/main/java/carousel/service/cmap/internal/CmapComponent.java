@@ -1,5 +1,7 @@
 package carousel.service.cmap.internal;
 
+import carousel.api.CorosyncException;
+import carousel.api.CorosyncStatus;
 import carousel.api.cmap.Cmap;
 import carousel.api.cmap.CmapEvent;
 import carousel.api.cmap.CmapListener;
@@ -16,9 +18,11 @@ import carousel.api.service.ClusterService;
 import carousel.api.service.NodeControl;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
@@ -54,6 +58,10 @@ public final class CmapComponent implements Cmap, DirectCmap {
             policyOption = ReferencePolicyOption.GREEDY,
             cardinality = ReferenceCardinality.OPTIONAL)
     volatile @Nullable Runnable stateDump;
+
+    /** Each gets a key and its new value, and returns why a client must not set them. They do not block. */
+    @Reference(target = "(carousel.cmap.veto=true)", policy = ReferencePolicy.DYNAMIC)
+    private volatile List<BiFunction<String, String, Optional<String>>> vetoes = List.of();
 
     @Activate
     public CmapComponent(BundleContext bundle, @Reference KeyStore store) {
@@ -141,6 +149,13 @@ public final class CmapComponent implements Cmap, DirectCmap {
 
     @Override
     public CompletableFuture<Void> set(CmapMap map, String key, CmapValue value) {
+        for (BiFunction<String, String, Optional<String>> veto : vetoes) {
+            Optional<String> reason = map == CmapMap.ICMAP ? veto.apply(key, value.toString()) : Optional.empty();
+            if (reason.isPresent()) {
+                return CompletableFuture.failedFuture(new CorosyncException(
+                        CorosyncStatus.INVALID_PARAM, "Cannot change " + key + ": " + reason.get()));
+            }
+        }
         CompletableFuture<Void> set = access.set(map, key, value);
         return map == CmapMap.ICMAP && key.equals(NodeKeys.DUMP_FLIGHT_DATA)
                 ? set.thenCompose(done -> flightDump.done())
