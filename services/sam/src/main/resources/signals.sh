@@ -33,6 +33,11 @@ awaits_signal() {
     has_taken_over_signals && { [ "$sub" = stop-sigterm ] || [ "$sub" = final-sigterm ]; }
 }
 
+# After STOPPING=1 from a server, systemd only waits for it.
+is_stopping_by_itself() {
+    [ -z "$job" ] && [ "$result" = success ] && [ "$main_id" != 0 ]
+}
+
 # own_setting KEY DEFAULT: prints the value that the key has in "unit_files" without Carousel's drop-ins.
 own_setting() {
     value=$(printf '%s\n' "$unit_files" | sed -n -e '\,^# /.*/zz-carousel\(-stop\)\?\.conf$,,/^$/d' \
@@ -82,7 +87,7 @@ send_stop_signals() {
     step=$step${has_post:+:$sub}
     case $sent_signals in *" $unit:$invocation:$step "*) return 0 ;; esac
     sent_signals="$sent_signals $unit:$invocation:$step "
-    signal_in_order "$own_signal" "$whole_cgroup"
+    is_stopping_by_itself || signal_in_order "$own_signal" "$whole_cgroup"
 }
 
 # signal_stopping_parts LIST: serves each part that systemd is stopping, as for "systemctl stop" or a dependency.

@@ -120,7 +120,7 @@ check_part() {
         return
     elif is_inactive || [ "${sub#auto-restart}" != "$sub" ]; then
         end_with "$result" "is $active with the result $result"
-    elif [ -z "$job" ] && awaits_signal && [ "$result" != timeout ]; then
+    elif [ -z "$job" ] && awaits_signal && [ "$result" != timeout ] && ! is_stopping_by_itself; then
         # systemd would now give the other processes the time of a planned stop. After RuntimeMaxSec, they need it.
         end_with "$result" "has lost its main process with the result $result"
     elif [ "$sub" = exited ] && [ "$type" != oneshot ]; then

@@ -91,6 +91,25 @@ class InstanceScriptsTest {
                 new Bug("unit", " && [ \"$result\" != timeout ]", ""));
     }
 
+    @Test
+    void serverThatStopsByItselfGetsNoSecondSignal() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    guarded(host);
+                    host.write(
+                            "systemd/part",
+                            "ActiveState=deactivating\nSubState=stop-sigterm\nKillSignal=18\nResult=success\n"
+                                    + "ControlGroup=/part\nMainPID=7\n");
+                    host.write("sys/fs/cgroup/part/cgroup.procs", "7\n");
+                    host.define("perl() { echo \"perl $*\" >> calls; }; trap wait EXIT");
+                    assertEquals(99, host.run(RUN));
+                    assertFalse(host.read("calls").contains("stop-order"));
+                },
+                new Bug("unit", " && ! is_stopping_by_itself", ""),
+                new Bug("signals", "is_stopping_by_itself || ", ""));
+    }
+
     @ParameterizedTest
     @CsvSource({"control-group, 15, KillSignal=SIGCONT", "mixed, 15, KillMode=control-group", "process, 18,"})
     void takesOverTheSignalsBeforeTheStart(String killMode, int signal, @Nullable String lastLine) throws Exception {
