@@ -65,9 +65,10 @@ find_cgroup() {
 read_state() {
     active='' sub='' job='' result='' unit_cgroup='' type='' remains='' where='' main_code='' kill_mode=''
     stop_outcome=none post_outcome=none has_post='' restarts=0 stop_timeout='' is_optional_stop_killed=''
+    runtime_max=infinity
     main_id=0 kill_signal='' invocation='' main_status='' main_exit_micros=0 stop_micros=0 inactive_micros=0
     properties=$(systemctl show --property=ActiveState,SubState,Job,Result,ControlGroup,Type,RemainAfterExit,Where \
-        --property=ExecMainCode,KillMode,ExecStop,ExecStopPost,NRestarts,TimeoutStopUSec \
+        --property=ExecMainCode,KillMode,ExecStop,ExecStopPost,NRestarts,TimeoutStopUSec,RuntimeMaxUSec \
         --property=MainPID,KillSignal,InvocationID,ExecMainStatus,ExecMainExitTimestampMonotonic \
         --property=ActiveExitTimestampMonotonic,InactiveEnterTimestampMonotonic -- "$unit") || return
     while read_property; do
@@ -90,6 +91,7 @@ read_state() {
             MainPID=*) main_id=${property#*=} ;;
             InvocationID=*) invocation=${property#*=} ;;
             NRestarts=*) restarts=${property#*=} ;;
+            RuntimeMaxUSec=*) runtime_max=${property#*=} ;;
             TimeoutStopUSec=*) stop_timeout=${property#*=} ;;
             ExecStop=*' ; ignore_errors=yes ; '*' ; code=killed ; '*) is_optional_stop_killed=yes ;;
             ExecStop=*MAINPID*) ;; # It stops a process that the cgroup shows.

@@ -32,11 +32,18 @@ has_hidden_timeout() {
     [ "$main_exit_micros" != 0 ] && [ "$stop_ticks" != 0 ] && [ $((wait_micros / 10000)) -ge "$stop_ticks" ]
 }
 
+# has_logged_kill INVOCATION: succeeds if systemd has killed a process of that run of a unit.
+has_logged_kill() {
+    journalctl --quiet --output=cat _PID=1 "INVOCATION_ID=$1" 2> /dev/null | grep -q 'with signal SIGKILL'
+}
+
 # The result of a unit that was never active, and has not been seen running, is that of a start or of an earlier stop.
 note_timeout() {
     [ "$result" = timeout ] || has_hidden_timeout || return 0
     [ "$kind" != mount ] && [ "$kind" != reservation ] || return 0
     [ "$polls" != 0 ] || is_marked active || return 0
+    # RuntimeMaxSec has the same result without a kill.
+    [ "$runtime_max" = infinity ] || has_logged_kill "$invocation" || return 0
     # A unit such as nginx lets an optional stop command time out, and its main process then exits on SIGTERM.
     if [ "$is_optional_stop_killed:$main_code" = yes:1 ]; then note_kill unit; else note_kill systemd; fi
 }

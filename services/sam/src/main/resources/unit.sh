@@ -159,6 +159,7 @@ start_part() {
     await_request systemctl $verb -- "$unit" || end_after_start
     mark active
     check_part
+    note_kill_in_restart
 }
 
 # Records the devices now, because a lazy unmount by someone else would hide them.
@@ -168,6 +169,17 @@ record_devices() {
         case $unit in *.mount) request read_state && read_mount ;; esac
     done
     [ -z "${is_unrecorded:-}" ] || exit $NOT_RECORDED_STATUS
+}
+
+# "systemctl restart" does not end the instance, and its start erases the result of its stop.
+note_kill_in_restart() {
+    earlier_invocation=${invocations#*" $unit="}
+    earlier_invocation=${earlier_invocation%% *}
+    [ -n "$invocation" ] && [ "$invocation" != "$earlier_invocation" ] || return 0
+    invocations=" $unit=$invocation$invocations"
+    if [ -n "$earlier_invocation" ] && has_logged_kill "$earlier_invocation"; then
+        printf 'systemd %s\n' "$unit" >> "$record.kills"
+    fi
 }
 
 watch_parts() {
@@ -186,6 +198,7 @@ watch_parts() {
             is_steady=yes index=0
             for unit; do
                 check_part
+                note_kill_in_restart
                 fetch_from_sessions
                 send_stop_signals
                 index=$((index + 1))
@@ -216,7 +229,7 @@ run_parts() {
     trap 'release_parts $UNLIMITED_TICKS; exit 0' TERM
     [ -z "$reserved_disks" ] || reserve_disks
     reload_volumes
-    index=0
+    index=0 invocations=''
     for unit; do
         if [ "$unit" = "${unit#+}" ]; then
             unit=${unit#@}

@@ -233,6 +233,14 @@ class StopRulesTest {
     }
 
     @Test
+    void reportsAKillInARestartThatTheInstanceOutlives() {
+        configure(db(UNIT));
+        machine.units.kills.put("db", new UnitKill("db.service", UnitKill.Killer.SYSTEMD));
+        machine.loop.advanceMillis(2000);
+        assertProblems(WARNING);
+    }
+
+    @Test
     void killOfTheScriptAloneIsNoKillOfItsUnits() {
         configure(db(UNIT));
         stop();

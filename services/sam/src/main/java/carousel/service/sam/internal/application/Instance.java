@@ -131,8 +131,14 @@ public final class Instance {
         if (process instanceof ReapedProcess reaped && reaped.isAlive() && reaped.hasMainExited()) {
             mainExited(); // the subreaper still waits for other processes
         }
-        if (isStopping && !settings.unit().isEmpty()) {
+        if (settings.unit().isEmpty()) {
+            return;
+        }
+        if (isStopping) {
             stopRecord.checkUnits(); // a later part may never be released
+        } else {
+            // "systemctl restart" is a stop of its own, which the instance outlives.
+            context.newStopRecord(settings.name(), owner::killed).checkUnits();
         }
     }
 

@@ -111,6 +111,25 @@ class InstanceScriptsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"SIGKILL, systemd part", "SIGABRT, ''"})
+    void recordsAKillInARestartOnce(String signal, String kills) throws Exception {
+        ScriptHost.verify(directory, host -> {
+            guarded(host);
+            host.write("systemd/part", "ActiveState=active\nInvocationID=first\n");
+            host.define("""
+                    sleep() {
+                        [ "$1" = 1 ] || return 0
+                        [ "$seconds" -lt 5 ] || exit 99
+                        printf 'ActiveState=active\\nInvocationID=second\\n' > systemd/part
+                    }
+                    journalctl() { case $* in *=first) echo 'Killing process 7 (db) with signal %s.' ;; esac; }
+                    """.formatted(signal));
+            assertEquals(99, host.run(RUN));
+            assertEquals(kills, host.read("db.kills").strip());
+        });
+    }
+
+    @ParameterizedTest
     @CsvSource({"control-group, 15, KillSignal=SIGCONT", "mixed, 15, KillMode=control-group", "process, 18,"})
     void takesOverTheSignalsBeforeTheStart(String killMode, int signal, @Nullable String lastLine) throws Exception {
         ScriptHost.verify(directory, host -> {
