@@ -65,7 +65,7 @@ find_cgroup() {
 read_state() {
     active='' sub='' job='' result='' unit_cgroup='' type='' remains='' where='' main_code='' kill_mode=''
     stop_outcome=none post_outcome=none has_post='' restarts=0 stop_timeout='' is_optional_stop_killed=''
-    runtime_max=infinity
+    runtime_max=infinity waiter_id=''
     main_id=0 kill_signal='' invocation='' main_status='' main_exit_micros=0 stop_micros=0 inactive_micros=0
     properties=$(systemctl show --property=ActiveState,SubState,Job,Result,ControlGroup,Type,RemainAfterExit,Where \
         --property=ExecMainCode,KillMode,ExecStop,ExecStopPost,NRestarts,TimeoutStopUSec,RuntimeMaxUSec \
@@ -93,6 +93,11 @@ read_state() {
             NRestarts=*) restarts=${property#*=} ;;
             RuntimeMaxUSec=*) runtime_max=${property#*=} ;;
             TimeoutStopUSec=*) stop_timeout=${property#*=} ;;
+            ExecStop=*CAROUSEL_SAM_WAIT*' ; pid='[1-9]*' ; code=(null) ; '*)
+                waiter_id=${property##* ; pid=}
+                waiter_id=${waiter_id%% *}
+                ;;
+            ExecStop=*CAROUSEL_SAM_WAIT*) ;; # see signals.sh
             ExecStop=*' ; ignore_errors=yes ; '*' ; code=killed ; '*) is_optional_stop_killed=yes ;;
             ExecStop=*MAINPID*) ;; # It stops a process that the cgroup shows.
             ExecStop=?*) add_command "$stop_outcome" && stop_outcome=$outcome ;;
@@ -102,6 +107,11 @@ read_state() {
 $properties
 END
     [ -n "$unit_cgroup" ] || find_cgroup
+    [ "$sub" = stop ] || waiter_id=''
+    # The stop is due for its signal, if systemd would send one next.
+    if [ -n "$waiter_id" ] && [ "$kill_mode" != none ] && [ "$kill_mode:$main_id" != process:0 ]; then
+        sub=stop-sigterm
+    fi
 }
 
 is_inactive() {

@@ -2,7 +2,8 @@
 # Functions that send a unit's stop signals instead of systemd, whose signals can end a process early. That happens in
 # the cases of stop-order.pl, and with KillMode=mixed, which kills the children of a wrapper when it exits.
 # A drop-in replaces the unit's signal by SIGCONT before the unit starts, so every stop waits for these functions.
-# systemd still runs the stop commands, waits for all processes and kills them after TimeoutStopSec.
+# systemd still runs the stop commands, waits for all processes and kills them after TimeoutStopSec. That time begins
+# after the last stop command, so the drop-in appends one that waits until the signals are about to be sent.
 # The callers set "unit" and call read_state first.
 # shellcheck disable=SC2154 # the callers set "record", "unit" and its properties
 
@@ -20,7 +21,9 @@ take_over_signals() {
     mkdir -p "${drop_in%/*}" && {
         printf '%s\n' '# Carousel sends the stop signals of this unit while it runs, so that all processes can finish.' \
             '[Service]' 'Environment=CAROUSEL_SAM_UNIT=%n XDG_SESSION_DESKTOP=%n' \
-            SendSIGHUP=no RestartKillSignal=SIGCONT KillSignal=SIGCONT
+            SendSIGHUP=no RestartKillSignal=SIGCONT
+        [ "$type" = oneshot ] || has_taken_over_signals || echo 'ExecStop=-+/usr/bin/env CAROUSEL_SAM_WAIT=1 sleep 5'
+        echo KillSignal=SIGCONT
         [ "$kill_mode" != mixed ] || echo KillMode=control-group
     } > "$drop_in" && request systemctl daemon-reload
 }
@@ -67,6 +70,16 @@ own_signals() {
 # Sends the signals that systemd would have sent by now. Under KillMode=mixed or process, the main process gets the
 # unit's signal first, and the others get SIGTERM after its exit.
 send_stop_signals() {
+    send_due_signals
+    end_waiting_command
+}
+
+end_waiting_command() {
+    [ -z "$waiter_id" ] || kill -s KILL "$waiter_id" 2> /dev/null
+    waiter_id=''
+}
+
+send_due_signals() {
     awaits_signal || return 0
     stage=" $unit:$invocation:$sub:$main_id "
     case $sent_signals in *"$stage"*) return 0 ;; esac
@@ -87,6 +100,7 @@ send_stop_signals() {
     step=$step${has_post:+:$sub}
     case $sent_signals in *" $unit:$invocation:$step "*) return 0 ;; esac
     sent_signals="$sent_signals $unit:$invocation:$step "
+    end_waiting_command # Some of the signals would make it dump its core.
     is_stopping_by_itself || signal_in_order "$own_signal" "$whole_cgroup"
 }
 

@@ -103,5 +103,6 @@ while (%is_waiting || @su) {
     release_readers();
     kill 'CONT', grep { $processes->{$_} && !is_su($processes->{$_}) } @su;
     @su = grep { $processes->{$_} && is_su($processes->{$_}) } @su;
+    kill 'STOP', @su; # systemd's SIGCONT can come after the first STOP.
 }
 exit 0;

@@ -43,7 +43,7 @@ final class ServiceUnits {
     /** Returns whether processes move to a login session's cgroup, where neither systemd nor the node stops them all. */
     static boolean leavesForSession(Map<String, String> properties) {
         boolean isUntracked = "forking".equals(properties.get("Type"))
-                && properties.getOrDefault("ExecStop", "").isEmpty();
+                && commands(properties, "ExecStop").allMatch(command -> command.contains(UnitDropIns.WAITING_COMMAND));
         return !properties.getOrDefault("PAMName", "").isEmpty()
                 || (isUntracked && commandsAndScripts(properties, "ExecStart").anyMatch(LOGIN.asPredicate()));
     }

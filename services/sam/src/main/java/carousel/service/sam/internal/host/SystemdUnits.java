@@ -157,9 +157,9 @@ final class SystemdUnits implements Units {
         Map<String, Map<String, String>> loaded = loadedSettings(chain);
         boolean isChanged = false;
         for (Map.Entry<String, String> unit : chain.restricted().entrySet()) {
-            String killMode = loaded.getOrDefault(unit.getKey(), Map.of()).getOrDefault("KillMode", "");
+            Map<String, String> settings = loaded.getOrDefault(unit.getKey(), Map.of());
             isChanged |= dropIns.write(
-                    name, unit.getKey(), unit.getValue(), chain.aliases().get(unit.getKey()), killMode);
+                    name, unit.getKey(), unit.getValue(), chain.aliases().get(unit.getKey()), settings);
         }
         for (Map.Entry<String, String> dropIn : dropIns.applications().entrySet()) {
             if (dropIn.getValue().equals(name) && !chain.restricted().containsKey(dropIn.getKey())) {
@@ -198,7 +198,7 @@ final class SystemdUnits implements Units {
     /** Returns the properties of each restricted unit that its drop-in concerns. */
     private static Map<String, Map<String, String>> loadedSettings(UnitChain chain) throws IOException {
         List<String> units = List.copyOf(chain.restricted().keySet());
-        List<Map<String, String>> all = Systemd.properties(units, "LoadState,DropInPaths,KillMode");
+        List<Map<String, String>> all = Systemd.properties(units, "LoadState,DropInPaths,KillMode,Type");
         Map<String, Map<String, String>> settings = new LinkedHashMap<>();
         for (int i = 0; i < units.size(); i++) {
             settings.put(units.get(i), all.get(i));

@@ -28,6 +28,9 @@ record UnitDropIns(Path stateDirectory, UnitScript script) {
     /** The name sorts last, because a later drop-in could reset the conditions. */
     static final String NAME = "zz-carousel.conf";
 
+    /** Marks the stop command that keeps {@code TimeoutStopSec} from beginning before the node sends the signals. */
+    static final String WAITING_COMMAND = "CAROUSEL_SAM_WAIT";
+
     private static final String APPLICATION = "# Application: ";
     private static final String ALIAS = "# Listed as: ";
     private static final String NO_STOP_SIGNAL = "KillSignal=SIGCONT\n";
@@ -83,9 +86,10 @@ record UnitDropIns(Path stateDirectory, UnitScript script) {
      * Lets a unit start only while {@code listedUnit} may. Returns whether that has changed the file.
      *
      * @param alias the name by which the application lists the unit, or null if that is its real name
-     * @param killMode the unit's present {@code KillMode}
+     * @param settings the unit's present {@code KillMode} and {@code Type}
      */
-    boolean write(String application, String unit, String listedUnit, @Nullable String alias, String killMode)
+    boolean write(
+            String application, String unit, String listedUnit, @Nullable String alias, Map<String, String> settings)
             throws IOException {
         Path permit = script.directory().resolve(listedUnit);
         String present = read(unit);
@@ -99,7 +103,9 @@ record UnitDropIns(Path stateDirectory, UnitScript script) {
         boolean isListedService = unit.equals(listedUnit) && unit.endsWith(".service");
         // An instance that release 0.8.0 has started relies on the signals of systemd.
         if (isListedService && (present.contains(NO_STOP_SIGNAL) || !script.hasRecord(application))) {
-            content += signalSettings(killMode.equals("mixed") || present.contains(WAIT_FOR_ALL));
+            content += signalSettings(
+                    "mixed".equals(settings.get("KillMode")) || present.contains(WAIT_FOR_ALL),
+                    "oneshot".equals(settings.get("Type")));
         }
         if (present.equals(content)) {
             return false;
@@ -113,12 +119,13 @@ record UnitDropIns(Path stateDirectory, UnitScript script) {
     }
 
     /** Returns the settings that leave the stop signals to {@code signals.sh}, which otherwise adds them at a start. */
-    private static String signalSettings(boolean isMixed) {
+    private static String signalSettings(boolean isMixed, boolean isOneshot) {
         return "# The node sends the unit's own stop signal, in an order that lets all processes finish.\n"
                 + "[Service]\n"
                 + "Environment=CAROUSEL_SAM_UNIT=%n XDG_SESSION_DESKTOP=%n\n"
                 + "SendSIGHUP=no\n"
                 + "RestartKillSignal=SIGCONT\n"
+                + (isOneshot ? "" : "ExecStop=-+/usr/bin/env " + WAITING_COMMAND + "=1 sleep 5\n")
                 + NO_STOP_SIGNAL
                 + (isMixed ? WAIT_FOR_ALL : "");
     }

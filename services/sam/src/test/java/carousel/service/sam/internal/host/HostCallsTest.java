@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -110,11 +111,11 @@ class HostCallsTest {
 
         private static void programs() throws IOException {
             UnitDropIns dropIns = new UnitDropIns(HERE, new UnitScript(HERE, HERE));
-            dropIns.write("db", UNIT, UNIT, null, "mixed");
+            dropIns.write("db", UNIT, UNIT, null, Map.of("KillMode", "mixed"));
             Path file = UnitDropIns.file(UNIT);
             assertEquals(file + " " + file.getParent() + " /etc/systemd/system\n", Files.readString(Path.of("synced")));
             fake("sync", "exit 1");
-            assertThrows(IOException.class, () -> dropIns.write("db", UNIT, UNIT, null, "mixed"));
+            assertThrows(IOException.class, () -> dropIns.write("db", UNIT, UNIT, null, Map.of("KillMode", "mixed")));
 
             assertFalse(Systemd.isAnyInUse(List.of(UNIT)));
             fake("systemctl", "echo ActiveState=inactive; exit 1");

@@ -236,6 +236,29 @@ class ReleaseScriptsTest {
         });
     }
 
+    @ParameterizedTest
+    @CsvSource({"control-group, 0, true", "process, 7, true", "process, 0, false", "none, 7, false"})
+    void timeoutBeginsOnlyWhenTheSignalIsSent(String killMode, int main, boolean getsSignal) throws Exception {
+        ScriptHost.verify(directory, host -> {
+            started(host, "service", """
+                    ActiveState=deactivating
+                    SubState=stop
+                    Job=12
+                    KillSignal=18
+                    KillMode=%s
+                    MainPID=%d
+                    ControlGroup=/p
+                    ExecStop={ argv[]=env CAROUSEL_SAM_WAIT=1 ; ignore_errors=yes ; pid=9 ; code=(null) ; status=0/0 }
+                    """.formatted(killMode, main));
+            host.write("sys/fs/cgroup/p/cgroup.procs", "7\n");
+            host.write("systemd/part.files", "KillMode=" + killMode + "\n");
+            host.define("perl() { echo \"perl $*\" >> calls; }; trap wait EXIT");
+            host.run("unit release ./db 900");
+            assertTrue(host.hasCalled("kill -s KILL 9"));
+            assertEquals(getsSignal, host.hasCalled("perl ./.stop-order.pl TERM 7"));
+        });
+    }
+
     @Test
     void unitThatSystemdStopsOutOfTurnGetsItsSignalEvenWithoutPerl() throws Exception {
         ScriptHost.verify(
@@ -255,7 +278,7 @@ class ReleaseScriptsTest {
                                     .count());
                 },
                 new Bug("parts", "|| signal_stopping_parts", "|| true"),
-                new Bug("signals", " || kill -s", " || true"));
+                new Bug("signals", "$processes || kill -s", "$processes || true"));
     }
 
     @Test
