@@ -19,6 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the clocks and exit statuses of the scripts that start and guard an instance. The uptime is 1008 ticks. */
 class InstanceScriptsTest {
+    private static final String STOPPING_WITHOUT_JOB =
+            "ActiveState=deactivating\nSubState=stop-sigterm\nKillSignal=18\nControlGroup=/part\nMainPID=7\n";
     private static final String RUN = "unit run ./db part";
     private static final String START = "systemctl restart -- part";
 
@@ -79,10 +81,7 @@ class InstanceScriptsTest {
                 directory,
                 host -> {
                     guarded(host);
-                    host.write(
-                            "systemd/part",
-                            "ActiveState=deactivating\nSubState=stop-sigterm\nKillSignal=18\nResult=timeout\n"
-                                    + "ControlGroup=/part\nMainPID=7\n");
+                    host.write("systemd/part", STOPPING_WITHOUT_JOB + "Result=timeout\n");
                     host.write("sys/fs/cgroup/part/cgroup.procs", "7\n");
                     host.define("perl() { echo \"perl $*\" >> calls; }; trap wait EXIT");
                     assertEquals(99, host.run(RUN));
@@ -97,10 +96,7 @@ class InstanceScriptsTest {
                 directory,
                 host -> {
                     guarded(host);
-                    host.write(
-                            "systemd/part",
-                            "ActiveState=deactivating\nSubState=stop-sigterm\nKillSignal=18\nResult=success\n"
-                                    + "ControlGroup=/part\nMainPID=7\n");
+                    host.write("systemd/part", STOPPING_WITHOUT_JOB + "Result=success\n");
                     host.write("sys/fs/cgroup/part/cgroup.procs", "7\n");
                     host.define("perl() { echo \"perl $*\" >> calls; }; trap wait EXIT");
                     assertEquals(99, host.run(RUN));
