@@ -34,6 +34,11 @@ ExecStart=/usr/sbin/runuser -u root -- {SERVE} {SHARED}/runuser
 ExecStop=/bin/kill -TERM $MAINPID
 {BLOCKABLE_START}"""
 
+WAITING_RUNUSER_UNIT = f"""[Service]
+ExecStart=/usr/sbin/runuser -u root -- {SERVE} {SHARED}/run-wait
+ExecStop=/sbin/start-stop-daemon --stop --retry 60 --pid $MAINPID
+"""
+
 FORKING_UNIT = f"""[Service]
 Type=forking
 PIDFile=/run/forking.pid
@@ -117,6 +122,7 @@ ROWS = [
     simple_unit("piped-unit", *scripted("piped-unit", PIPELINE)),
     simple_unit("su-unit", *scripted("su-unit", SU)),
     Row("runuser", {f"{UNITS}/runuser.service": RUNUSER_UNIT}, unit="runuser.service"),
+    Row("run-wait", {f"{UNITS}/run-wait.service": WAITING_RUNUSER_UNIT}, unit="run-wait.service"),
     Row("su-init", {"/etc/init.d/by-su": SU_INIT_SCRIPT}, unit="by-su.service", setup="chmod 755 /etc/init.d/by-su"),
     Row("su-daemon", {"/etc/init.d/lone": SU_DAEMON_SCRIPT}, unit="lone.service", setup="chmod 755 /etc/init.d/lone"),
 ]

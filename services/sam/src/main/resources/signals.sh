@@ -70,8 +70,17 @@ own_signals() {
 # Sends the signals that systemd would have sent by now. Under KillMode=mixed or process, the main process gets the
 # unit's signal first, and the others get SIGTERM after its exit.
 send_stop_signals() {
+    hold_su_during_stop_command
     send_due_signals
     end_waiting_command
+}
+
+# A unit's own ExecStop can signal su and then wait. su would kill the server 2 s later.
+hold_su_during_stop_command() {
+    [ "$sub" = stop ] && grep -qsxE 'su|runuser' "/proc/$main_id/comm" || return 0
+    case $sent_signals in *" $unit:$invocation:hold "*) return 0 ;; esac
+    sent_signals="$sent_signals $unit:$invocation:hold " processes=$main_id
+    signal_in_order 0
 }
 
 end_waiting_command() {

@@ -95,7 +95,12 @@ sub release_readers {
 }
 
 # A unit's own ExecStop may have signalled su already, which therefore must not run until its children have exited.
-kill 'STOP', @su;
+# With the signal 0, su must first pass that signal on. It then sleeps for its 2 s.
+sub pause_su {
+    kill 'STOP', grep { $signal ne '0' || read_proc("$_/wchan") =~ /nanosleep/ } @su;
+}
+
+pause_su();
 send_signal((grep { !$is_waiting{$_} } keys %is_recipient), newcomers());
 while (%is_waiting || @su) {
     select undef, undef, undef, $POLL_SECONDS;
@@ -103,6 +108,6 @@ while (%is_waiting || @su) {
     release_readers();
     kill 'CONT', grep { $processes->{$_} && !is_su($processes->{$_}) } @su;
     @su = grep { $processes->{$_} && is_su($processes->{$_}) } @su;
-    kill 'STOP', @su; # systemd's SIGCONT can come after the first STOP.
+    pause_su(); # systemd's SIGCONT can come after the first STOP.
 }
 exit 0;
