@@ -8,6 +8,7 @@ import carousel.console.internal.action.ActionPlanner.Plan;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.NodeServices;
 import carousel.console.internal.view.QuorumStatus.Outcome;
+import java.util.IntSummaryStatistics;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -38,7 +39,9 @@ final class SatellitePlanner {
         return plan(
                 "Move " + satellite.name() + " to " + name(parent),
                 "The satellite is pinned to that parent, so automatic rebalancing does not move it away.",
-                impact(Stream.of(satellite.nodeId(), satellite.parentId(), parent.nodeId())),
+                satellite.parentId() == 0 || satellite.parentId() == parent.nodeId()
+                        ? NO_MOVES
+                        : impact(Stream.of(satellite.nodeId(), satellite.parentId(), parent.nodeId())),
                 satellites -> satellites.moveAndWait(satellite.nodeId(), parent.nodeId()));
     }
 
@@ -76,12 +79,26 @@ final class SatellitePlanner {
         return plan(
                 "Spread the satellites evenly",
                 "All pins are removed, and the satellites without preferred parents are redistributed now.",
-                impactOnAny(_ -> true),
+                isEven() ? NO_MOVES : impactOnAny(satellite -> satellite.parentId() != 0),
                 Satellites::spread);
+    }
+
+    /** Returns whether all satellites are connected, and the parents that accept them differ by at most one. */
+    private boolean isEven() {
+        IntSummaryStatistics loads = overview.parents().stream()
+                .filter(parent -> !parent.draining())
+                .mapToInt(SatelliteOverview.Parent::satelliteCount)
+                .summaryStatistics();
+        // A satellite without a parent counts toward the load of the parent that tries to reach it.
+        return overview.satellites().stream().allMatch(satellite -> satellite.parentId() != 0)
+                && (loads.getCount() == 0 || loads.getMax() - loads.getMin() <= 1);
     }
 
     /** Returns the impact of moving these satellites to any parents. */
     private Outcome impactOnAny(Predicate<SatelliteStatus> mayMove) {
+        if (overview.satellites().stream().noneMatch(mayMove)) {
+            return NO_MOVES;
+        }
         return impact(Stream.concat(
                 overview.parents().stream().map(SatelliteOverview.Parent::nodeId),
                 overview.satellites().stream().filter(mayMove).map(SatelliteStatus::nodeId)));
