@@ -179,8 +179,18 @@ public final class SatellitesCommand {
     private String awaitMoves(RosterMessage request, String success) throws CommandFailure, InterruptedException {
         Set<Integer> lossy = await(service.nodesWithLossyMoves());
         SatelliteOverview before = await(service.overview());
-        await(service.submitAndWait(request).thenApply(_ -> true), MOVES_TIMEOUT_SECONDS);
-        return success + new OverviewText(await(service.overview()), Instant.now()).gapsSince(before, lossy);
+        try {
+            await(service.submitAndWait(request).thenApply(_ -> true), MOVES_TIMEOUT_SECONDS);
+        } catch (CommandFailure e) {
+            throw new CommandFailure(e.getMessage() + gapsSince(before, lossy)); // Other satellites may have moved.
+        }
+        return success + gapsSince(before, lossy);
+    }
+
+    private String gapsSince(SatelliteOverview before, Set<Integer> lossy) throws CommandFailure, InterruptedException {
+        return lossy.isEmpty()
+                ? ""
+                : new OverviewText(await(service.overview()), Instant.now()).gapsSince(before, lossy);
     }
 
     private static <T> T await(CompletableFuture<T> result) throws CommandFailure, InterruptedException {
