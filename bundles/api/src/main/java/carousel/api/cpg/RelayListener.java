@@ -44,7 +44,10 @@ public interface RelayListener {
     /** Signals that satellites have received all messages before the mark of their {@link GroupRelay#move}. */
     default void departed(List<Integer> satellites) {}
 
-    /** Signals that a satellite's {@link GroupRelay#move} would leave a gap. The listener must disconnect it. */
+    /**
+     * Signals that a satellite's {@link GroupRelay#move} would leave a gap, or that another parent has taken the
+     * satellite while this node was outside the ring. The listener must disconnect it.
+     */
     default void departureFailed(int satellite) {}
 
     /**

@@ -45,6 +45,9 @@ public interface ServiceContext {
         throw new UnsupportedOperationException("This node cannot send messages on behalf of other nodes.");
     }
 
+    /** Calls {@link carousel.api.totem.Totem#retainForeignSenders}, under the conditions that it states. */
+    default void retainForeignSenders(Set<Integer> nodeIds) {}
+
     /**
      * Returns the ids of the services that a ring member runs, as it announced them in the current or last
      * synchronisation. The set is empty for a node that is not a member, and omits services that

@@ -74,6 +74,11 @@ final class EngineServiceContext implements ServiceContext, NodeControl {
     }
 
     @Override
+    public void retainForeignSenders(Set<Integer> nodeIds) {
+        node.retainForeignSenders(nodeIds);
+    }
+
+    @Override
     public Set<Integer> servicesOf(int nodeId) {
         return node.servicesOf(nodeId);
     }

@@ -423,6 +423,10 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
         return sent(mayMulticast() && totem.multicastAs(senderNodeId, MessageGroup.EXECUTIVE, header, payload), header);
     }
 
+    void retainForeignSenders(Set<Integer> nodeIds) {
+        totem.retainForeignSenders(nodeIds);
+    }
+
     private boolean sent(boolean sent, ByteBuffer header) {
         if (sent) {
             services.sent(header);

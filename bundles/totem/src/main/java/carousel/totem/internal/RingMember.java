@@ -24,6 +24,7 @@ import carousel.totem.internal.token.TokenTimes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Implements {@link Totem}: the operations that the owner of a ring member uses to start, send, query and leave. {@link
@@ -128,6 +129,11 @@ public final class RingMember implements Totem, RingProgress {
         }
         tokenPassing.requestToken();
         return true;
+    }
+
+    @Override
+    public void retainForeignSenders(Set<Integer> nodeIds) {
+        sendQueues.retainForeignSenders(nodeIds);
     }
 
     @Override

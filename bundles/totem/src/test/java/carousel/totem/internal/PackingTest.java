@@ -12,6 +12,7 @@ import carousel.totem.internal.message.FrameSize;
 import carousel.totem.internal.message.MessagePacker;
 import carousel.totem.internal.message.MessageUnpacker;
 import carousel.totem.internal.wire.GroupHeader;
+import carousel.totem.internal.wire.Header;
 import carousel.totem.internal.wire.Mcast;
 import carousel.totem.internal.wire.PackedMessages;
 import carousel.totem.internal.wire.ValidationResult;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -244,6 +246,51 @@ class PackingTest {
         assertEquals(
                 List.of(message(10, 1), message(2000, 2), message(10, 3), message(10, 4), message(10, 5)),
                 member.takeDelivered());
+    }
+
+    @Test
+    void discardedSenderDoesNotDisturbTheMessagesThatAnotherMemberSendsForIt() {
+        MessagePacker previous = new MessagePacker(pool, UDP_MTU);
+        previous.setSender(1001);
+        add(previous, 4000, 1);
+        unpacker.unpack(sent(1, 1001, Objects.requireNonNull(previous.poll())));
+        previous.setSender(0);
+        add(previous, 10, 2);
+        previous.setSender(1002);
+        add(previous, 2000, 3);
+        previous.setSender(1001);
+        add(previous, 10, 4);
+
+        previous.retainForeignSenders(Set.of(1002));
+
+        MessagePacker next = new MessagePacker(pool, UDP_MTU);
+        add(next, 10, 5);
+        drain(next).forEach(frame -> unpacker.unpack(sent(2, 1001, frame)));
+        drain(previous).forEach(frame -> unpacker.unpack(sent(1, frame.foreignSender, frame)));
+        assertEquals(List.of(message(10, 5), message(10, 2), message(2000, 3)), member.takeDelivered());
+    }
+
+    @Test
+    void twoMembersThatSendForOneNodeLoseNoMessage() {
+        MessagePacker previous = new MessagePacker(pool, UDP_MTU);
+        MessagePacker next = new MessagePacker(pool, UDP_MTU);
+        add(previous, 4000, 1);
+        add(next, 4000, 2);
+        List<DatagramFrame> late = drain(previous);
+        List<DatagramFrame> current = drain(next);
+
+        for (int i = 0; i < late.size(); i++) {
+            unpacker.unpack(sent(1, 1001, late.get(i)));
+            unpacker.unpack(sent(2, 1001, current.get(i)));
+        }
+
+        assertEquals(List.of(message(4000, 1), message(4000, 2)), member.takeDelivered());
+    }
+
+    private static DatagramFrame sent(int member, int sender, DatagramFrame frame) {
+        Mcast.put(frame.bytes, frame.start, (byte) 2, member, 1, 0, RingId.NONE);
+        Header.nodeId(frame.bytes, frame.start, sender);
+        return frame;
     }
 
     @Test

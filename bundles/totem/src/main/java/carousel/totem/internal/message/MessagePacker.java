@@ -5,6 +5,7 @@ import carousel.totem.internal.wire.PackedMessages;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,6 +85,19 @@ public final class MessagePacker {
             finishFrame(frame, 0);
         }
         foreignSender = nodeId;
+    }
+
+    /** Discards the messages of all nodes outside the ring, except those of the given nodes. */
+    public void retainForeignSenders(Set<Integer> nodeIds) {
+        setSender(0);
+        for (int left = queue.size(); left > 0; left--) {
+            DatagramFrame frame = queue.removeFirst();
+            if (frame.foreignSender == 0 || nodeIds.contains(frame.foreignSender)) {
+                queue.addLast(frame);
+            } else {
+                pool.release(frame);
+            }
+        }
     }
 
     /** Queues the concatenation of the three arguments as one message. Check {@link #hasCapacityFor} first. */

@@ -12,7 +12,7 @@ import java.nio.ByteOrder;
 
 /**
  * Unpacks packets and reassembles fragmented messages (totem-wire 10). The messages that services send while they
- * synchronise after a ring change are reassembled in a second buffer per sender. An ordinary message that was
+ * synchronise after a ring change are reassembled in a second buffer per member. An ordinary message that was
  * incomplete at the ring change can thus be continued afterwards (protocol rule D-5).
  */
 public final class MessageUnpacker {
@@ -33,7 +33,13 @@ public final class MessageUnpacker {
             context.drop(ValidationResult.BAD_PACKET, frame.length);
             return;
         }
-        ReassemblyBuffer assembly = (context.transitionalStreams ? transitional : normal).of(sender);
+        // Two members can send for one outside node, so only the frames of one member form a sequence.
+        ReassemblyBuffer assembly =
+                (context.transitionalStreams ? transitional : normal).of(Mcast.systemFrom(bytes, frame.start));
+        if (assembly.sender != sender) { // The member has completed or abandoned its previous sender's message.
+            assembly.sender = sender;
+            discardUntilNextMessage(assembly, 0);
+        }
         int fragmented = PackedMessages.fragmented(bytes, packet);
         int continuation = PackedMessages.continuation(bytes, packet);
         if (assembly.isDiscarding || continuation != assembly.lastFragmented) {

@@ -5,13 +5,15 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
-/** The reassembly buffer for one sender's fragmented message (totem-wire 10). */
+/** The reassembly buffer for one member's fragmented message (totem-wire 10). */
 final class ReassemblyBuffer {
     /** The size of Corosync's reassembly buffer (totem-wire 14). */
     static final int MAX_BYTES = 1_048_576 + 65_536;
 
     private static final int INITIAL_BYTES = 131_072;
 
+    /** The node for which the member has sent its latest frame: itself, or a node outside the ring. */
+    int sender;
     /** Number of the last fragment received, or 0 if no message is being reassembled. */
     int lastFragmented;
     /** Whether packets are discarded until the start of a new message. */

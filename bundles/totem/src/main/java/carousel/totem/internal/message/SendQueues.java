@@ -4,6 +4,7 @@ import carousel.api.totem.MessageGroup;
 import carousel.totem.internal.RingContext;
 import carousel.totem.internal.wire.GroupHeader;
 import java.nio.ByteBuffer;
+import java.util.Set;
 
 /**
  * The two send queues: the normal queue, and the transitional queue that is used during synchronisation (protocol rule
@@ -62,6 +63,11 @@ public final class SendQueues {
      */
     public void resume() {
         normal.isolatePartlySentMessage();
+    }
+
+    /** Discards the normal queue's messages of all nodes outside the ring, except those of the given nodes. */
+    public void retainForeignSenders(Set<Integer> nodeIds) {
+        normal.retainForeignSenders(nodeIds);
     }
 
     /** Returns whether this node needs the token, because a message is queued or was rejected by a full queue. */

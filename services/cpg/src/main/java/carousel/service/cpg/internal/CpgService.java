@@ -591,6 +591,9 @@ final class CpgService implements ClusterService {
     public void syncInit(List<Integer> transitional, List<Integer> members, RingId ring) {
         delivery.flush();
         sync.init(transitional, members, ring);
+        if (sync.hasComeAlone()) {
+            relay.forgetOtherSatellites();
+        }
         relay.ringChanging(transitional, members, ring);
     }
 

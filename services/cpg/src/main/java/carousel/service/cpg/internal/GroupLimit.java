@@ -74,7 +74,7 @@ final class GroupLimit {
         this.sender = sender;
     }
 
-    /** Forgets the pending reservation when the node starts. */
+    /** Forgets the pending reservation when the node starts, or when its join is discarded. */
     void reset() {
         request = Request.NONE;
     }

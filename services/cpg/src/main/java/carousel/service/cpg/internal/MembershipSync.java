@@ -38,10 +38,14 @@ final class MembershipSync {
     /** The token visits that a daemon gets for its join list, which follows its down list only if it has members. */
     private static final int DAEMON_WAITS = 5;
 
+    /** The token visits without a join list after which the other parents are taken to have sent all of theirs. */
+    private static final int QUIET_WAITS = 5;
+
     /** The next step of {@link #process}. */
     private enum Step {
         COLLECT,
         ANNOUNCE,
+        YIELD,
         SELECT,
         LIST
     }
@@ -77,6 +81,11 @@ final class MembershipSync {
     private Step step = Step.COLLECT;
     private int waits;
     private int daemonWaits;
+    private int quietWaits;
+    private boolean hasComeAlone;
+
+    /** The satellites of this node for which a join list has arrived in this synchronisation. */
+    private final Set<Integer> listedSatellites = new TreeSet<>();
 
     /** The group processes of this node and its satellites, by node id. */
     private final Map<Integer, List<CpgMessages.GroupProcess>> processes = new LinkedHashMap<>();
@@ -127,6 +136,13 @@ final class MembershipSync {
         // Do not clear the set: a node that left during an aborted synchronisation counts as lost even if it has
         // rejoined.
         activated.stream().filter(node -> !transitional.contains(node)).forEach(left::add);
+        int self = service.nodeId();
+        hasComeAlone = members.size() > 1 && members.contains(self) && transitional.equals(List.of(self));
+    }
+
+    /** Returns whether this is a ring node that has met other nodes, none of which was in its previous ring. */
+    boolean hasComeAlone() {
+        return hasComeAlone;
     }
 
     /**
@@ -139,6 +155,9 @@ final class MembershipSync {
             step = Step.ANNOUNCE;
         }
         if (step == Step.ANNOUNCE && announce(context)) {
+            step = Step.YIELD;
+        }
+        if (step == Step.YIELD && yieldSatellites(context)) {
             step = Step.SELECT;
         }
         if (step == Step.SELECT && select(context)) {
@@ -173,18 +192,45 @@ final class MembershipSync {
                         EMPTY);
     }
 
+    /**
+     * Waits for the join lists of the other parents, and gives up the satellites that they have taken while this node
+     * was outside the ring. Of two nodes, only one that was excluded waits, because each would wait for the other.
+     */
+    private boolean yieldSatellites(ServiceContext context) {
+        boolean wasExcluded = !Collections.disjoint(left, members);
+        if (!hasComeAlone || !relay.hasSatellites() || (members.size() == 2 && !wasExcluded)) {
+            return true;
+        }
+        if (awaitsDownList(context) || quietWaits++ < QUIET_WAITS) {
+            return false;
+        }
+        if (!listedSatellites.isEmpty()) {
+            processes.keySet().removeAll(listedSatellites);
+            relay.surrender(listedSatellites);
+        }
+        return true;
+    }
+
+    /** Returns whether to wait another token visit for a down list, and counts that visit. */
+    private boolean awaitsDownList(ServiceContext context) {
+        for (int node : members) {
+            boolean runsCpg = context.servicesOf(node).contains(CpgMessages.SERVICE_ID);
+            if (runsCpg && node != service.nodeId() && !announced.contains(node) && waits < MAX_WAITS) {
+                waits++;
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Removes the processes that do not fit into the merged groups. A ring that has only lost nodes does not wait. */
     private boolean select(ServiceContext context) {
         boolean isMerge = !activated.containsAll(members) || !Collections.disjoint(left, members);
         if (!isMerge || nominated.isEmpty()) {
             return true;
         }
-        for (int node : members) {
-            boolean runsCpg = context.servicesOf(node).contains(CpgMessages.SERVICE_ID);
-            if (runsCpg && node != service.nodeId() && !announced.contains(node) && waits < MAX_WAITS) {
-                waits++;
-                return false;
-            }
+        if (awaitsDownList(context)) {
+            return false;
         }
         if (hasDaemon() && daemonWaits < DAEMON_WAITS) {
             daemonWaits++;
@@ -235,6 +281,10 @@ final class MembershipSync {
             parentListReceived(message);
             return;
         }
+        quietWaits = 0;
+        if (relay.serves(node)) {
+            listedSatellites.add(node);
+        }
         for (int i = 0; i < CpgMessages.joinListEntries(message); i++) {
             CpgMessages.GroupProcess process = CpgMessages.joinListEntry(message, i);
             listedIn(process.group()).add(new GroupMember(node, process.processId()));
@@ -283,6 +333,8 @@ final class MembershipSync {
         step = Step.COLLECT;
         waits = 0;
         daemonWaits = 0;
+        quietWaits = 0;
+        listedSatellites.clear();
         processes.clear();
         nominated = List.of();
         unsentNotices.clear();

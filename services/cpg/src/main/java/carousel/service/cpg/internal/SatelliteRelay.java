@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +72,10 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
 
         /** Whether this node has sent the mark that moves the satellite to another parent. */
         boolean isDeparting;
+
+        boolean hasProcessIn(GroupName group) {
+            return processes.stream().anyMatch(process -> process.group().equals(group));
+        }
     }
 
     private final CpgService service;
@@ -80,6 +85,8 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
     private final TreeMap<Integer, Satellite> satellites = new TreeMap<>();
     /** The satellite for which each undelivered marker message was sent. */
     private final Map<Long, Satellite> markers = new HashMap<>();
+    /** The satellites that have a {@code rejoinMarker}, and possibly some that no longer have one. */
+    private final Set<Integer> rejoining = new HashSet<>();
     /** The moves whose marks this node has delivered while the ring was changing. */
     private final List<MoveMark> uncertainDepartures = new ArrayList<>();
 
@@ -333,6 +340,45 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
         }
     }
 
+    // ---- returning to the ring
+
+    /**
+     * Forgets the satellites that this node does not serve, because it has come alone to a ring with other nodes.
+     *
+     * <ul>
+     *   <li>Their unsent messages and leaves are discarded. Another parent may be sending for them, and a Corosync
+     *       daemon cannot reassemble the frames of two parents under one node id.
+     *   <li>Their processes leave their groups on this node only, which has missed their messages. The synchronisation
+     *       adds those that still run.
+     * </ul>
+     */
+    void forgetOtherSatellites() {
+        sender.retainSatellites(Objects.requireNonNull(service.context()), satellites.keySet());
+        Set<Integer> others = new HashSet<>();
+        groups.forEach(group -> group.members().list().forEach(member -> others.add(member.nodeId())));
+        others.removeAll(satellites.keySet());
+        service.ringMembers().forEach(others::remove);
+        others.remove(service.nodeId());
+        processes(others).forEach((node, lost) -> {
+            for (CpgMessages.GroupProcess process : lost) {
+                service.deliver(
+                        CpgMessages.PROCLEAVE,
+                        node,
+                        CpgMessages.process(
+                                CpgMessages.PROCLEAVE, process.group(), process.processId(), Reason.NODEDOWN));
+            }
+        });
+    }
+
+    /** Gives up satellites that another parent has taken, although their connections here still appear to be open. */
+    void surrender(Set<Integer> taken) {
+        for (int id : taken) {
+            handOver(id);
+            withListener(current -> current.departureFailed(id));
+        }
+        forgetOtherSatellites();
+    }
+
     // ---- planned moves
 
     @Override
@@ -411,6 +457,10 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
 
     boolean serves(int nodeId) {
         return satellites.containsKey(nodeId);
+    }
+
+    boolean hasSatellites() {
+        return !satellites.isEmpty();
     }
 
     /** Notifies a satellite that the group of one of its processes is full. */
@@ -536,6 +586,7 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
         } else if (satellite.processes.contains(process) && !satellite.pendingJoins.contains(process)) {
             resend(node, CpgMessages.process(CpgMessages.PROCJOIN, process.group(), process.processId(), Reason.JOIN));
             satellite.rejoinMarker = sendMarker(satellite);
+            rejoining.add(node);
         }
     }
 
@@ -569,11 +620,32 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
             Group group = groups.find(message);
             List<Integer> recipients = (group == null || isForServicesOnly(group, function, senderNodeId, message))
                     ? List.of()
-                    : group.nodesAmong(admitted(), changes);
+                    : recipients(group, senderNodeId);
             if (!recipients.isEmpty()) {
                 current.delivered(recipients, senderNodeId, message);
             }
         }
+    }
+
+    /**
+     * Returns the satellites that receive a group's message. A satellite ignores a leave that it has not requested, so
+     * it must keep receiving until it has rejoined. Its own messages reach it when they are resent.
+     */
+    private List<Integer> recipients(Group group, int senderNodeId) {
+        List<Integer> members = group.nodesAmong(admitted(), changes);
+        if (rejoining.isEmpty()) {
+            return members;
+        }
+        Set<Integer> all = new TreeSet<>(members);
+        for (int id : List.copyOf(rejoining)) {
+            Satellite satellite = satellites.get(id);
+            if (satellite == null || satellite.rejoinMarker == 0) {
+                rejoining.remove(id);
+            } else if (satellite.isAdmitted && id != senderNodeId && satellite.hasProcessIn(group.name())) {
+                all.add(id);
+            }
+        }
+        return List.copyOf(all);
     }
 
     private static boolean isForServicesOnly(Group group, int function, int senderNodeId, ByteBuffer message) {

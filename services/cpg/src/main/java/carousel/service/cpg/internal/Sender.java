@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 
 /** Sends the joins, leaves and messages of sessions as fast as the ring accepts them. Use it on the event loop only. */
 final class Sender {
@@ -44,6 +45,16 @@ final class Sender {
      */
     void sendFirst(int nodeId, ByteBuffer message) {
         priorityQueue.add(new PriorityMessage(nodeId, message));
+    }
+
+    /** Discards the unsent messages of all satellites except these, here and in the ring's send queue. */
+    void retainSatellites(ServiceContext ring, Set<Integer> nodeIds) {
+        PriorityMessage head = priorityQueue.peek();
+        priorityQueue.removeIf(queued -> queued.nodeId() != ring.nodeId() && !nodeIds.contains(queued.nodeId()));
+        if (head != null && head.nodeId() != ring.nodeId() && !nodeIds.contains(head.nodeId())) {
+            service.limit().reset();
+        }
+        ring.retainForeignSenders(nodeIds);
     }
 
     boolean hasPriorityMessages() {

@@ -141,6 +141,13 @@ final class FakeRing {
         }
 
         @Override
+        public void retainForeignSenders(Set<Integer> nodeIds) {
+            Objects.requireNonNull(ring)
+                    .held
+                    .removeIf(sent -> sent.member() == id && sent.node() != id && !nodeIds.contains(sent.node()));
+        }
+
+        @Override
         public long nanoTime() {
             return 0;
         }

@@ -13,6 +13,7 @@ import carousel.api.totem.RingId;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,12 @@ final class FakeSatellite implements ServiceContext {
     static class Carrier implements RelayListener {
         final Map<Integer, FakeSatellite> satellites = new TreeMap<>();
         BiConsumer<Integer, ByteBuffer> datagrams = (satellite, datagram) -> {};
+        final List<Integer> disconnected = new ArrayList<>();
+
+        @Override
+        public void departureFailed(int satellite) {
+            disconnected.add(satellite);
+        }
 
         @Override
         public void datagramReceived(int satellite, ByteBuffer datagram) {

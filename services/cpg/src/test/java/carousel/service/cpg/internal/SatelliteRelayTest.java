@@ -3,6 +3,7 @@ package carousel.service.cpg.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
@@ -19,6 +20,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Satellites in the groups of a ring of two. */
 class SatelliteRelayTest {
@@ -304,6 +307,91 @@ class SatelliteRelayTest {
         guest().close();
         ring.run();
         assertEquals("members [2] left [1001LEAVE] joined []", last(inRing), "its own leave is one");
+    }
+
+    @Test
+    void wronglyRemovedSatelliteMissesNoMessage() {
+        begin();
+        outside.lines.clear();
+        two.multicastAs(
+                1001,
+                CpgMessages.process(
+                        CpgMessages.PROCLEAVE, GroupName.of("g"), guest().self().processId(), Reason.NODEDOWN),
+                ByteBuffer.allocate(0));
+        send(member, "before the rejoin");
+        ring.runTasks(two);
+        ring.run();
+        send(member, "after the rejoin");
+        ring.run();
+        assertEquals(
+                List.of("message 2 before the rejoin", "message 2 after the rejoin"),
+                outside.lines.stream()
+                        .filter(line -> line.startsWith("message"))
+                        .toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void excludedParentSendsNothingForASatelliteThatHasAnotherParent(boolean hasNoticedTheLoss) {
+        begin();
+        RecordingListener onOldParent = new RecordingListener();
+        one.join("g", onOldParent);
+        CpgSession exiting = satellite.join("h", new RecordingListener());
+        ring.run();
+        ring.form(two); // Node 1 is frozen from here on.
+        satellite.loseParent();
+        exiting.close();
+        ring.run();
+        FakeSatellite.Carrier next = new FakeSatellite.Carrier();
+        two.service.relay().setListener(next);
+        satellite.connect(two, next);
+        ring.run();
+        send(guest(), "missed by the old parent");
+        ring.run();
+        inRing.lines.clear();
+        onOldParent.lines.clear();
+
+        carrier.satellites.put(1001, new FakeSatellite(1001, one)); // The old connection leads nowhere.
+        assertTrue(one.service.relay().multicast(1001, CpgMessages.mcast(GroupName.of("g"), guest().self(), 7)));
+        if (hasNoticedTheLoss) {
+            one.service.relay().dismiss(1001, Reason.NODEDOWN);
+        }
+        ring.form(one, two);
+        send(guest(), "after the merge");
+        ring.run();
+
+        assertEquals(
+                List.of(
+                        "members [1, 2, 1001] left [] joined [1NODEUP]",
+                        "ring 1.c [1, 2]",
+                        "message 1001 after the merge"),
+                inRing.lines);
+        assertEquals(
+                List.of(
+                        "members [1, 2] left [1001NODEDOWN] joined []",
+                        "members [1] left [2NODEDOWN] joined []",
+                        "members [1, 2, 1001] left [] joined [2NODEUP, 1001NODEUP]",
+                        "ring 1.c [1, 2]",
+                        "message 1001 after the merge"),
+                onOldParent.lines);
+        assertEquals(List.of(), members(two.service, "h"));
+        assertEquals(hasNoticedTheLoss ? List.of() : List.of(1001), carrier.disconnected);
+    }
+
+    @Test
+    void excludedNodeLearnsThatItHasMissedMessagesOfAnotherNodesSatellite() {
+        begin();
+        ring.form(one);
+        send(guest(), "missed");
+        ring.run();
+        inRing.lines.clear();
+        ring.form(one, two);
+        assertEquals(
+                List.of(
+                        "members [2] left [1001NODEDOWN] joined []",
+                        "members [2, 1001] left [] joined [1001NODEUP]",
+                        "ring 1.c [1, 2]"),
+                inRing.lines);
     }
 
     @Test

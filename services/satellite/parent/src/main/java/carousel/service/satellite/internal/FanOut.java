@@ -137,7 +137,8 @@ final class FanOut implements RelayListener {
     public void departureFailed(int satellite) {
         SatelliteConnection connection = connections.get(satellite);
         if (connection != null) {
-            connection.close(Reason.NODEDOWN, "a failure in the ring has interrupted its move");
+            connection.close(
+                    Reason.NODEDOWN, "a failure in the ring has interrupted its move, or given it another parent");
         }
     }
 
