@@ -35,8 +35,12 @@ final class Barriers {
         senders.clear();
     }
 
-    /** Sends the barrier of the current service. */
+    /** Sends the barrier of the current service, or waits for the next token visit if a hosted service does. */
     void send() {
+        if (service == 0 && !hostedServices.stream().allMatch(HostedServices::process)) {
+            node.totem().wantTokenSteps(true);
+            return;
+        }
         NodeLog log = node.log();
         int number = checker.nextNumber(log, Stream.SYNCHRONISATION);
         ByteBuffer barrier = ByteBuffer.allocate(BARRIER_BYTES).order(ByteOrder.LITTLE_ENDIAN);

@@ -37,4 +37,9 @@ interface HostedServices {
 
     /** The node died. */
     default void ended() {}
+
+    /** Advances the synchronisation at a token visit. Returns false if that needs a further visit. */
+    default boolean process() {
+        return true;
+    }
 }

@@ -43,6 +43,7 @@ final class ParentMember implements HostedServices, ServiceContext {
     private List<Integer> members = List.of();
     private boolean synchronised;
     private boolean processing;
+    private int processedServices;
     /** The effects that each member applies when it delivers this node's next message. */
     private List<Consumer<ParentMember>> unsent = new ArrayList<>();
     /** The effects that each member applies when it delivers this node's next synchronisation message. */
@@ -134,6 +135,8 @@ final class ParentMember implements HostedServices, ServiceContext {
         synchronised = false;
         members = newMembers;
         ring = newRing;
+        processedServices = 0;
+        unsentLists.clear();
         services.forEach(service -> service.syncInit(transitional, newMembers, newRing));
     }
 
@@ -141,7 +144,6 @@ final class ParentMember implements HostedServices, ServiceContext {
     public void sent(Stream stream, int number) {
         List<Consumer<ParentMember>> effects;
         if (stream == Stream.SYNCHRONISATION) {
-            process();
             effects = unsentLists;
             unsentLists = new ArrayList<>();
         } else {
@@ -153,14 +155,15 @@ final class ParentMember implements HostedServices, ServiceContext {
         }
     }
 
-    private void process() {
+    @Override
+    public boolean process() {
         processing = true;
-        for (ClusterService service : services) {
-            if (!service.syncProcess()) {
-                throw new IllegalStateException(service.name() + " waits, and nothing was refused");
-            }
+        while (processedServices < services.size()
+                && services.get(processedServices).syncProcess()) {
+            processedServices++;
         }
         processing = false;
+        return processedServices == services.size();
     }
 
     @Override
