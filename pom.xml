@@ -100,6 +100,7 @@
     <module>itests/spring-boot/boot3</module>
     <module>itests/spring-boot/boot4</module>
     <module>itests/load</module>
+    <module>itests/growth</module>
     <module>itests/satellites</module>
     <module>itests/benchmarks</module>
     <module>itests</module>

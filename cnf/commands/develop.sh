@@ -95,6 +95,7 @@ Runs a benchmark on this machine, and compares with the other product if it is i
   start       the CPU time of a node's start, on several JDKs or compared with another source tree
   scale       CPU time per message and node in a ring of 16, cold and warm, compared with Corosync
   stats       the time of a call of "corosync-cmapctl -m stats", compared with Corosync
+  growth      CPU time and heap of each feature at a usual size and at ten times that, compared with Corosync
   cluster     three nodes compared with three Corosync daemons: failover, memory, time to form a ring, and more
   database    outages of PostgreSQL on a shared disk after a power loss and a move, compared with Pacemaker and sbd
   faults      stalls and latency on a healthy node while a peer or the network is faulty, compared with Corosync
@@ -122,7 +123,7 @@ bench() {
     [ $# -eq 0 ] || shift
     case $kind in
         cluster | console | database | faults | jgroups | knet | maglev | sam | satellites) exec "$root/itests/benchmarks/run-$kind" "$@" ;;
-        busy | cold | coordination | cpu | embedded | failover | flood | host | recovery | scale | start | stats | throughput)
+        busy | cold | coordination | cpu | embedded | failover | flood | growth | host | recovery | scale | start | stats | throughput)
             exec "$root/itests/benchmarks/run-scenario" "$kind" "$@"
             ;;
         ipc) exec "$root/itests/benchmarks/run-cluster" ipc "$@" ;;

@@ -16,6 +16,10 @@ class Failure(Exception):
     """A benchmark cannot continue. The message is printed without a stack trace."""
 
 
+class Interrupted(Failure):
+    """The user has stopped the benchmark."""
+
+
 def await_true(
     description: str,
     condition: Callable[[], object],

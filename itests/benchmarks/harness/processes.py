@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
-from harness.failure import TIMEOUT_SECONDS, Failure
+from harness.failure import TIMEOUT_SECONDS, Failure, Interrupted
 
 STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 
@@ -23,7 +23,7 @@ def fail_on_signals() -> None:
     def interrupt(*_: object) -> None:
         for number in STOP_SIGNALS:
             signal.signal(number, signal.SIG_IGN)
-        raise Failure("interrupted")
+        raise Interrupted("interrupted")
 
     for number in STOP_SIGNALS:
         signal.signal(number, interrupt)

@@ -1,0 +1,1 @@
+"""The fixtures and the rows of "./carousel bench growth"."""
