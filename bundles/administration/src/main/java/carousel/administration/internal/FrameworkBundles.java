@@ -173,17 +173,26 @@ final class FrameworkBundles implements BundleRunner {
         missingDependency.removeIf(bundle -> bundle.getState() == Bundle.UNINSTALLED);
         // A bundle that an administrator has stopped on this node stays stopped.
         Stream.concat(deployed().stream(), missingDependency.stream())
-                .filter(bundle -> bundle.adapt(BundleStartLevel.class).isPersistentlyStarted())
+                .filter(FrameworkBundles::isPersistentlyStarted)
                 .forEach(starting::add);
         for (Bundle bundle : starting) {
             try {
-                replacer.start(bundle, 0);
+                // Even for a running bundle, a start takes a thread and rewrites a file in the framework's cache.
+                if (bundle.getState() == Bundle.ACTIVE && isPersistentlyStarted(bundle)) {
+                    replacer.requireWorking(bundle);
+                } else {
+                    replacer.start(bundle, 0);
+                }
             } catch (BundleException e) {
                 problems.putIfAbsent(bundle.getSymbolicName(), String.valueOf(e.getMessage()));
             }
         }
         missingDependency.removeIf(bundle -> bundle.getState() == Bundle.ACTIVE);
         return problems;
+    }
+
+    private static boolean isPersistentlyStarted(Bundle bundle) {
+        return bundle.adapt(BundleStartLevel.class).isPersistentlyStarted();
     }
 
     private List<Bundle> deployed() {

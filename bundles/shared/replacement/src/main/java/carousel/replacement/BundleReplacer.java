@@ -227,7 +227,7 @@ public final class BundleReplacer {
             suspend(bundle);
             throw new BundleException(conflict.get(), BundleException.DUPLICATE_BUNDLE_ERROR);
         }
-        requireWorking(bundle, BundleParts.NONE);
+        requireWorking(bundle);
         if (!wasActive) {
             logStart(bundle);
         }
@@ -283,6 +283,11 @@ public final class BundleReplacer {
                 throw e;
             }
         }
+    }
+
+    /** Throws if a component, service or provider of an active bundle has failed. */
+    public void requireWorking(Bundle bundle) throws BundleException, InterruptedException {
+        requireWorking(bundle, BundleParts.NONE);
     }
 
     /** @param earlier the parts of the version that the bundle replaces */
