@@ -16,11 +16,15 @@ sub read_proc {
     return $text;
 }
 
-# Returns the name, the process group and the children of each process that has not exited, by its id.
+sub all_pids {
+    opendir my $directory, '/proc' or return;
+    return grep { /^\d+$/ } readdir $directory;
+}
+
+# Returns the name, the process group and the children of each of these processes that has not exited, by its id.
 sub read_processes {
     my (%processes, %children);
-    opendir my $directory, '/proc' or return {};
-    for my $pid (grep { /^\d+$/ } readdir $directory) {
+    for my $pid (@_) {
         my ($name, $parent, $group) = read_proc("$pid/stat") =~ /\((.*)\) [^Z] (\d+) (\d+)/s or next;
         $processes{$pid} = { name => $name, group => $group, children => $children{$pid} //= [] };
         push @{ $children{$parent} }, $pid;
@@ -69,7 +73,7 @@ sub leave_sessions {
         }
         # A parent moves before its children, so the second pass finds those that it has started meanwhile.
         move_to($cgroup, with_descendants($processes, $leader));
-        move_to($cgroup, with_descendants(read_processes(), $leader));
+        move_to($cgroup, with_descendants(read_processes(all_pids()), $leader));
     }
 }
 
@@ -105,7 +109,7 @@ sub fetch_unit {
     $cgroup ||= "/system.slice/$unit";
     if (my @orphans = left_by_su($processes, $unit)) {
         move_to($cgroup, @orphans);
-        move_to($cgroup, left_by_su(read_processes(), $unit));
+        move_to($cgroup, left_by_su(read_processes(all_pids()), $unit));
     }
     push @roots, grep { is_named_su($processes->{$_}) && has_mark($_, "CAROUSEL_SAM_UNIT=$unit\0") } keys %$processes;
     leave_sessions($processes, $cgroup, $main, @roots);
@@ -126,7 +130,7 @@ sub fetch_all {
 }
 
 if (!caller) {
-    @ARGV ? fetch_unit(read_processes(), @ARGV) : fetch_all(read_processes());
+    @ARGV ? fetch_unit(read_processes(all_pids()), @ARGV) : fetch_all(read_processes(all_pids()));
     exit $status;
 }
 1;

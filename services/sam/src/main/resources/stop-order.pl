@@ -38,8 +38,10 @@ sub writes_to {
     return grep { open_file($pid, $_) eq $file } 1, 2;
 }
 
-my $processes = read_processes();
+# Only su needs the host's other processes. Reading them all would make the stop of many applications quadratic.
 my %is_target = map { $_ => 1 } @targets;
+my $processes = read_processes(grep { $is_target{$_} || $is_target{ -getpgrp($_) } } all_pids());
+$processes = read_processes(all_pids()) if grep { is_named_su($_) } values %$processes;
 my @addressed = grep { $is_target{$_} || $is_target{ -$processes->{$_}{group} } } keys %$processes;
 my @su = grep { is_su($processes->{$_}) } @addressed;
 my %is_recipient = map { $_ => 1 } grep { !is_su($processes->{$_}) } @addressed, with_descendants($processes, @su);
@@ -104,7 +106,7 @@ pause_su();
 send_signal((grep { !$is_waiting{$_} } keys %is_recipient), newcomers());
 while (%is_waiting || @su) {
     select undef, undef, undef, $POLL_SECONDS;
-    $processes = read_processes();
+    $processes = read_processes(all_pids());
     release_readers();
     kill 'CONT', grep { $processes->{$_} && !is_su($processes->{$_}) } @su;
     @su = grep { $processes->{$_} && is_su($processes->{$_}) } @su;
