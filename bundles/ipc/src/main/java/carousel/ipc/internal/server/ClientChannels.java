@@ -63,9 +63,6 @@ interface ClientChannels {
     /** Returns whether the client has read all events sent to it. */
     boolean areEventsRead();
 
-    /** Returns whether polling {@link #nextRequest} finds a request sooner than the listener is notified of it. */
-    boolean supportsPolling();
-
     /** Returns whether each event must be announced by a byte on the setup socket. */
     boolean announcesEvents();
 

@@ -92,7 +92,6 @@ final class ClientConnection implements IpcClient, ClientChannels.Listener {
     private RequestState requestState = RequestState.IDLE;
     private final ClientFlowControl flowControl;
     private final ClientActivity activity = new ClientActivity();
-    private final BusyClientPolling polling;
 
     /** Whether {@link #serve()} is on the stack. A session may respond or close the connection during a request. */
     private boolean serving;
@@ -125,7 +124,6 @@ final class ClientConnection implements IpcClient, ClientChannels.Listener {
         this.setup = setup;
         this.backlog = backlog;
         queued = new EventQueue(backlog.memory());
-        polling = new BusyClientPolling(loop, this::serve, Runtime.getRuntime().availableProcessors());
         this.statistics = statistics;
         flowControl = new ClientFlowControl(channels, statistics);
         this.onClosed = onClosed;
@@ -297,7 +295,6 @@ final class ClientConnection implements IpcClient, ClientChannels.Listener {
                 if (request == null) {
                     break;
                 }
-                polling.requestReceived();
                 serve(request);
             }
         } catch (IOException e) {
@@ -405,9 +402,6 @@ final class ClientConnection implements IpcClient, ClientChannels.Listener {
         try {
             channels.respond(response);
             statistics.responses++;
-            if (channels.supportsPolling()) {
-                polling.responseSent();
-            }
             return true;
         } catch (IOException e) {
             broken(String.valueOf(e.getMessage()));
@@ -558,7 +552,6 @@ final class ClientConnection implements IpcClient, ClientChannels.Listener {
         }
         queued.clear();
         backlog.left(this);
-        polling.stop();
         setup.close();
         if (!serving) { // otherwise the session may still be reading a request from the mapped memory
             channels.close();

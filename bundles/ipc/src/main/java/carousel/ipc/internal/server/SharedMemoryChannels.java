@@ -88,11 +88,6 @@ final class SharedMemoryChannels implements ClientChannels {
     }
 
     @Override
-    public boolean supportsPolling() {
-        return true;
-    }
-
-    @Override
     public boolean announcesEvents() {
         return true;
     }

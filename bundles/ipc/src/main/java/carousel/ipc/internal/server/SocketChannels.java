@@ -186,11 +186,6 @@ final class SocketChannels implements ClientChannels {
     }
 
     @Override
-    public boolean supportsPolling() {
-        return false;
-    }
-
-    @Override
     public boolean announcesEvents() {
         return false;
     }

@@ -220,11 +220,6 @@ abstract class ConnectionFixture {
         }
 
         @Override
-        public boolean supportsPolling() {
-            return true;
-        }
-
-        @Override
         public boolean announcesEvents() {
             return true;
         }
