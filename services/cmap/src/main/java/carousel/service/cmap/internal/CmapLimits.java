@@ -30,7 +30,7 @@ record CmapLimits(long heapBytes) {
     /** Returns the size up to which a client may fill the map by writing this key. */
     long storedBytes(String key) {
         long bytes = heapBytes / 8;
-        return CONTROL_PREFIXES.stream().anyMatch(key::startsWith) ? bytes + bytes / 8 : bytes;
+        return KeyValidation.hasPrefix(key, CONTROL_PREFIXES) ? bytes + bytes / 8 : bytes;
     }
 
     /** Returns the limit on the events that listeners have not handled yet. */

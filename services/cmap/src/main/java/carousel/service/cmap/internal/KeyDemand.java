@@ -25,6 +25,9 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 public final class KeyDemand {
     private final @Nullable CmapTrack track;
 
+    /** The section of the last key, with its dot. Keys come in runs, and a section needs to be named only once. */
+    private volatile String lastSection = ".";
+
     /** Watches the map. {@code demand} is null if another application hosts the node; all bundles have started then. */
     @Activate
     public KeyDemand(
@@ -42,10 +45,11 @@ public final class KeyDemand {
         }
     }
 
-    private static void added(String key, Consumer<String> demand) {
+    private void added(String key, Consumer<String> demand) {
         int dot = key.indexOf('.');
         // Most keys are counters, which are added by the hundred while the node starts.
-        if (dot > 0 && !key.startsWith("runtime.")) {
+        if (dot > 0 && !key.startsWith("runtime.") && !key.startsWith(lastSection)) {
+            lastSection = key.substring(0, dot + 1);
             demand.accept(key.substring(0, dot));
         }
     }

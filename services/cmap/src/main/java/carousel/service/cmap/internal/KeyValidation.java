@@ -5,6 +5,7 @@ import carousel.api.CorosyncStatus;
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.Icmap;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /** Validates keys and values (services reference 5.1). */
 final class KeyValidation {
@@ -25,6 +26,16 @@ final class KeyValidation {
                                 + "', expected letters, digits and . _ - / : only.");
             }
         }
+    }
+
+    /** Returns whether a key starts with one of the prefixes. Each write calls it, so it avoids the cost of a stream. */
+    static boolean hasPrefix(String key, List<String> prefixes) {
+        for (String prefix : prefixes) {
+            if (key.startsWith(prefix)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean isAllowed(char character) {

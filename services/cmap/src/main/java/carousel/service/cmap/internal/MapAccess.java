@@ -190,7 +190,7 @@ final class MapAccess implements Cmap, DirectCmap {
     }
 
     private static boolean isConfiguration(String key) {
-        return !key.equals(CANCEL_WAIT_FOR_ALL) && CONFIGURATION.stream().anyMatch(key::startsWith);
+        return !key.equals(CANCEL_WAIT_FOR_ALL) && KeyValidation.hasPrefix(key, CONFIGURATION);
     }
 
     /** Asks the node to change a setting. The store is updated when the node reports the new configuration. */

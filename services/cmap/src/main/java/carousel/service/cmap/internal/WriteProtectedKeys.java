@@ -53,7 +53,7 @@ final class WriteProtectedKeys {
     private WriteProtectedKeys() {}
 
     static void check(String key) {
-        if (KEYS.contains(key) || PREFIXES.stream().anyMatch(key::startsWith)) {
+        if (KEYS.contains(key) || KeyValidation.hasPrefix(key, PREFIXES)) {
             throw new CorosyncException(CorosyncStatus.ACCESS, "The key " + key + " is read-only.");
         }
     }
