@@ -103,7 +103,7 @@ public final class MaglevCommand {
         if (condition == null) {
             throw new IllegalStateException(
                     report.problem().isEmpty()
-                            ? MaglevService.NOT_CONFIGURED
+                            ? service.whyInactive()
                             : "The load balancer's configuration is not in effect yet. " + report.problem());
         }
         ForwardingState state = condition.readiness().state();

@@ -113,6 +113,25 @@ class MaglevCommandTest {
                 assertThrows(IllegalStateException.class, () -> run()).getMessage());
     }
 
+    @Test
+    void doesNotDenyTheFirstKeysBeforeTheyAreInstalled() throws Exception {
+        String starting =
+                "The load balancer has not started on this node. Try again, and see the log if it does not start.";
+        balancer.blockInstaller();
+        balancer.set("tunnel.1", "10.99.0.1");
+        assertEquals(
+                starting,
+                assertThrows(IllegalStateException.class, () -> run("drain", "10.77.0.11"))
+                        .getMessage());
+
+        balancer.configure();
+        assertEquals(
+                starting, assertThrows(IllegalStateException.class, () -> run()).getMessage());
+
+        balancer.resumeInstaller();
+        assertTrue(run().contains("192.0.2.10"));
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

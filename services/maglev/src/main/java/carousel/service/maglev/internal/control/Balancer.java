@@ -401,7 +401,8 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     StateAgreement requireChangeable() {
         StateAgreement current = agreement;
         if (current == null) {
-            throw new IllegalStateException(MaglevService.NOT_CONFIGURED);
+            throw new IllegalStateException(
+                    MaglevService.whyInactive(!keys.read().isEmpty()));
         }
         if (!isQuorate.getAsBoolean()) {
             throw new IllegalStateException("Without quorum, the maglev configuration cannot change.");

@@ -57,9 +57,6 @@ import org.slf4j.LoggerFactory;
  * service has no ring messages of its own, because the balancers communicate through a process group.
  */
 public final class MaglevService extends AbstractClusterService implements LocalService, LeaseListener {
-    /** The message for a command on a node without {@code maglev.*} keys. */
-    public static final String NOT_CONFIGURED = "The load balancer is not configured: this node has no maglev.* keys.";
-
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
     private static final int SERVICE_ID = 33;
     private static final int HASH_KEY_BYTES = 16;
@@ -360,6 +357,18 @@ public final class MaglevService extends AbstractClusterService implements Local
         return onBalancer(found -> found.change(change));
     }
 
+    /** Returns the error message for a command that finds no running balancer. It may be called on any thread. */
+    public String whyInactive() {
+        Icmap keys = map;
+        return whyInactive(keys == null || !keys.entries(MapKeys.PREFIX).isEmpty());
+    }
+
+    static String whyInactive(boolean mayHaveKeys) {
+        return mayHaveKeys
+                ? "The load balancer has not started on this node. Try again, and see the log if it does not start."
+                : "The load balancer is not configured: this node has no maglev.* keys.";
+    }
+
     /** Fails as any {@link #change} would fail now. Completes on the event loop. */
     public CompletableFuture<Void> checkChange() {
         return onBalancer(found -> {
@@ -371,7 +380,7 @@ public final class MaglevService extends AbstractClusterService implements Local
     private <T> CompletableFuture<T> onBalancer(Function<Balancer, CompletableFuture<T>> request) {
         CompletableFuture<Balancer> running = new CompletableFuture<>();
         CompletableFuture<T> result = running.thenCompose(request);
-        Runnable fail = () -> running.completeExceptionally(new IllegalStateException(NOT_CONFIGURED));
+        Runnable fail = () -> running.completeExceptionally(new IllegalStateException(whyInactive()));
         Runnable start = () -> {
             if (balancer == null) {
                 fail.run();
