@@ -11,6 +11,7 @@ import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.CmapValue;
 import carousel.api.loop.EventLoop;
 import carousel.api.quorum.Votequorum;
+import carousel.api.totem.Totem;
 import carousel.common.log.Futures;
 import carousel.common.log.LogLimiter;
 import carousel.satellite.link.Call;
@@ -190,9 +191,22 @@ final class SatelliteRequestHandler {
         return service;
     }
 
+    /** Stops at the size of a frame, so that the event loop never encodes a whole map only to discard it. */
     private Result readableKeys(NavigableMap<String, CmapValue> entries) {
-        NavigableMap<String, CmapValue> readable = new TreeMap<>(entries);
-        readable.keySet().removeIf(key -> !rights.mayRead(key));
+        NavigableMap<String, CmapValue> readable = new TreeMap<>();
+        long bytes = 0;
+        for (Map.Entry<String, CmapValue> entry : entries.entrySet()) {
+            if (rights.mayRead(entry.getKey())) {
+                readable.put(entry.getKey(), entry.getValue());
+                bytes += entry.getKey().length() + SatelliteRights.sizeBytes(entry.getValue());
+            }
+            if (bytes > Totem.MAX_MESSAGE_BYTES) {
+                throw new CorosyncException(
+                        CorosyncStatus.TOO_BIG,
+                        "The keys have more than " + Totem.MAX_MESSAGE_BYTES
+                                + " bytes, which is too long for a satellite. Use a longer prefix.");
+            }
+        }
         return new Result.Keys(readable);
     }
 

@@ -147,7 +147,8 @@ final class SatelliteRights {
         }
     }
 
-    private static long sizeBytes(CmapValue value) {
+    /** Returns the size of a value's content. */
+    static long sizeBytes(CmapValue value) {
         if (value instanceof CmapValue.StringValue string) {
             return string.text().getBytes(StandardCharsets.UTF_8).length;
         }

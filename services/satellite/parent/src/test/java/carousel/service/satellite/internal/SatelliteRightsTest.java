@@ -223,6 +223,29 @@ class SatelliteRightsTest {
     }
 
     @Test
+    void trackersAreLimited() {
+        for (int track = 0; track < 1000; track++) {
+            assertEquals(new Result.Done(), request(restricted, new Call.Track(track, ICMAP, "totem.", true, ADDED)));
+        }
+        Call further = new Call.Track(1000, ICMAP, "totem.", true, ADDED);
+        assertFails(CorosyncStatus.TRY_AGAIN, restricted, further);
+        assertEquals(new Result.Done(), request(restricted, new Call.Untrack(0)));
+        assertEquals(new Result.Done(), request(restricted, further));
+    }
+
+    @Test
+    void rejectsMoreReadableKeysThanAFrameHoldsBeforeEncodingThem() {
+        CmapValue large = new CmapValue.BinaryValue(new byte[16_000]);
+        for (int key = 0; key < 70; key++) {
+            cmap.icmap.put("shop." + key, large);
+        }
+        cmap.icmap.put("totem.token", VALUE);
+
+        assertFails(CorosyncStatus.TOO_BIG, satellite(EVERYTHING), new Call.Entries(ICMAP, ""));
+        assertEquals(Set.of("totem.token"), iterate(restricted, ICMAP));
+    }
+
+    @Test
     void pendingRequestsAreLimited() {
         cmap.iterationDelay = new CompletableFuture<>();
         Call iteration = new Call.Entries(ICMAP, "totem.");
