@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * thread waits like any other. {@link #asLock} returns a view that is. Thread-safe, and cheap to create.
  *
  * <p>A request fails with {@link NotAppliedException} if the member has left its group, and with {@link
- * LimitExceededException} beyond {@link Limits#MAX_LOCK_REQUESTS}. A failed request never keeps the lock.
+ * LimitExceededException} beyond {@link Limits#MAX_LOCK_REQUESTS} or {@link Limits#MAX_GROUP_LOCK_REQUESTS}. A
+ * failed request never keeps the lock.
  */
 public final class DistributedLock {
     private final String name;

@@ -21,7 +21,8 @@ public final class LeaderElection {
     }
 
     /**
-     * Adds a candidate, without blocking. After a term has ended, the candidate queues up again by itself.
+     * Adds a candidate, without blocking. After a term has ended, the candidate queues up again by itself. It also
+     * retries while the group is at {@link Limits#MAX_GROUP_LOCK_REQUESTS}.
      *
      * @param listener runs on the callback executor
      * @throws LimitExceededException beyond {@link Limits#MAX_LOCK_REQUESTS}

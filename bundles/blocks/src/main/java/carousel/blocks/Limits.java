@@ -2,6 +2,7 @@ package carousel.blocks;
 
 import carousel.api.CorosyncStatus;
 import carousel.blocks.internal.objects.Expiries;
+import carousel.blocks.internal.objects.ObjectMachine;
 import carousel.blocks.internal.objects.SharedState;
 import carousel.blocks.internal.objects.Utf8;
 import carousel.blocks.internal.replication.Replica;
@@ -43,6 +44,9 @@ public final class Limits {
 
     /** The maximum number of locks that a member holds or waits for, including its candidacies. */
     public static final int MAX_LOCK_REQUESTS = 10_000;
+
+    /** The maximum number of locks that all members of a group together hold or wait for, including candidacies. */
+    public static final int MAX_GROUP_LOCK_REQUESTS = ObjectMachine.MAX_TICKETS;
 
     /**
      * The maximum size of the events that wait for one listener (16 MiB). It rejects no operation: see {@link
@@ -119,6 +123,15 @@ public final class Limits {
 
     static LimitExceededException tooManyLockRequests() {
         return tooMany("lock requests", "MAX_LOCK_REQUESTS", MAX_LOCK_REQUESTS);
+    }
+
+    static LimitExceededException tooManyGroupLockRequests() {
+        return new LimitExceededException(
+                CorosyncStatus.BUSY,
+                "MAX_GROUP_LOCK_REQUESTS",
+                MAX_GROUP_LOCK_REQUESTS,
+                "The members of this group already have " + MAX_GROUP_LOCK_REQUESTS
+                        + " lock requests (MAX_GROUP_LOCK_REQUESTS). Release locks first.");
     }
 
     private static LimitExceededException tooMany(String items, String limit, int maximum) {

@@ -8,6 +8,7 @@ import carousel.blocks.internal.callbacks.HolderCalls;
 import carousel.blocks.internal.callbacks.LockUse;
 import carousel.blocks.internal.objects.LockQueue;
 import carousel.blocks.internal.objects.LockQueue.Ticket;
+import carousel.blocks.internal.objects.ObjectCommands;
 import carousel.blocks.internal.objects.ObjectCommands.LockAction;
 import carousel.blocks.internal.objects.ObjectNames;
 import carousel.blocks.internal.objects.Tree;
@@ -56,7 +57,7 @@ final class LockRequests {
         Tree<LockQueue> current();
 
         /** Sends a command. The future completes after the local copy shows its effect. */
-        CompletableFuture<?> send(LockAction action, String name, long number);
+        CompletableFuture<byte[]> send(LockAction action, String name, long number);
     }
 
     private final Queues queues;
@@ -145,7 +146,7 @@ final class LockRequests {
             use = new LockUse(ObjectNames.withoutPrefix(name), callbacks);
         }
 
-        /** Returns whether the request was rejected because of {@link Limits#MAX_LOCK_REQUESTS}. */
+        /** Returns whether the request was rejected because this member or its group has too many. */
         boolean isOverLimit() {
             return isOverLimit;
         }
@@ -502,7 +503,9 @@ final class LockRequests {
         callbacks.whenDone(
                 queues.send(action, request.name, request.number),
                 (result, failure) -> serial.execute(() -> {
-                    if (failure == null) {
+                    if (failure == null && ObjectCommands.hasTooManyTickets(Objects.requireNonNull(result))) {
+                        rejectOverLimit(request);
+                    } else if (failure == null) {
                         request.mayBeQueued = action != LockAction.RELEASE;
                         request.isYielding = false;
                         request.isAnswered = true;
@@ -511,6 +514,14 @@ final class LockRequests {
                         failed(request, Futures.cause(failure), mayHaveBeenQueued);
                     }
                 }));
+    }
+
+    private void rejectOverLimit(Request request) {
+        request.mayBeQueued = false;
+        request.isOverLimit = true;
+        request.outcome.completeExceptionally(Limits.tooManyGroupLockRequests());
+        abandon(request, false);
+        resume(request);
     }
 
     private void resume(Request request) {

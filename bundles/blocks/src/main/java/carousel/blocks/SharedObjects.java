@@ -323,7 +323,7 @@ final class SharedObjects {
         }
 
         @Override
-        public CompletableFuture<?> send(ObjectCommands.LockAction action, String name, long number) {
+        public CompletableFuture<byte[]> send(ObjectCommands.LockAction action, String name, long number) {
             return translate(replica.submit(ObjectCommands.lock(action, name, number)));
         }
     }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests locks, and the elections that are built on them. */
@@ -175,6 +176,33 @@ class DistributedLockTest {
         Throwable failure =
                 lock(1).acquireAsync().handle((held, cause) -> cause).join();
         assertEquals("MAX_LOCK_REQUESTS", ((LimitExceededException) failure).limit());
+    }
+
+    @Test
+    @Tag("long")
+    void rejectsRequestsBeyondTheLimitOfTheGroupButKeepsCandidates() {
+        LockHandle held = cluster.await(cluster.node(1).lock("held").acquireAsync());
+        for (int first = 1; first < Limits.MAX_GROUP_LOCK_REQUESTS; first += Limits.MAX_LOCK_REQUESTS) {
+            Coordinator member = cluster.open(4, builder -> builder, null);
+            cluster.settle();
+            int end = Math.min(first + Limits.MAX_LOCK_REQUESTS, Limits.MAX_GROUP_LOCK_REQUESTS);
+            for (int number = first; number < end; number++) {
+                Futures.ignore(member.lock("lock" + number).acquireAsync());
+            }
+            cluster.settle();
+        }
+
+        for (CompletableFuture<?> request : List.of(lock(2).acquireAsync(), lock(2).tryAcquireAsync())) {
+            assertEquals(
+                    "MAX_GROUP_LOCK_REQUESTS",
+                    cluster.failure(LimitExceededException.class, request).limit());
+        }
+        assertEquals(0, cluster.node(2).status().waitingLockRequests());
+        Candidacy candidacy = join(2, new ArrayList<>(), false);
+        assertFalse(candidacy.isLeader());
+
+        cluster.await(held.releaseAsync());
+        assertTrue(candidacy.isLeader());
     }
 
     @Test

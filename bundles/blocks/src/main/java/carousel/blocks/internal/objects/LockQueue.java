@@ -64,6 +64,11 @@ public final class LockQueue {
         return token;
     }
 
+    /** Returns the number of tickets, including the holder's. */
+    public int size() {
+        return holder == null ? 0 : 1 + waiters.size();
+    }
+
     /** Returns a copy of all tickets, starting with the holder's. */
     public List<Ticket> tickets() {
         List<Ticket> tickets = new ArrayList<>(1 + waiters.size());

@@ -125,6 +125,11 @@ public final class ObjectCommands {
         return new Encoder().putByte(kind).putString(name).putLong(number).toBuffer();
     }
 
+    /** Returns whether a {@link #lock} command was rejected because of {@link ObjectMachine#MAX_TICKETS}. */
+    public static boolean hasTooManyTickets(byte[] result) {
+        return result.length > 0;
+    }
+
     /** Returns a command that ends the grants of these locks that have the token, whichever member holds them. */
     public static ByteBuffer forceRelease(List<String> locks, long token) {
         return new Encoder()

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * all of a transaction or a restore or none of it, and a rejected command needs no undo.
  */
 public final class ObjectMachine implements Machine {
+    /** The limit of the requests for all locks. Each needs 200 to 450 bytes. It is a rule of the replicated log. */
+    public static final int MAX_TICKETS = 100_000;
+
     private static final byte[] NO_RESULT = {};
     private static final byte[] ACCEPTED = {1};
     private static final byte[] DECLINED = {0};
@@ -60,6 +63,9 @@ public final class ObjectMachine implements Machine {
 
     /** Written only by the machine's thread. */
     private volatile SharedState state = SharedState.EMPTY;
+
+    /** The number of tickets in all queues of {@link #state}. */
+    private int tickets;
 
     /** Selects between the meaning of a command in this release and in 0.8.0, whose logs must replay as before. */
     private boolean isUpgraded;
@@ -109,10 +115,8 @@ public final class ObjectMachine implements Machine {
                 advanceClock(stamp, command);
                 yield NO_RESULT;
             }
-            case ObjectCommands.ENQUEUE, ObjectCommands.ENQUEUE_IF_FREE, ObjectCommands.RELEASE -> {
+            case ObjectCommands.ENQUEUE, ObjectCommands.ENQUEUE_IF_FREE, ObjectCommands.RELEASE ->
                 changeLock(kind, command.getString(), new Ticket(command.getLong(), sender), stamp);
-                yield NO_RESULT;
-            }
             case ObjectCommands.TRANSACTION -> transact(sender, stamp, command);
             case ObjectCommands.FORCE_RELEASE ->
                 forceRelease(command.getList(Decoder::getString), command.getLong(), stamp);
@@ -223,23 +227,36 @@ public final class ObjectMachine implements Machine {
         }
         state = next;
         if (kind == ObjectCommands.RESTORE_SWAP) {
+            countTickets();
             observer.replaced();
         }
         return ACCEPTED;
     }
 
-    private void changeLock(int kind, String name, Ticket ticket, long stamp) {
+    private byte[] changeLock(int kind, String name, Ticket ticket, long stamp) {
         LockQueue queue = state.lock(name);
         if (kind == ObjectCommands.RELEASE) {
             setLock(name, queue.without(ticket, stamp));
         } else if (kind == ObjectCommands.ENQUEUE || queue.holder() == null) {
+            if (isUpgraded && tickets >= MAX_TICKETS && !queue.contains(ticket)) {
+                return DECLINED;
+            }
             setLock(name, queue.with(ticket, stamp));
+        }
+        return NO_RESULT;
+    }
+
+    private void countTickets() {
+        tickets = 0;
+        for (Map.Entry<String, LockQueue> lock : state.locks().entries()) {
+            tickets += lock.getValue().size();
         }
     }
 
     private void setLock(String name, LockQueue queue) {
         LockQueue before = state.lock(name);
         state = state.withLock(name, queue);
+        tickets += queue.size() - before.size();
         Ticket holder = queue.holder();
         if (holder != null && !holder.equals(before.holder())) {
             observer.lockGranted(name, holder);
@@ -285,6 +302,7 @@ public final class ObjectMachine implements Machine {
     public Restore restore() {
         return new StateChunks.Reader(state, limits, restored -> {
             state = restored;
+            countTickets();
             observer.expiriesChanged(restored.expiries(), null);
             observer.replaced();
         });

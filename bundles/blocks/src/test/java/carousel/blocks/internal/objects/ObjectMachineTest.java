@@ -89,6 +89,45 @@ class ObjectMachineTest {
                 copy.state().lock("a"));
     }
 
+    private static boolean isQueued(ObjectMachine target, ReplicaMember sender, LockAction action, int number) {
+        ByteBuffer command = ObjectCommands.lock(action, "lock" + number / 2, number);
+        boolean isRejected = ObjectCommands.hasTooManyTickets(target.apply(sender, 1000L + number, command));
+        assertEquals(!isRejected, target.state().lock("lock" + number / 2).contains(new Ticket(number, sender)));
+        return !isRejected;
+    }
+
+    @Test
+    void limitsTheTicketsOfAllMembersAlsoAfterASnapshot() {
+        int max = ObjectMachine.MAX_TICKETS;
+        machine.setUpgraded(true);
+        for (int number = 0; number < max; number++) {
+            assertTrue(isQueued(machine, number == 0 ? TWO : ONE, LockAction.ENQUEUE, number));
+        }
+        ObjectMachine copy = new ObjectMachine(new Unobserved());
+        copy.setUpgraded(true);
+        ChunkedSnapshots.Snapshot snapshot = machine.snapshot();
+        ChunkedSnapshots.Restore restore = copy.restore();
+        for (byte[] chunk = snapshot.nextChunk(); chunk != null; chunk = snapshot.nextChunk()) {
+            restore.addChunk(chunk);
+        }
+        restore.finish();
+
+        for (ObjectMachine full : List.of(machine, copy)) {
+            assertFalse(isQueued(full, ONE, LockAction.ENQUEUE, max));
+            assertFalse(isQueued(full, ONE, LockAction.ENQUEUE_IF_FREE, max));
+            assertTrue(isQueued(full, ONE, LockAction.ENQUEUE, 5), "a repeated command finds its ticket");
+
+            full.apply(ONE, 500_000, ObjectCommands.lock(LockAction.RELEASE, "lock2", 5));
+            full.membersChanged(List.of(ONE), 500_001);
+            assertTrue(isQueued(full, ONE, LockAction.ENQUEUE, max));
+            assertTrue(isQueued(full, ONE, LockAction.ENQUEUE, max + 1));
+            assertFalse(isQueued(full, ONE, LockAction.ENQUEUE, max + 2));
+
+            full.setUpgraded(false);
+            assertTrue(isQueued(full, ONE, LockAction.ENQUEUE, max + 2), "a member of 0.8.0 accepts the request");
+        }
+    }
+
     /** Data directories contain these bytes, so later releases must read them. */
     @Test
     void storedFormatIsStable() {
