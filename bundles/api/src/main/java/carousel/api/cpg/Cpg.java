@@ -38,14 +38,16 @@ public interface Cpg {
 
     /**
      * Joins a group. The listener's first callback reports the session's own join. If the group is {@linkplain
-     * #MAX_GROUP_MEMBERS full}, it reports the end of the session instead, and {@link CpgSession#joined} fails.
+     * #MAX_GROUP_MEMBERS full}, or the cluster has reached its limit of groups or memberships, it reports the end of
+     * the session instead, and {@link CpgSession#joined} fails.
      *
      * @param request the group and the options
      * @param listener receives the messages and membership changes, in order and one at a time
      * @throws carousel.api.CorosyncException LIBRARY if the cpg bundle has stopped. EXIST if the request names a
      *     process that is already in the group, and TRY_AGAIN if that process is still leaving it. ACCESS if an
      *     application joins an {@link InternalGroup} with a process id from 2<sup>30</sup> to 2<sup>31</sup>-1.
-     *     INVALID_PARAM if an {@link InternalGroupListener} joins an ordinary group or specifies a process id
+     *     INVALID_PARAM if an {@link InternalGroupListener} joins an ordinary group or specifies a process id. TOO_BIG
+     *     if this node has reached its limit of memberships
      */
     CpgSession join(JoinRequest request, GroupListener listener);
 

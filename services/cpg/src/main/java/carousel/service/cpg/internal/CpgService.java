@@ -17,10 +17,14 @@ import carousel.api.loop.LoopTimer;
 import carousel.api.service.ClusterService;
 import carousel.api.service.ServiceContext;
 import carousel.api.totem.RingId;
+import carousel.common.log.LogLimiter;
 import carousel.service.cpg.internal.datagram.DatagramRouter;
+import carousel.service.cpg.internal.limit.MembershipLimits;
+import carousel.text.Printable;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -57,7 +61,10 @@ final class CpgService implements ClusterService {
     /** The sessions that have not ended. Modified by any thread. */
     private final List<Session> sessions = new CopyOnWriteArrayList<>();
 
-    private final ProcessIds processIds = new ProcessIds(sessions);
+    private final ProcessIds processIds = new ProcessIds();
+
+    /** Guarded by {@link #sessions}. */
+    private final LogLimiter rejections = LogLimiter.every(Duration.ofSeconds(10));
 
     /** Set on the event loop, read by any thread. */
     private volatile @Nullable ServiceContext context;
@@ -113,6 +120,9 @@ final class CpgService implements ClusterService {
             if (stopped != null) {
                 throw new CorosyncException(CorosyncStatus.LIBRARY, stopped.reason());
             }
+            if (!(listener instanceof InternalGroupListener)) {
+                requireCapacity(request.group());
+            }
             int processId = processIds.choose(request, listener instanceof InternalGroupListener);
             processIds.requireAbsent(request.group(), processId);
             session = new Session(this, request, processId, listener, executor);
@@ -120,10 +130,25 @@ final class CpgService implements ClusterService {
                     && session.group().equals(InternalGroup.SUPERVISORS.groupName())) {
                 mayHaveSupervisorState = true;
             }
+            processIds.add(session);
             sessions.add(session);
         }
         wake();
         return session;
+    }
+
+    /** Logs a rejection too, because a C client receives only the status. */
+    private void requireCapacity(GroupName group) {
+        MembershipLimits.checkNode(sessions.size()).ifPresent(reason -> {
+            if (rejections.tryAcquire(System.nanoTime())) {
+                LOG.warn(
+                        "Rejected a join of group {}. {}{}",
+                        Printable.of(group.toString()),
+                        reason,
+                        rejections.takeSuffix());
+            }
+            throw new CorosyncException(CorosyncStatus.TOO_BIG, reason);
+        });
     }
 
     /** Checks whether an earlier supervisor has left its files. Blocks on the disk. Call it before attaching. */
@@ -280,7 +305,7 @@ final class CpgService implements ClusterService {
 
     private void endSessions(Stop stopped) {
         for (Session session : List.copyOf(sessions)) {
-            if (sessions.remove(session)) {
+            if (remove(session)) {
                 if (!session.isClosed()) {
                     session.mailbox.postLast(() -> session.listener.sessionEnded(stopped.reason()));
                 }
@@ -481,9 +506,15 @@ final class CpgService implements ClusterService {
         return sender.isWaitingForRing();
     }
 
+    /** Frees a session's place and its process id. Returns false if that has happened already. */
+    private boolean remove(Session session) {
+        processIds.remove(session);
+        return sessions.remove(session);
+    }
+
     /** Removes a session that has left its group. */
     void finish(Session session) {
-        sessions.remove(session);
+        remove(session);
         session.mailbox.close();
         session.end("The session of group " + session.name() + " was closed.");
     }
@@ -498,7 +529,7 @@ final class CpgService implements ClusterService {
         if (group != null) {
             group.removeSession(session);
         }
-        sessions.remove(session);
+        remove(session);
         session.reject(reason);
     }
 

@@ -11,13 +11,14 @@ import carousel.service.cpg.internal.members.Members;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** One group: its members on all nodes, and its local sessions. Use it on the event loop only. */
 final class Group {
     private final GroupName name;
     private final String text;
-    private final Members members = new Members();
+    private final Members members;
     private final List<Session> sessions = new ArrayList<>();
     private final Assemblies assemblies = new Assemblies();
     private long changes;
@@ -29,8 +30,10 @@ final class Group {
      */
     private final @Nullable ParticipantView view;
 
-    Group(GroupName name, Participants participants) {
+    /** @param onGrowth receives each change of the number of members */
+    Group(GroupName name, Participants participants, IntConsumer onGrowth) {
         this.name = name;
+        members = new Members(onGrowth);
         text = name.toString();
         view = InternalGroup.named(name)
                 .map(internal -> new ParticipantView(internal, participants))

@@ -11,6 +11,7 @@ import carousel.api.service.ServiceContext;
 import carousel.common.log.LogLimiter;
 import carousel.service.cpg.internal.CpgMessages.GroupProcess;
 import carousel.service.cpg.internal.limit.Candidates;
+import carousel.service.cpg.internal.limit.MembershipLimits;
 import carousel.service.cpg.internal.limit.Notice;
 import carousel.service.cpg.internal.limit.Reservations;
 import carousel.service.cpg.internal.members.ListedMembers;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -37,6 +39,8 @@ import org.slf4j.Logger;
  *   <li>A Corosync daemon applies every join. In a ring with one, a node first reserves a place.
  *   <li>When rings merge, the nodes select the members that fit before they send their join lists.
  * </ul>
+ *
+ * <p>It also sends no join that exceeds the cluster's {@link MembershipLimits}. The sender alone decides that.
  */
 final class GroupLimit {
     private static final Logger LOG = SubsystemLog.of("CPG");
@@ -45,6 +49,10 @@ final class GroupLimit {
 
     /** A group without members, so that nodes without this rule drop the notices. */
     private static final GroupName NOTICE_GROUP = GroupName.of("carousel limit");
+
+    private static final String OTHER_REASON = " If the group is not full, the cluster has reached its limit of "
+            + MembershipLimits.MAX_GROUPS + " groups or " + MembershipLimits.MAX_MEMBERSHIPS
+            + " memberships; see the parent's log.";
 
     /** The other places of an internal group are kept for the nodes' own services, which are never rejected. */
     static final int MAX_OBSERVERS = Cpg.MAX_GROUP_MEMBERS / 2;
@@ -127,8 +135,10 @@ final class GroupLimit {
 
     /** Sends a message of this node or of a satellite. Returns false if the ring's send queue is full. */
     boolean send(ServiceContext ring, int nodeId, ByteBuffer message) {
-        if (needsReservation(ring, nodeId, message)) {
-            // The priority queue keeps the join ahead of a satellite's later messages.
+        if (needsReservation(ring, nodeId, message)
+                || checkCluster(nodeId, message).isPresent()) {
+            // The priority queue keeps the join ahead of a satellite's later messages. It also delays a rejection until
+            // the caller has recorded the join.
             sender.sendFirst(nodeId, CpgMessages.copyOfJoin(message, false));
             service.wake();
             return true;
@@ -138,6 +148,11 @@ final class GroupLimit {
 
     /** Sends the head of the priority queue. Returns false if the call must be repeated with the same message. */
     boolean sendQueued(ServiceContext ring, int nodeId, ByteBuffer message) {
+        Optional<String> excess = request == Request.NONE ? checkCluster(nodeId, message) : Optional.empty();
+        if (excess.isPresent()) {
+            reject(CpgMessages.group(message), joiner(nodeId, message), excess.get());
+            return true;
+        }
         if (request == Request.NONE && needsReservation(ring, nodeId, message)) {
             Notice notice = new Notice(
                     Notice.Kind.RESERVATION, CpgMessages.group(message), 0, List.of(joiner(nodeId, message)));
@@ -156,6 +171,18 @@ final class GroupLimit {
             request = Request.NONE;
         }
         return isDone;
+    }
+
+    /** Returns why the cluster has no place for the sender of a join. Returns nothing for any other message. */
+    private Optional<String> checkCluster(int nodeId, ByteBuffer message) {
+        if (RequestHeader.id(message) != JOIN_ID) {
+            return Optional.empty();
+        }
+        GroupName group = CpgMessages.group(message);
+        GroupMember member = joiner(nodeId, message);
+        return counts(group, member) && !groups.isMember(group, member)
+                ? MembershipLimits.checkCluster(groups.find(group) == null, groups.size(), groups.memberships())
+                : Optional.empty();
     }
 
     private boolean needsReservation(ServiceContext ring, int nodeId, ByteBuffer message) {
@@ -216,7 +243,7 @@ final class GroupLimit {
         if (groups.isMember(group, member) || freePlaces(group) > 0) {
             return true;
         }
-        expel(group, member);
+        expel(group, member, groupIsFull(group));
         return false;
     }
 
@@ -228,31 +255,39 @@ final class GroupLimit {
         if (senderNodeId == service.nodeId() && request == Request.SENT && notice.equals(requested)) {
             request = isGranted ? Request.GRANTED : Request.DENIED;
             if (!isGranted) {
-                reject(group, member);
+                reject(group, member, groupIsFull(group));
             }
             service.wake();
         }
     }
 
-    /** Rejects a member, and sends its leave for the nodes that have applied its join. */
+    /** Handles a parent's rejection of a member on this satellite. It does not name the limit. */
     void expel(GroupName group, GroupMember member) {
+        expel(group, member, groupIsFull(group) + OTHER_REASON);
+    }
+
+    /** Rejects a member, and sends its leave for the nodes that have applied its join. */
+    private void expel(GroupName group, GroupMember member, String explanation) {
         if (member.nodeId() == service.nodeId() || service.relay().serves(member.nodeId())) {
             // A satellite repeats its parent's leave, and recognises its own copy by the different reason.
             Reason reason = member.nodeId() == service.nodeId() ? Reason.LEAVE : Reason.PROCDOWN;
             sender.sendFirst(
                     member.nodeId(), CpgMessages.process(CpgMessages.PROCLEAVE, group, member.processId(), reason));
-            reject(group, member);
+            reject(group, member, explanation);
             service.wake();
         }
     }
 
-    /** Notifies a process of this node or of its satellites that it is not in the group. */
-    private void reject(GroupName group, GroupMember member) {
-        String reason = "Group " + Printable.of(group.toString())
+    private static String groupIsFull(GroupName group) {
+        return "Group " + Printable.of(group.toString())
                 + " is full, because Corosync and libcpg support only "
                 + Cpg.MAX_GROUP_MEMBERS + " members"
                 + (limitOf(group) == MAX_OBSERVERS ? ", and " + MAX_OBSERVERS + " places are kept for services" : "")
                 + ". To allow more, add the group to totem.large_groups on all ring nodes, and reload.";
+    }
+
+    /** Notifies a process of this node or of its satellites that it is not in the group. */
+    private void reject(GroupName group, GroupMember member, String reason) {
         ServiceContext ring = service.context();
         if (ring != null && warnings.tryAcquire(ring.loop().nanoTime())) {
             LOG.warn("Rejected member {}. {}{}", member, reason, warnings.takeSuffix());
@@ -336,7 +371,7 @@ final class GroupLimit {
                             member.nodeId(),
                             CpgMessages.process(
                                     CpgMessages.PROCLEAVE, process.group(), process.processId(), Reason.PROCDOWN));
-                    reject(process.group(), member);
+                    reject(process.group(), member, groupIsFull(process.group()));
                 }
             }
             node.setValue(kept);

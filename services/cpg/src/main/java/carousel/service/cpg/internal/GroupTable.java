@@ -17,6 +17,16 @@ final class GroupTable implements DatagramRouter.Groups {
     private final TreeMap<GroupName, Group> groups = new TreeMap<>();
     private final Participants participants = new Participants();
     private @Nullable Group last;
+    private int memberships;
+
+    int size() {
+        return groups.size();
+    }
+
+    /** Returns the sum of the members of all groups. */
+    int memberships() {
+        return memberships;
+    }
 
     Participants participants() {
         return participants;
@@ -64,7 +74,7 @@ final class GroupTable implements DatagramRouter.Groups {
     }
 
     Group getOrCreate(GroupName name) {
-        return groups.computeIfAbsent(name, _ -> new Group(name, participants));
+        return groups.computeIfAbsent(name, _ -> new Group(name, participants, growth -> memberships += growth));
     }
 
     void removeIfEmpty(Group group) {

@@ -5,6 +5,9 @@ import carousel.api.CorosyncStatus;
 import carousel.api.cpg.GroupName;
 import carousel.api.cpg.InternalGroup;
 import carousel.api.cpg.JoinRequest;
+import carousel.service.cpg.internal.CpgMessages.GroupProcess;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,10 +18,14 @@ final class ProcessIds {
     /** The kernel's limit for process ids on 64-bit systems. Adding multiples of it gives ids that no process has. */
     private static final int PROCESS_ID_STEP = 1 << 22;
 
-    private final Iterable<Session> sessions;
+    private final Map<GroupProcess, Session> sessions = new ConcurrentHashMap<>();
 
-    ProcessIds(Iterable<Session> sessions) {
-        this.sessions = sessions;
+    void add(Session session) {
+        sessions.put(new GroupProcess(session.processId(), session.name()), session);
+    }
+
+    void remove(Session session) {
+        sessions.remove(new GroupProcess(session.processId(), session.name()), session);
     }
 
     /**
@@ -68,11 +75,6 @@ final class ProcessIds {
     /** Returns the session that has this process id in the group, or null. */
     @Nullable
     Session sessionOf(GroupName name, int processId) {
-        for (Session session : sessions) {
-            if (session.processId() == processId && session.name().equals(name)) {
-                return session;
-            }
-        }
-        return null;
+        return sessions.get(new GroupProcess(processId, name));
     }
 }

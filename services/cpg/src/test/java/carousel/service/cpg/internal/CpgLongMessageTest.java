@@ -115,7 +115,7 @@ class CpgLongMessageTest {
 
     @Test
     void dropsIncompleteMessageWithLastSession() {
-        Group group = new Group(GroupName.of("g"), new Participants());
+        Group group = new Group(GroupName.of("g"), new Participants(), _ -> {});
         Session session = one.service.join(JoinRequest.of("g"), new RecordingListener(), Runnable::run);
         group.sessions().add(session);
         GroupMember sender = new GroupMember(2, 9);

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.RandomAccess;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 public final class Members {
     private static final int MAX_PAGE_SIZE = 64;
     private static final long[][] NO_PAGES = {};
+
+    private final IntConsumer onGrowth;
 
     /** Pages of {@link MemberNumbers}. No page is empty. Neither the pages nor this array are ever modified. */
     private long[][] pages = NO_PAGES;
@@ -26,6 +29,11 @@ public final class Members {
      * messages usually come from the same node.
      */
     private int presentNodeId;
+
+    /** @param onGrowth receives each change of the number of members, which is negative if members were removed */
+    public Members(IntConsumer onGrowth) {
+        this.onGrowth = onGrowth;
+    }
 
     /** Returns a snapshot that does not reflect later changes. */
     public List<GroupMember> list() {
@@ -114,7 +122,7 @@ public final class Members {
 
     public void clear() {
         pages = NO_PAGES;
-        size = 0;
+        resize(0);
         presentNodeId = 0;
     }
 
@@ -136,7 +144,12 @@ public final class Members {
 
     private void fill(long[] numbers) {
         pages = paginate(numbers);
-        size = numbers.length;
+        resize(numbers.length);
+    }
+
+    private void resize(int newSize) {
+        onGrowth.accept(newSize - size);
+        size = newSize;
     }
 
     private void replace(int at, long[] numbers) {
@@ -145,7 +158,7 @@ public final class Members {
         System.arraycopy(pages, 0, next, 0, at);
         System.arraycopy(made, 0, next, at, made.length);
         System.arraycopy(pages, at + 1, next, at + made.length, pages.length - at - 1);
-        size += numbers.length - pages[at].length;
+        resize(size + numbers.length - pages[at].length);
         pages = next;
     }
 

@@ -21,7 +21,7 @@ class MembersTest {
     @Test
     void behavesAsSortedSet() {
         Random random = new Random(1);
-        Members members = new Members();
+        Members members = new Members(_ -> {});
         TreeSet<GroupMember> expected = new TreeSet<>();
         for (int i = 0; i < 5000; i++) {
             GroupMember member = any(random);
@@ -41,7 +41,7 @@ class MembersTest {
 
     @Test
     void snapshotsAreImmutable() {
-        Members members = new Members();
+        Members members = new Members(_ -> {});
         members.add(new GroupMember(1, 1));
         List<GroupMember> snapshots = members.list();
         members.add(new GroupMember(1, 0));
@@ -55,7 +55,7 @@ class MembersTest {
         Random random = new Random(2);
         List<GroupMember> all = new ArrayList<>();
         random.ints().distinct().limit(1000).forEach(node -> all.add(new GroupMember(node, 7)));
-        Members members = new Members();
+        Members members = new Members(_ -> {});
         all.subList(0, 700).forEach(members::add);
         members.addAll(all.subList(700, 900));
         all.subList(900, 1000).forEach(members::add);
