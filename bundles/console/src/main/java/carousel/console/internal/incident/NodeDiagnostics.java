@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import carousel.api.cmap.Cmap;
 import carousel.api.cmap.CmapMap;
-import carousel.api.cmap.CmapValue;
 import carousel.api.log.FlightRecorder;
 import carousel.api.os.FileErrors;
 import carousel.console.internal.support.Blocking;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.JsonBytes;
+import carousel.console.internal.support.KeyListing;
 import carousel.console.internal.support.NodeServices;
 import carousel.console.internal.view.ConsoleReport;
 import java.io.ByteArrayOutputStream;
@@ -81,8 +81,8 @@ public final class NodeDiagnostics {
                 out -> out.write(JsonBytes.of(Blocking.result(services.node().membershipDatagrams()))));
         files.put(DETAILS, out -> out.write(JsonBytes.of(details.get())));
         files.put("counters.txt", out -> {
-            out.write(lines(services.query(Cmap.class, cmap -> cmap.entries(CmapMap.ICMAP, "runtime."))));
-            out.write(lines(services.query(Cmap.class, cmap -> cmap.entries(CmapMap.STATS, ""))));
+            out.write(counters(CmapMap.ICMAP, "runtime."));
+            out.write(counters(CmapMap.STATS, ""));
         });
         files.put("fdata", this::flightData);
         Path earlier = services.stateDirectory().resolve("fdata");
@@ -119,7 +119,11 @@ public final class NodeDiagnostics {
         return bytes.toByteArray();
     }
 
-    static byte[] lines(Map<String, CmapValue> keys) {
+    private byte[] counters(CmapMap map, String prefix) {
+        return lines(KeyListing.of(services.query(Cmap.class, cmap -> cmap.entries(map, prefix))));
+    }
+
+    static byte[] lines(Map<String, ?> keys) {
         StringBuilder text = new StringBuilder();
         keys.forEach((key, value) -> text.append(key + " = " + value + "\n"));
         return text.toString().getBytes(UTF_8);

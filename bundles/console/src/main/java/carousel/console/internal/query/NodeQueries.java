@@ -14,6 +14,7 @@ import carousel.api.satellite.Satellites;
 import carousel.console.internal.incident.SecretFilter;
 import carousel.console.internal.support.Blocking;
 import carousel.console.internal.support.ConsoleException;
+import carousel.console.internal.support.KeyListing;
 import carousel.console.internal.support.NodeServices;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -101,11 +102,8 @@ public final class NodeQueries {
                 .forEach(key -> prefixes.add(key.contains(".") ? key.substring(0, key.indexOf('.') + 1) : key));
         Map<String, CmapValue> values = new TreeMap<>();
         prefixes.forEach(prefix -> values.putAll(entries(CmapMap.ICMAP, prefix)));
-        return values.entrySet().stream()
-                .map(entry -> new Setting(
-                        entry.getKey(),
-                        SecretFilter.visibleValue(
-                                entry.getKey(), entry.getValue().toString())))
+        return KeyListing.of(values).entrySet().stream()
+                .map(entry -> new Setting(entry.getKey(), SecretFilter.visibleValue(entry.getKey(), entry.getValue())))
                 .toList();
     }
 
