@@ -50,12 +50,12 @@ class SizeLimitsTest {
 
     @Test
     void limitsTheSatellitesOfAllSectionsTogether() throws Exception {
-        assertLimit(10_000, "more than 10000 satellites", count -> totem() + NODES + """
+        assertLimit(6000, "more than 6000 satellites", count -> totem() + NODES + """
                 satellites {
                     east {
                         nodeid: 100
                         address: 127.1.0.1
-                        count: 6000
+                        count: 4000
                     }
                     west {
                         nodeid: 10000
@@ -63,7 +63,7 @@ class SizeLimitsTest {
                         count: %d
                     }
                 }
-                """.formatted(count - 6000));
+                """.formatted(count - 4000));
     }
 
     @Test

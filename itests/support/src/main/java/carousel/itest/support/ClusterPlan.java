@@ -30,7 +30,7 @@ public final class ClusterPlan {
     /** The node id of the first satellite. Further satellites have consecutive ids. */
     public static final int FIRST_SATELLITE = 1001;
 
-    private static final int MAX_SATELLITES = 10_000;
+    private static final int MAX_SATELLITES = 6000;
 
     private static final int KEY_BYTES = 256;
 
@@ -168,7 +168,7 @@ public final class ClusterPlan {
      * carousel.service.satellite}, which is in the {@code full} distribution. The test needs the library {@code
      * carousel.itest.satellites}.
      *
-     * @param count 0 to 10000; the default is 0
+     * @param count 0 to 6000; the default is 0
      */
     public ClusterPlan satellites(int count) {
         if (count < 0 || count > MAX_SATELLITES) {

@@ -12,8 +12,11 @@ final class SizeLimits {
 
     static final int MAX_APPLICATIONS = 1000;
 
-    /** Twice the tested size. A single line, such as a network of 16 bits, could otherwise declare 65,534. */
-    static final int MAX_SATELLITES = 10_000;
+    /**
+     * A parent can have a connection to every satellite, and each needs about 22 KB, so these take half of the default
+     * heap. A single line, such as a network of 16 bits, could otherwise declare 65,534.
+     */
+    static final int MAX_SATELLITES = 6000;
 
     private SizeLimits() {}
 
