@@ -35,7 +35,7 @@ final class ConfigurationLimits {
                     ring -> ring.refusedReload(section("nodelist", 15_000, ConfigurationLimits::node))),
             new Limit(
                     "Satellites",
-                    "more than 10000 satellites",
+                    "more than 6000 satellites",
                     ring -> ring.refusedReload("satellites {\nedge {\nnodeid: 3\naddress: 127.62.0.0/17\n}\n}\n")),
             new Limit(
                     "Supervised applications",

@@ -109,7 +109,10 @@ final class LimitedRing {
         Manifest manifest = manifest("limits");
         manifest.getMainAttributes().putValue("Bundle-Activator", LimitsBundle.class.getName());
         manifest.getMainAttributes()
-                .putValue("Import-Package", "carousel.api,carousel.api.cpg,carousel.blocks,org.osgi.framework");
+                .putValue(
+                        "Import-Package",
+                        "carousel.api,carousel.api.cmap,carousel.api.cpg,carousel.api.loop,carousel.api.service,"
+                                + "carousel.blocks,org.osgi.framework");
         Path jar = directory.resolve("limits.jar");
         try (JarOutputStream output = new JarOutputStream(Files.newOutputStream(jar), manifest)) {
             for (Class<?> type : LimitsBundle.class.getNestMembers()) {

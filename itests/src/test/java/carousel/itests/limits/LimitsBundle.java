@@ -1,22 +1,35 @@
 package carousel.itests.limits;
 
 import carousel.api.CorosyncException;
+import carousel.api.cmap.Cmap;
+import carousel.api.cmap.CmapEvent;
+import carousel.api.cmap.CmapMap;
+import carousel.api.cmap.CmapTrack;
+import carousel.api.cmap.CmapValue;
+import carousel.api.cmap.Icmap;
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.CpgSession;
+import carousel.api.cpg.CpgWireFormat;
+import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
+import carousel.api.cpg.GroupRelay;
+import carousel.api.loop.EventLoop;
+import carousel.api.service.RequestHeader;
 import carousel.blocks.Codec;
 import carousel.blocks.Coordinator;
 import carousel.blocks.CoordinatorStatus;
 import carousel.blocks.DistributedMap;
 import carousel.blocks.Transaction;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,6 +37,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
@@ -32,6 +46,8 @@ import org.osgi.framework.FrameworkUtil;
 public final class LimitsBundle implements BundleActivator {
     private static final long TIMEOUT_SECONDS = 60;
     private static final int VALUE_BYTES = 250_000;
+    private static final int SATELLITE_MEMBERSHIPS = 5000;
+    private static final Set<CmapEvent.Kind> ALL_EVENTS = Set.of(CmapEvent.Kind.values());
 
     /** A member of a group, which counts its messages. */
     private static final class Member implements GroupListener {
@@ -59,11 +75,16 @@ public final class LimitsBundle implements BundleActivator {
     private final Map<String, Member> members = new ConcurrentHashMap<>();
     private final Map<String, Coordinator> coordinators = new ConcurrentHashMap<>();
     private Optional<Cpg> cpg = Optional.empty();
+    private Optional<BundleContext> bundle = Optional.empty();
 
     @Override
     public void start(BundleContext context) {
-        cpg = Optional.of(context.getService(Objects.requireNonNull(context.getServiceReference(Cpg.class))));
-        String[] functions = "ready listen block send receive ended crowd queue exceed fill follow failure".split(" ");
+        bundle = Optional.of(context);
+        cpg = Optional.of(service(Cpg.class));
+        String[] functions =
+                ("ready listen block send receive ended crowd relay queue track overwrite flood clear exceed pend fill follow"
+                                + " failure")
+                        .split(" ");
         context.registerService(
                 Object.class,
                 this,
@@ -72,6 +93,11 @@ public final class LimitsBundle implements BundleActivator {
 
     @Override
     public void stop(BundleContext context) {}
+
+    private <T> T service(Class<T> type) {
+        BundleContext context = bundle.orElseThrow();
+        return context.getService(Objects.requireNonNull(context.getServiceReference(type)));
+    }
 
     public String ready() {
         return "ready";
@@ -129,6 +155,51 @@ public final class LimitsBundle implements BundleActivator {
         }
     }
 
+    /** Fills the cluster as a parent of many satellites would, and then joins a further group. */
+    public String relay(int groups, int memberships) {
+        GroupRelay relay = service(GroupRelay.class);
+        EventLoop loop = service(EventLoop.class);
+        List<Integer> satellites = new ArrayList<>();
+        try {
+            for (int first = 0; first < memberships; first += SATELLITE_MEMBERSHIPS) {
+                int id = 1001 + satellites.size();
+                List<ByteBuffer> joins = IntStream.range(first, first + SATELLITE_MEMBERSHIPS)
+                        .mapToObj(number -> joinMessage(number % groups, number + 1))
+                        .toList();
+                satellites.add(id);
+                CompletableFuture.runAsync(() -> relay.admit(id, joins), loop).join();
+                awaitEarlierJoinsAndLeaves();
+            }
+            return firstFailure(
+                    1,
+                    _ -> cpg.orElseThrow()
+                            .join("further", (sender, message) -> {})
+                            .joined());
+        } finally {
+            CompletableFuture.runAsync(() -> satellites.forEach(id -> relay.dismiss(id, Reason.LEAVE)), loop)
+                    .join();
+            awaitEarlierJoinsAndLeaves();
+        }
+    }
+
+    /** Returns a satellite's request to join a group whose name has the maximum length. */
+    private static ByteBuffer joinMessage(int group, int processId) {
+        byte[] name = "%0128d".formatted(group).getBytes(StandardCharsets.US_ASCII);
+        return RequestHeader.message(CpgWireFormat.SERVICE_ID, CpgWireFormat.PROCJOIN, 168)
+                .putInt(CpgWireFormat.NAME_OFFSET, name.length)
+                .put(CpgWireFormat.NAME_OFFSET + 8, name)
+                .putInt(CpgWireFormat.PROCESS_ID_OFFSET, processId);
+    }
+
+    /** Waits for a message that the ring delivers after them. The first call joins a group, which is never left. */
+    private void awaitEarlierJoinsAndLeaves() {
+        if (!members.containsKey("barrier")) {
+            listen("barrier");
+        }
+        send("barrier", 1, 1);
+        member("barrier").messages.acquireUninterruptibly();
+    }
+
     /** Sends without waiting, while the group's own listener is blocked. */
     public String queue(int count) {
         block("queue");
@@ -138,6 +209,45 @@ public final class LimitsBundle implements BundleActivator {
         } finally {
             member("queue").unblocked.complete(null);
         }
+    }
+
+    // ---- cmap
+
+    public String track() {
+        Cmap cmap = service(Cmap.class);
+        List<CmapTrack> tracks = new ArrayList<>();
+        try {
+            return firstFailure(
+                    100_000,
+                    number -> CompletableFuture.completedFuture(
+                            tracks.add(cmap.track(CmapMap.ICMAP, "limit." + number, ALL_EVENTS, _ -> {}))));
+        } finally {
+            tracks.forEach(CmapTrack::close);
+        }
+    }
+
+    /** Changes one key by more than the heap's size, while its listener is blocked. */
+    public String overwrite() {
+        Cmap cmap = service(Cmap.class);
+        CompletableFuture<Void> unblocked = new CompletableFuture<>();
+        try (CmapTrack _ = cmap.track(CmapMap.ICMAP, "limit.hot", ALL_EVENTS, _ -> unblocked.join())) {
+            return firstFailure(
+                    30_000, number -> cmap.set(CmapMap.ICMAP, "limit.hot", CmapValue.of(number + "v".repeat(15_000))));
+        } finally {
+            unblocked.complete(null);
+        }
+    }
+
+    /** Fills the map with values that are longer as text. */
+    public String flood(String prefix) {
+        Cmap cmap = service(Cmap.class);
+        return firstFailure(
+                30_000,
+                number -> cmap.set(CmapMap.ICMAP, prefix + number, new CmapValue.BinaryValue(new byte[16_000])));
+    }
+
+    public void clear(String prefix) {
+        service(Icmap.class).deleteAll(prefix);
     }
 
     // ---- locks and maps
@@ -165,6 +275,18 @@ public final class LimitsBundle implements BundleActivator {
                 case "locks" -> lockRequests(coordinator);
                 default -> throw new IllegalArgumentException(limit);
             };
+        }
+    }
+
+    /** Starts operations in a group whose only voter is absent, so that none of them ends. */
+    public String pend() {
+        try (Coordinator coordinator = Coordinator.builder(cpg.orElseThrow())
+                .group("pend")
+                .inMemory()
+                .voters(2)
+                .open()) {
+            DistributedMap<byte[]> map = coordinator.map("map", Codec.BYTES);
+            return firstFailure(100_000, number -> map.putAsync("key" + number, new byte[1]));
         }
     }
 

@@ -33,11 +33,9 @@ class LimitsIT {
             Map.entry("Large messages that C clients are sending", "LongMessageBudgetTest"),
             Map.entry("Unread events of all C clients", "ClientEventsTest"),
             Map.entry("Connections of C clients", "ConnectionLimitTest"),
-            Map.entry("cmap trackers of Java clients and satellites", "LargeMapTest"),
-            Map.entry("cmap events that Java listeners have not handled", "LargeMapTest"),
             Map.entry("cmap events on their way to C clients", "CmapLimitsTest"),
-            Map.entry("Pending operations of a member", "DistributedMapTest"),
-            Map.entry("Backlog of one map listener or responder", "GroupRequestsTest"),
+            Map.entry("Lock requests of all members", "DistributedLockTest"),
+            Map.entry("Backlog of one map listener or responder", "MapWatchTest and GroupRequestsTest"),
             Map.entry("cmap keys of a satellite", "SatelliteRightsTest"),
             Map.entry("cmap requests and trackers of a satellite", "SatelliteRightsTest"),
             Map.entry("Messages that a parent queues", "FanOutTest"));

@@ -26,12 +26,15 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
 /** The limits of what clients and applications send to a running node. */
 final class ServiceLimits {
@@ -40,6 +43,9 @@ final class ServiceLimits {
 
     static final List<Limit> ALL = List.of(
             new Limit("Members of a group", "only 128 members", command("crowd 129 true")),
+            new Limit("Memberships of a node or satellite", "limit of 10000 memberships", command("crowd 10001 false")),
+            new Limit("Groups of the cluster", "limit of 30000 process groups", command("relay 30000 30000")),
+            new Limit("Memberships of the cluster", "limit of 100000 memberships", command("relay 1000 100000")),
             new Limit("Unsent messages of a Java member", "1024 messages queued", command("queue 5000")),
             new Limit("Backlog of one Java listener", "fell behind by more than", ServiceLimits::blockListener),
             new Limit(
@@ -50,6 +56,11 @@ final class ServiceLimits {
                     "cmap keys in `totem`, `quorum` or `logging`", NO_RESOURCES, repeatCall("values", "totem.x", "1")),
             new Limit("Open cmap iterations of C clients", NO_RESOURCES, repeatCall("iterations")),
             new Limit("cmap trackers of C clients", NO_RESOURCES, repeatCall("trackers")),
+            new Limit("cmap trackers of Java clients and satellites", "limit of \\d+ cmap trackers", command("track")),
+            new Limit(
+                    "cmap events that Java listeners have not handled",
+                    "unhandled cmap events exceed",
+                    command("overwrite")),
             new Limit("Groups and members in open cpg iterations", NO_RESOURCES, repeatCall("groups")),
             new Limit("Name of a lock, map or counter", "at most 255", command("exceed name")),
             new Limit("Key of a map", "at most 1024", command("exceed key")),
@@ -57,10 +68,15 @@ final class ServiceLimits {
             new Limit("Transaction", "at most 1000000", command("exceed transaction")),
             new Limit("All maps and counters", "The state is full", command("exceed state")),
             new Limit("State that one member holds", "FAILED.*half of this member's heap", ServiceLimits::outgrowHeap),
+            new Limit("Pending operations of a member", "10000 operations", command("pend")),
             new Limit("Lock requests of a member", "10000 lock requests", command("exceed locks")),
             new Limit("Stored data of all applications", "1/8 of the node's heap", ServiceLimits::storeData),
             new Limit("Shell connections", "limit of 16 connections", ServiceLimits::openShells),
             new Limit("Request to the console", "413 .*limit of 8192 bytes", ServiceLimits::postLargeRequest),
+            new Limit(
+                    "cmap keys in an incident archive or the console",
+                    "more entries exceed the limit",
+                    ServiceLimits::collectIncident),
             new Limit("Visible tabs of the console", "429 .*limit of 32 open pages", ServiceLimits::openTabs));
 
     // The kinds of frames between an application and its supervisor.
@@ -220,6 +236,27 @@ final class ServiceLimits {
                             .build(),
                     BodyHandlers.ofString());
             return response.statusCode() + " " + response.body();
+        }
+    }
+
+    /** Collects an incident while the first node's map is full, and returns the lines about omitted keys. */
+    private static String collectIncident(LimitedRing ring) throws IOException {
+        Path archive = ring.file("incident.zip");
+        try {
+            ring.usual().shell("limits:flood runtime.limit.");
+            ring.usual().shell("incident " + archive);
+        } finally {
+            ring.usual().shell("limits:clear runtime.limit.");
+        }
+        try (FileSystem zip = FileSystems.newFileSystem(archive);
+                Stream<Path> files = Files.walk(zip.getPath("/"))) {
+            List<String> omitted = new ArrayList<>();
+            for (Path file : files.filter(path -> path.endsWith("counters.txt")).toList()) {
+                Files.readAllLines(file).stream()
+                        .filter(line -> line.startsWith("(omitted)"))
+                        .forEach(omitted::add);
+            }
+            return omitted.toString();
         }
     }
 
