@@ -1,7 +1,7 @@
 /** Corosync's status codes and the exception that carries them, shared by all packages of the API. */
 @Export
 @NullMarked
-@Version("1.1.0")
+@Version("1.0.0")
 package carousel.api;
 
 import org.jspecify.annotations.NullMarked;
