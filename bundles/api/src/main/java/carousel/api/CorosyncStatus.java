@@ -27,15 +27,13 @@ public enum CorosyncStatus {
     INTERRUPT(16),
     /** No object has the given name or number. */
     NAME_NOT_FOUND(17),
-    /** The node has reached a limit, for example on cmap keys or trackers. The message names the limit. */
-    NO_RESOURCES(18),
     /** The operation is not supported for this object. */
     NOT_SUPPORTED(19),
     /** The operation was attempted and failed. */
     FAILED_OPERATION(21),
     /** The request does not match the current state, for example because it refers to an earlier ring. */
     MESSAGE_ERROR(22),
-    /** The message is too large to send, or the process group has too many members. */
+    /** The call would exceed a limit, such as that of a message, of a group's members or of cmap's keys. */
     TOO_BIG(26);
 
     private final int number;

@@ -38,8 +38,8 @@ import java.util.stream.Stream;
 
 /** The limits of what clients and applications send to a running node. */
 final class ServiceLimits {
-    /** The output of {@code limitpeer} for {@code CS_ERR_NO_RESOURCES} after at least 100 accepted calls. */
-    private static final String NO_RESOURCES = "status 18 after \\d{3}";
+    /** The output of {@code limitpeer} for {@code CS_ERR_TOO_BIG} after at least 100 accepted calls. */
+    private static final String TOO_BIG = "status 26 after \\d{3}";
 
     static final List<Limit> ALL = List.of(
             new Limit("Members of a group", "only 128 members", command("crowd 129 true")),
@@ -51,17 +51,16 @@ final class ServiceLimits {
             new Limit(
                     "One message from a C client", "sent 26", ring -> client(ring, "sent", "state", "1", "300000000")),
             new Limit("Unread events of one C client", "lost 1", ring -> client(ring, "lost", "deaf", "1")),
-            new Limit("cmap keys and values", NO_RESOURCES, repeatCall("values", "limit.", "16000")),
-            new Limit(
-                    "cmap keys in `totem`, `quorum` or `logging`", NO_RESOURCES, repeatCall("values", "totem.x", "1")),
-            new Limit("Open cmap iterations of C clients", NO_RESOURCES, repeatCall("iterations")),
-            new Limit("cmap trackers of C clients", NO_RESOURCES, repeatCall("trackers")),
+            new Limit("cmap keys and values", TOO_BIG, repeatCall("values", "limit.", "16000")),
+            new Limit("cmap keys in `totem`, `quorum` or `logging`", TOO_BIG, repeatCall("values", "totem.x", "1")),
+            new Limit("Open cmap iterations of C clients", TOO_BIG, repeatCall("iterations")),
+            new Limit("cmap trackers of C clients", TOO_BIG, repeatCall("trackers")),
             new Limit("cmap trackers of Java clients and satellites", "limit of \\d+ cmap trackers", command("track")),
             new Limit(
                     "cmap events that Java listeners have not handled",
                     "unhandled cmap events exceed",
                     command("overwrite")),
-            new Limit("Groups and members in open cpg iterations", NO_RESOURCES, repeatCall("groups")),
+            new Limit("Groups and members in open cpg iterations", TOO_BIG, repeatCall("groups")),
             new Limit("Name of a lock, map or counter", "at most 255", command("exceed name")),
             new Limit("Key of a map", "at most 1024", command("exceed key")),
             new Limit("Value of a map", "at most 262144", command("exceed value")),

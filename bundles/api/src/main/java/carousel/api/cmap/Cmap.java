@@ -22,7 +22,7 @@ import org.osgi.annotation.versioning.ProviderType;
  *   <li>ACCESS: the key is read-only
  *   <li>INVALID_PARAM: the value is too long, has the wrong type, or is not a valid setting
  *   <li>NOT_SUPPORTED: the statistics map does not support the operation
- *   <li>NO_RESOURCES: the keys would exceed an eighth of the Java heap
+ *   <li>TOO_BIG: the keys would exceed an eighth of the Java heap
  *   <li>TRY_AGAIN: a listener of the key is behind, and unhandled events have reached an eighth of the Java heap
  *   <li>LIBRARY: the node is not running, or stops before the request completes
  * </ul>
@@ -78,7 +78,7 @@ public interface Cmap {
      *
      * @param kinds the kinds of change to report
      * @param listener called on a thread of the shared executor
-     * @throws carousel.api.CorosyncException LIBRARY if the node is not running; NO_RESOURCES if the node has one
+     * @throws carousel.api.CorosyncException LIBRARY if the node is not running; TOO_BIG if the node has one
      *     tracker per 8 KiB of Java heap
      */
     CmapTrack track(CmapMap map, String key, Set<CmapEvent.Kind> kinds, CmapListener listener);
@@ -91,7 +91,7 @@ public interface Cmap {
      * @param kinds the kinds of change to report
      * @param listener called on a thread of the shared executor
      * @throws carousel.api.CorosyncException LIBRARY if the node is not running; NOT_SUPPORTED for the statistics map
-     *     unless {@code kinds} contains both ADD and DELETE; NO_RESOURCES as for {@link #track}
+     *     unless {@code kinds} contains both ADD and DELETE; TOO_BIG as for {@link #track}
      */
     CmapTrack trackAll(CmapMap map, String prefix, Set<CmapEvent.Kind> kinds, CmapListener listener);
 }

@@ -171,7 +171,7 @@ final class CmapIpcSession implements IpcSession {
                 iteration.read(client.loop().nanoTime()),
                 page -> {
                     if (!iterationAccount.tryTake(1)) {
-                        return CmapResponses.handleError(CmapResponses.ITERATION, CorosyncStatus.NO_RESOURCES);
+                        return CmapResponses.handleError(CmapResponses.ITERATION, CorosyncStatus.TOO_BIG);
                     }
                     iteration.accept(page);
                     iterations.put(++lastHandle, iteration);
@@ -228,7 +228,7 @@ final class CmapIpcSession implements IpcSession {
         }
         long clientHandle = CmapRequests.trackHandle(request);
         if (!trackerAccount.tryTake(1)) {
-            return replies.now(CmapResponses.handleError(CmapResponses.TRACK, CorosyncStatus.NO_RESOURCES));
+            return replies.now(CmapResponses.handleError(CmapResponses.TRACK, CorosyncStatus.TOO_BIG));
         }
         try {
             boolean isPrefix = (type & CmapRequests.PREFIX) != 0 || key.isEmpty();

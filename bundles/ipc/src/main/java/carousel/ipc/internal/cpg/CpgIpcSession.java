@@ -225,7 +225,7 @@ final class CpgIpcSession implements IpcSession {
         return respondWhenDone(CpgResponses.ITERATE, cpg.groups(), groups -> {
             Iteration iteration = new Iteration(type, group, groups);
             if (!iterationAccount.tryTake(iteration.size())) {
-                return CpgResponses.error(CpgResponses.ITERATE, CorosyncStatus.NO_RESOURCES);
+                return CpgResponses.error(CpgResponses.ITERATE, CorosyncStatus.TOO_BIG);
             }
             iterations.put(++lastHandle, iteration);
             return CpgResponses.iteration(lastHandle);

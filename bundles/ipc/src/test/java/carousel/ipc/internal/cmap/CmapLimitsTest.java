@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class CmapLimitsTest {
     private static final int HEAP_BYTES = 8 << 20;
     private static final int OK = 1;
-    private static final int NO_RESOURCES = 18;
+    private static final int TOO_BIG = 26;
     private static final int ADD_AND_MODIFY = 6;
 
     private final FakeCmap keys = new FakeCmap();
@@ -62,7 +62,7 @@ class CmapLimitsTest {
         for (int i = 0; i < 2000; i++) {
             accepted += send(session, request(requestId)) == OK ? 1 : 0;
         }
-        assertEquals(NO_RESOURCES, client.last().getInt(16));
+        assertEquals(TOO_BIG, client.last().getInt(16));
         return accepted;
     }
 

@@ -50,7 +50,7 @@ class IterationLimitTest {
                     FakeClient.request(CpgRequests.ITERATE, 160).putInt(152, CpgRequests.ALL));
             accepted += client.last().getInt(16) == 1 ? 1 : 0;
         }
-        assertEquals(CorosyncStatus.NO_RESOURCES.number(), client.last().getInt(16));
+        assertEquals(CorosyncStatus.TOO_BIG.number(), client.last().getInt(16));
         return accepted;
     }
 

@@ -110,7 +110,7 @@ public final class Responses {
     /** Returns the name of the error, followed by the node's explanation if the request exceeded a limit. */
     public static String errorNameAndLimit(CorosyncException rejected) {
         return errorName(rejected)
-                + (rejected.status() == CorosyncStatus.NO_RESOURCES ? "\n" + FailureMessages.of(rejected) : "");
+                + (rejected.status() == CorosyncStatus.TOO_BIG ? "\n" + FailureMessages.of(rejected) : "");
     }
 
     /**

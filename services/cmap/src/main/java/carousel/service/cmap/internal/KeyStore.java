@@ -55,7 +55,7 @@ public final class KeyStore implements Icmap {
         long maxBytes = limits.storedBytes(key);
         if (growthBytes > 0 && storedBytes + growthBytes > maxBytes) {
             throw new CorosyncException(
-                    CorosyncStatus.NO_RESOURCES,
+                    CorosyncStatus.TOO_BIG,
                     "The cmap keys use " + (storedBytes >> 10) + " KiB, and " + key + " would exceed the limit of "
                             + (maxBytes >> 10) + " KiB. Delete keys, or raise -Xmx in jvm.options.");
         }

@@ -90,7 +90,7 @@ final class MapAccess implements Cmap, DirectCmap {
 
     /** Logs that a limit was reached, because a C client receives only the status. */
     private CorosyncException logIfLimit(CorosyncException rejection) {
-        if (rejection.status() == CorosyncStatus.NO_RESOURCES || rejection.status() == CorosyncStatus.TRY_AGAIN) {
+        if (rejection.status() == CorosyncStatus.TOO_BIG || rejection.status() == CorosyncStatus.TRY_AGAIN) {
             synchronized (rejections) {
                 if (rejections.tryAcquire(System.nanoTime())) {
                     LOG.warn("Rejected a cmap request: {}{}", rejection.getMessage(), rejections.takeSuffix());
@@ -167,7 +167,7 @@ final class MapAccess implements Cmap, DirectCmap {
         int max = CmapLimits.MAX_SECTION_KEYS;
         if (store.get(key) == null && store.page(CmapRange.first(section, max)).size() == max) {
             throw new CorosyncException(
-                    CorosyncStatus.NO_RESOURCES,
+                    CorosyncStatus.TOO_BIG,
                     "Cannot add " + key + ", because the limit of " + max + " settings that start with \"" + section
                             + "\" is reached. Give an application's keys a prefix of their own.");
         }
@@ -324,7 +324,7 @@ final class MapAccess implements Cmap, DirectCmap {
         if (queuedTrackers.incrementAndGet() > limits.trackers()) {
             counted.close();
             throw logIfLimit(new CorosyncException(
-                    CorosyncStatus.NO_RESOURCES,
+                    CorosyncStatus.TOO_BIG,
                     "Java clients and satellites have reached the limit of " + limits.trackers()
                             + " cmap trackers. Close trackers, track a prefix, or raise -Xmx in jvm.options."));
         }

@@ -123,7 +123,7 @@ class LargeMapTest {
         for (int i = 0; i < 200; i++) {
             trySet("app.small" + i, ONE);
         }
-        String message = rejection(CorosyncStatus.NO_RESOURCES, cmap.set(CmapMap.ICMAP, "app.small0", large(0)));
+        String message = rejection(CorosyncStatus.TOO_BIG, cmap.set(CmapMap.ICMAP, "app.small0", large(0)));
         assertTrue(message.contains("limit of 1024 KiB") && message.contains("-Xmx"), message);
         assertEquals(ONE, store.get("app.small0"));
         assertNull(store.get("app.small199"));
@@ -143,7 +143,7 @@ class LargeMapTest {
         for (int i = 0; i < CmapLimits.MAX_SECTION_KEYS; i++) {
             store.set("totem.x" + i, ONE);
         }
-        rejection(CorosyncStatus.NO_RESOURCES, cmap.set(CmapMap.ICMAP, "totem.more", ONE));
+        rejection(CorosyncStatus.TOO_BIG, cmap.set(CmapMap.ICMAP, "totem.more", ONE));
         assertTrue(trySet("totem.x0", CmapValue.unsigned32(2)));
     }
 
@@ -155,7 +155,7 @@ class LargeMapTest {
         }
         CorosyncException rejected =
                 assertThrows(CorosyncException.class, () -> cmap.trackAll(CmapMap.STATS, "", ALL, _ -> {}));
-        assertEquals(CorosyncStatus.NO_RESOURCES, rejected.status());
+        assertEquals(CorosyncStatus.TOO_BIG, rejected.status());
         tracks.getFirst().close();
         cmap.track(CmapMap.ICMAP, "app.more", ALL, _ -> {});
     }
