@@ -8,11 +8,26 @@
 # shellcheck disable=SC2154 # the callers set "record", "unit" and its properties
 
 SIGCONT=18
+RELOAD_WAIT_SECONDS=10
 sent_signals=''
 
 signal_drop_in() {
     echo "/run/systemd/system/$unit.d/zz-carousel-stop.conf"
 }
+
+# Returns after a reload that began after this call. A reload blocks systemd, so applications that start or stop
+# together share one. Without the files or the lock, the caller reloads by itself.
+reload_systemd() (
+    reload=${record%/*}/.reload
+    if ! { true >> "$reload-lock" && true > "$reload-wanted"; } 2> /dev/null ||
+        ! { exec 7>> "$reload-lock" && flock --wait $RELOAD_WAIT_SECONDS 7; }; then
+        request systemctl daemon-reload
+        exit
+    fi
+    [ ! -e "$reload-wanted" ] || mv -f "$reload-wanted" "$reload-begun"
+    [ -e "$reload-wanted" ] || [ -e "$reload-begun" ] || exit 0
+    request systemctl daemon-reload && rm -f "$reload-begun"
+)
 
 # A singleton's unit already has these settings from UnitDropIns, so that a failover does not wait for a reload.
 take_over_signals() {
@@ -25,7 +40,7 @@ take_over_signals() {
         [ "$type" = oneshot ] || has_taken_over_signals || echo 'ExecStop=-+/usr/bin/env CAROUSEL_SAM_WAIT=1 sleep 5'
         echo KillSignal=SIGCONT
         [ "$kill_mode" != mixed ] || echo KillMode=control-group
-    } > "$drop_in" && request systemctl daemon-reload
+    } > "$drop_in" && reload_systemd
 }
 
 has_taken_over_signals() {
@@ -127,5 +142,5 @@ END
 
 return_signals() {
     drop_in=$(signal_drop_in)
-    [ ! -e "$drop_in" ] || { rm -f "$drop_in" && request systemctl daemon-reload; }
+    [ ! -e "$drop_in" ] || { rm -f "$drop_in" && reload_systemd; }
 }

@@ -140,6 +140,21 @@ class InstanceScriptsTest {
         });
     }
 
+    /** The command is what happens while the script waits for the lock of the reload. */
+    @ParameterizedTest
+    @CsvSource({"rm .reload-wanted, false", "mv .reload-wanted .reload-begun, true", "true, true", "false, true"})
+    void skipsTheReloadOnlyIfAnotherApplicationHasCompletedIt(String command, boolean reloads) throws Exception {
+        ScriptHost.verify(directory, host -> {
+            guarded(host);
+            host.write("systemd/part", "ActiveState=active\nKillMode=control-group\nKillSignal=15\n");
+            host.write("systemd/restart.fails", "");
+            host.define("flock() { [ \"$1\" != --wait ] || " + command + "; }");
+            host.run(RUN);
+            assertTrue(host.hasCalled(START));
+            assertEquals(reloads, host.read("calls").contains("systemctl daemon-reload\n" + START));
+        });
+    }
+
     @ParameterizedTest
     @CsvSource({"success, 0, new, 0", "exit-code, 0, new, 64", "success, 1, new, 64", "success, 0, '', 64"})
     void onlyAStopThatCancelsTheStartIsPlanned(String result, int restarts, String invocation, int status)
