@@ -5,6 +5,7 @@
 
 # How long one call of release_parts waits for a part after the grace time, in hundredths of a second.
 WAIT_TICKS=300
+SLOW_POLL_TICKS=10
 MAX_UNMOUNT_ATTEMPTS=4
 NOT_RELEASED_STATUS=3
 
@@ -188,11 +189,28 @@ stop_mount() {
     request_stop
 }
 
+# systemd runs its jobs only while it has no request to serve, so the polls of many applications can keep it from
+# stopping any of them. A slow poll that finds the job still waiting is the sign of that.
+pause_between_polls() {
+    read_clock
+    if [ -n "$job" ] && [ "$active" = active ] && [ $((ticks - poll_began)) -ge $SLOW_POLL_TICKS ] &&
+        [ $((ticks + 100)) -lt "$grace_end" ]; then
+        sleep 1
+        next_request=$((ticks + 200))
+    elif [ "$polls" -le 20 ]; then
+        sleep 0.03
+    else
+        sleep 0.2
+    fi
+    read_clock
+    poll_began=$ticks
+}
+
 # Stops one part. Fails if it remains.
 release_part() {
     read_clock
     give_up=$((WAIT_TICKS + (ticks > grace_end ? ticks : grace_end)))
-    next_request=0 attempts=0 polls=0 has_signalled='' kill_at=$grace_end
+    next_request=0 attempts=0 polls=0 has_signalled='' kill_at=$grace_end poll_began=$ticks
     until is_released; do
         read_clock
         note_timeout
@@ -215,7 +233,7 @@ release_part() {
         fi
         polls=$((polls + 1))
         [ $((polls % 5)) != 0 ] || signal_stopping_parts "$parts"
-        if [ $polls -le 20 ]; then sleep 0.03; else sleep 0.2; fi
+        pause_between_polls
     done
     note_timeout
 }

@@ -49,6 +49,25 @@ class ReleaseScriptsTest {
         assertFalse(Files.exists(host.path("part.env")));
     }
 
+    @ParameterizedTest
+    @CsvSource({"active, 1, 10000, 1", "active, 0, 10000, 0.03", "deactivating, 1, 10000, 0.03", "active, 1, 150, 0.03"
+    })
+    void pollsLessOftenWhileABusySystemdDelaysTheStop(String state, int requestSeconds, int graceTicks, String pause)
+            throws Exception {
+        ScriptHost.verify(directory, host -> {
+            started(host, "service", "ActiveState=" + state + "\nJob=7\n");
+            host.define("""
+                    systemctl() {
+                        [ "$1" != show ] || cat systemd/part
+                        IFS=. read -r fake_seconds _ < proc/uptime
+                        echo "$((fake_seconds + %d)).08 0.00" > proc/uptime
+                    }
+                    sleep() { echo "$1" > pause; exit 99; }""".formatted(requestSeconds));
+            host.run("unit release ./db " + graceTicks);
+            assertEquals(pause, host.read("pause").strip());
+        });
+    }
+
     @Test
     void activeUnitIsKilledAndHeldUntilItHasStopped() throws Exception {
         ScriptHost.verify(
