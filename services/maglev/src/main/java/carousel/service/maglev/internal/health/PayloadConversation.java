@@ -6,11 +6,13 @@ import carousel.service.maglev.internal.health.Check.Content;
 final class PayloadConversation extends Conversation {
     private final Content content;
     private final boolean isStream;
-    private final StringBuilder response = new StringBuilder();
+    private final StreamSearch search;
+    private int receivedBytes;
 
     PayloadConversation(Content content, boolean isStream) {
         this.content = content;
         this.isStream = isStream;
+        search = new StreamSearch(content.expect());
     }
 
     @Override
@@ -23,10 +25,10 @@ final class PayloadConversation extends Conversation {
 
     @Override
     byte[] receive(byte[] data) {
-        response.append(text(data));
-        if (response.indexOf(content.expect()) >= 0) {
+        receivedBytes += data.length;
+        if (search.findsIn(text(data))) {
             conclude(CheckResult.PASSED);
-        } else if (!isStream || response.length() >= MAX_RESPONSE_BYTES) {
+        } else if (!isStream || receivedBytes >= MAX_RESPONSE_BYTES) {
             closed();
         }
         return NOTHING;
@@ -34,6 +36,6 @@ final class PayloadConversation extends Conversation {
 
     @Override
     String missing() {
-        return response.isEmpty() ? "no response" : "the response lacks the expected content";
+        return receivedBytes == 0 ? "no response" : "the response lacks the expected content";
     }
 }
