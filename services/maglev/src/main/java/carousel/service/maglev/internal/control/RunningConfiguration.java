@@ -40,7 +40,9 @@ final class RunningConfiguration {
         String before = problem;
         String consequence = hasAgreedPools && running.connections() != next.connections()
                 ? " Until then, this node's flow table has " + running.connections() + " entries."
-                : " Until then, this node keeps its previous configuration.";
+                : running.addresses().isEmpty() && !next.addresses().isEmpty()
+                        ? " Until then, this node serves no virtual address."
+                        : " Until then, this node keeps its previous configuration.";
         problem = capacity.excess(next).map(excess -> excess + consequence).orElse("");
         if (!problem.isEmpty() && !problem.equals(before)) {
             LOG.error("{}", problem);
