@@ -54,7 +54,7 @@ class StatefulSetIT {
         BackgroundRun two = start(2, 3, "data2");
         BackgroundRun three = start(3, 4, "data3");
         await(one, "The ring now has the nodes");
-        await(two, "The ring now has the nodes");
+        await(two, "The start is still waiting");
         await(three, "The start is still waiting");
         await(zero, "The start is still waiting"); // A majority is not enough for the first start.
         for (BackgroundRun pod : pods) {
