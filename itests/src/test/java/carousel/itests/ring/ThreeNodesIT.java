@@ -105,13 +105,15 @@ class ThreeNodesIT {
     }
 
     private CompletableFuture<String> sendInBackground(int node, int count, String sizes) {
-        return CompletableFuture.supplyAsync(() -> {
-            try {
-                return nodes.get(node - 1).shell("load:send flood " + count + " " + node + " " + sizes);
-            } catch (IOException e) {
-                throw new java.io.UncheckedIOException(e);
-            }
-        });
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return nodes.get(node - 1).shell("load:send flood " + count + " " + node + " " + sizes);
+                    } catch (IOException e) {
+                        throw new java.io.UncheckedIOException(e);
+                    }
+                },
+                task -> new Thread(task).start());
     }
 
     @Test
