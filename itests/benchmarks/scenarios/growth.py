@@ -27,10 +27,10 @@ import time
 from collections import defaultdict
 
 import maglevnetwork
-from growth import hosts
-from growth.features import FEATURES
-from growth.node import Node
-from growth.rows import JAVA, Call, Feature, Row
+from growthjobs import hosts
+from growthjobs.features import FEATURES
+from growthjobs.node import Node
+from growthjobs.rows import JAVA, Call, Feature, Row
 from harness import builds, processes, systems
 from harness.failure import TIMEOUT_SECONDS, Failure, Interrupted
 from harness.session import Session, require

@@ -19,8 +19,8 @@ from harness.failure import TIMEOUT_SECONDS, Failure, await_true
 from harness.session import Session, require
 from harness.systems import System
 
-from growth.meter import Meter, cgroup_of, new_cgroup
-from growth.node import Node
+from growthjobs.meter import Meter, cgroup_of, new_cgroup
+from growthjobs.node import Node
 
 BOOTED_HOSTS = builds.ROOT / "itests/native/booted-hosts"
 GATEWAY = "10.78.0.2"

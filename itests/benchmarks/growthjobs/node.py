@@ -16,7 +16,7 @@ from harness.session import Session
 from harness.shell import Shell
 from maglevnetwork import CLONE_NEWNET, LIBC
 
-from growth.meter import Meter
+from growthjobs.meter import Meter
 
 CONSOLE_PORT = 9665
 METRICS_PORT = 9666

@@ -9,10 +9,10 @@ from pathlib import Path
 
 from harness import satellites
 
-from growth import hosts
-from growth.hosts import Administered, Balancer, BootedNode, Managed, Notifier, Parent
-from growth.node import Node
-from growth.rows import (
+from growthjobs import hosts
+from growthjobs.hosts import Administered, Balancer, BootedNode, Managed, Notifier, Parent
+from growthjobs.node import Node
+from growthjobs.rows import (
     COMMAND,
     CONSOLE,
     JAVA,

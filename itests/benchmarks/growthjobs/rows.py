@@ -8,8 +8,8 @@ from typing import Any
 from harness.session import Session
 from harness.systems import System
 
-from growth.hosts import SingleNode
-from growth.node import Node
+from growthjobs.hosts import SingleNode
+from growthjobs.node import Node
 
 COMMAND, C, JAVA, CONSOLE, METRICS, NETWORK, NONE = "command", "C", "Java", "console", "metrics", "network", "none"
 VIEWS = 3
