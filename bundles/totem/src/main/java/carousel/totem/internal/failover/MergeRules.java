@@ -95,7 +95,7 @@ public final class MergeRules {
      * node that leaves accuses itself, which always counts.
      */
     public boolean dropsAccuser(int sender, NodeSet candidates, NodeSet accused) {
-        return mode.isFast()
+        return mode.mayShortenTimeouts()
                 && !peers.select(accused, id -> candidates.contains(id) && (id == sender || !peers.isSilent(id)))
                         .isEmpty()
                 && peers.isMajorityWithSelf(
