@@ -2,18 +2,21 @@ package carousel.itest.doubles;
 
 import java.util.concurrent.RejectedExecutionException;
 
-/** A loop on the calling thread: a task runs at once, or behind the one that handed it over. */
+/**
+ * A loop on the calling thread: a task runs immediately, or after the one that submitted it. A task from a thread of the
+ * code under test waits until the loop is idle.
+ */
 public final class DirectLoop extends ManualLoop {
     private boolean running;
     private boolean closed;
 
     @Override
-    public boolean inEventLoop() {
+    public synchronized boolean inEventLoop() {
         return running;
     }
 
     @Override
-    public void execute(Runnable task) {
+    public synchronized void execute(Runnable task) {
         if (closed) {
             throw new RejectedExecutionException("the loop is closed");
         }
@@ -22,7 +25,7 @@ public final class DirectLoop extends ManualLoop {
     }
 
     @Override
-    public void run() {
+    public synchronized void run() {
         if (running) {
             return;
         }
@@ -35,12 +38,17 @@ public final class DirectLoop extends ManualLoop {
     }
 
     @Override
+    public synchronized void advanceNanos(long nanos) {
+        super.advanceNanos(nanos);
+    }
+
+    @Override
     void runTimer(Runnable task) {
         execute(task);
     }
 
     /** Takes no more tasks. */
-    public void close() {
+    public synchronized void close() {
         closed = true;
     }
 }
