@@ -5,7 +5,7 @@
 
 # How long one call of release_parts waits for a part after the grace time, in hundredths of a second.
 WAIT_TICKS=300
-SLOW_POLL_TICKS=10
+SLOW_POLL_TICKS=3
 MAX_UNMOUNT_ATTEMPTS=4
 NOT_RELEASED_STATUS=3
 
@@ -190,13 +190,13 @@ stop_mount() {
 }
 
 # systemd runs its jobs only while it has no request to serve, so the polls of many applications can keep it from
-# stopping any of them. A slow poll that finds the job still waiting is the sign of that.
+# stopping any of them. After a slow query, the pause is therefore ten times as long as the query, up to 1 s. su gets no
+# such pause, because it kills its child 2 s after a signal.
 pause_between_polls() {
     read_clock
-    if [ -n "$job" ] && [ "$active" = active ] && [ $((ticks - poll_began)) -ge $SLOW_POLL_TICKS ] &&
-        [ $((ticks + 100)) -lt "$grace_end" ]; then
-        sleep 1
-        next_request=$((ticks + 200))
+    if [ "$query_ticks" -ge $SLOW_POLL_TICKS ] && [ $((ticks + 100)) -lt "$grace_end" ] && ! has_su_as_main; then
+        if [ "$query_ticks" -ge 10 ]; then sleep 1; else sleep "0.$query_ticks"; fi
+        [ -z "$job" ] || next_request=$((ticks + 200))
     elif [ "$polls" -le 20 ]; then
         sleep 0.03
     else
@@ -213,6 +213,7 @@ release_part() {
     next_request=0 attempts=0 polls=0 has_signalled='' kill_at=$grace_end poll_began=$ticks
     until is_released; do
         read_clock
+        query_ticks=$((ticks - poll_began))
         note_timeout
         if [ "$ticks" -ge "$give_up" ] || { has_failed_to_stop && has_no_processes; }; then
             return 1

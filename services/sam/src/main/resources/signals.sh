@@ -90,9 +90,13 @@ send_stop_signals() {
     end_waiting_command
 }
 
+has_su_as_main() {
+    read -r main_name < "/proc/$main_id/comm" && { [ "$main_name" = su ] || [ "$main_name" = runuser ]; }
+} 2> /dev/null
+
 # A unit's own ExecStop can signal su and then wait. su would kill the server 2 s later.
 hold_su_during_stop_command() {
-    [ "$sub" = stop ] && grep -qsxE 'su|runuser' "/proc/$main_id/comm" || return 0
+    [ "$sub" = stop ] && has_su_as_main || return 0
     case $sent_signals in *" $unit:$invocation:hold "*) return 0 ;; esac
     sent_signals="$sent_signals $unit:$invocation:hold " processes=$main_id
     signal_in_order 0

@@ -50,12 +50,12 @@ class ReleaseScriptsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"active, 1, 10000, 1", "active, 0, 10000, 0.03", "deactivating, 1, 10000, 0.03", "active, 1, 150, 0.03"
-    })
-    void pollsLessOftenWhileABusySystemdDelaysTheStop(String state, int requestSeconds, int graceTicks, String pause)
+    @CsvSource({"redis, 1, 10000, 1", "redis, 0, 10000, 0.03", "runuser, 1, 10000, 0.03", "redis, 1, 150, 0.03"})
+    void pollsLessOftenWhileABusySystemdDelaysTheStop(String main, int requestSeconds, int graceTicks, String pause)
             throws Exception {
         ScriptHost.verify(directory, host -> {
-            started(host, "service", "ActiveState=" + state + "\nJob=7\n");
+            started(host, "service", "ActiveState=deactivating\nJob=7\nMainPID=8\n");
+            host.write("proc/8/comm", main + "\n");
             host.define("""
                     systemctl() {
                         [ "$1" != show ] || cat systemd/part
