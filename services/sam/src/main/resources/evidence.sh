@@ -69,7 +69,7 @@ read_state() {
     main_id=0 kill_signal='' invocation='' main_status='' main_exit_micros=0 stop_micros=0 inactive_micros=0
     properties=$(systemctl show --property=ActiveState,SubState,Job,Result,ControlGroup,Type,RemainAfterExit,Where \
         --property=ExecMainCode,KillMode,ExecStop,ExecStopPost,NRestarts,TimeoutStopUSec,RuntimeMaxUSec \
-        --property=MainPID,KillSignal,InvocationID,ExecMainStatus,ExecMainExitTimestampMonotonic \
+        --property=MainPID,ControlPID,KillSignal,InvocationID,ExecMainStatus,ExecMainExitTimestampMonotonic \
         --property=ActiveExitTimestampMonotonic,InactiveEnterTimestampMonotonic -- "$unit") || return
     while read_property; do
         case $property in
@@ -93,10 +93,7 @@ read_state() {
             NRestarts=*) restarts=${property#*=} ;;
             RuntimeMaxUSec=*) runtime_max=${property#*=} ;;
             TimeoutStopUSec=*) stop_timeout=${property#*=} ;;
-            ExecStop=*CAROUSEL_SAM_WAIT*' ; pid='[1-9]*' ; code=(null) ; '*)
-                waiter_id=${property##* ; pid=}
-                waiter_id=${waiter_id%% *}
-                ;;
+            ControlPID=[1-9]*) waiter_id=${property#*=} ;;
             ExecStop=*CAROUSEL_SAM_WAIT*) ;; # see signals.sh
             ExecStop=*' ; ignore_errors=yes ; '*' ; code=killed ; '*) is_optional_stop_killed=yes ;;
             ExecStop=*MAINPID*) ;; # It stops a process that the cgroup shows.
@@ -107,7 +104,9 @@ read_state() {
 $properties
 END
     [ -n "$unit_cgroup" ] || find_cgroup
-    [ "$sub" = stop ] || waiter_id=''
+    # After a reload, the property ExecStop no longer shows which command is running.
+    [ "$sub" = stop ] && [ -n "$waiter_id" ] &&
+        grep -qsa CAROUSEL_SAM_WAIT "/proc/$waiter_id/cmdline" "/proc/$waiter_id/environ" || waiter_id=''
     # The stop is due for its signal, if systemd would send one next.
     if [ -n "$waiter_id" ] && [ "$kill_mode" != none ] && [ "$kill_mode:$main_id" != process:0 ]; then
         sub=stop-sigterm

@@ -267,8 +267,10 @@ class ReleaseScriptsTest {
                     KillMode=%s
                     MainPID=%d
                     ControlGroup=/p
-                    ExecStop={ argv[]=env CAROUSEL_SAM_WAIT=1 ; ignore_errors=yes ; pid=9 ; code=(null) ; status=0/0 }
+                    ControlPID=9
+                    ExecStop={ argv[]=env CAROUSEL_SAM_WAIT=1 ; ignore_errors=yes ; pid=0 ; code=(null) ; status=0/0 }
                     """.formatted(killMode, main));
+            host.write("proc/9/environ", "CAROUSEL_SAM_WAIT=1");
             host.write("sys/fs/cgroup/p/cgroup.procs", "7\n");
             host.write("systemd/part.files", "KillMode=" + killMode + "\n");
             host.define("perl() { echo \"perl $*\" >> calls; }; trap wait EXIT");
