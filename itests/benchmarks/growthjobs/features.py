@@ -40,7 +40,7 @@ ITEM = r"growth[-.]\d+"
 CPG_CLIENT = r"stats\.ipcs\.service2\.\S+\.procname.*growth"
 SATELLITE = r"crowd-\d+"
 BACKENDS_PER_POOL = 10
-FLOWS_PER_ADDRESS = 200
+FLOWS_PER_ADDRESS = 1000
 # The default interval of the health checks.
 REST_SECONDS = 2
 
