@@ -170,6 +170,7 @@ stop_service() {
         if [ "$ticks" -lt "$grace_end" ] && [ "$active" != deactivating ]; then
             fetch_from_sessions
             take_over_signals # for a copy that was running before the node's start
+            hold_su
         fi
         request_stop
     fi

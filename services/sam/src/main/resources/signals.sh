@@ -8,6 +8,9 @@
 # shellcheck disable=SC2154 # the callers set "record", "unit" and its properties
 
 SIGCONT=18
+# With su, it does not wait. systemd's SIGCONT would otherwise come after the 2 s of su, and let it kill its child.
+WAITING_COMMAND="ExecStop=-+/usr/bin/env CAROUSEL_SAM_WAIT=1 sh -c \
+'grep -qsx -e su -e runuser /proc/\$\$MAINPID/comm || exec sleep 5'"
 RELOAD_WAIT_SECONDS=10
 sent_signals=''
 
@@ -37,7 +40,7 @@ take_over_signals() {
         printf '%s\n' '# Carousel sends the stop signals of this unit while it runs, so that all processes can finish.' \
             '[Service]' 'Environment=CAROUSEL_SAM_UNIT=%n XDG_SESSION_DESKTOP=%n' \
             SendSIGHUP=no RestartKillSignal=SIGCONT
-        [ "$type" = oneshot ] || has_taken_over_signals || echo 'ExecStop=-+/usr/bin/env CAROUSEL_SAM_WAIT=1 sleep 5'
+        [ "$type" = oneshot ] || has_taken_over_signals || echo "$WAITING_COMMAND"
         echo KillSignal=SIGCONT
         [ "$kill_mode" != mixed ] || echo KillMode=control-group
     } > "$drop_in" && reload_systemd
@@ -85,7 +88,7 @@ own_signals() {
 # Sends the signals that systemd would have sent by now. Under KillMode=mixed or process, the main process gets the
 # unit's signal first, and the others get SIGTERM after its exit.
 send_stop_signals() {
-    hold_su_during_stop_command
+    [ "$active" != deactivating ] || hold_su
     send_due_signals
     end_waiting_command
 }
@@ -94,9 +97,10 @@ has_su_as_main() {
     read -r main_name < "/proc/$main_id/comm" && { [ "$main_name" = su ] || [ "$main_name" = runuser ]; }
 } 2> /dev/null
 
-# A unit's own ExecStop can signal su and then wait. su would kill the server 2 s later.
-hold_su_during_stop_command() {
-    [ "$sub" = stop ] && has_su_as_main || return 0
+# A unit's own ExecStop can signal su, which would kill the server 2 s later. A busy host needs longer for the signals,
+# so call this before a stop, or as soon as one is seen.
+hold_su() {
+    has_su_as_main || return 0
     case $sent_signals in *" $unit:$invocation:hold "*) return 0 ;; esac
     sent_signals="$sent_signals $unit:$invocation:hold " processes=$main_id
     signal_in_order 0

@@ -5,6 +5,7 @@
 #     It then gets the signal only if it has a handler, because it would otherwise lose the input that it has read.
 #
 #   stop-order.pl SIGNAL[,HUP] TARGET...   exits when all signals are sent. Status 1: no process has got one
+#   stop-order.pl 0 SU               sends no signal, but keeps this su from killing its child
 # SIGNAL is a name or a number. A TARGET is a pid, or a process group with a minus sign. CAROUSEL_SAM_CGROUP can name the
 # directory of a cgroup whose processes are all targets. Like the subreaper, this script uses no module.
 require($0 =~ s/stop-order\.pl$/sessions.pl/r);
@@ -36,6 +37,17 @@ sub open_file {
 sub writes_to {
     my ($pid, $file) = @_;
     return grep { open_file($pid, $_) eq $file } 1, 2;
+}
+
+# su passes a signal on, and then sleeps for its 2 s. This loop reads few files, so that it is in time on a busy host.
+if ($signal eq '0') {
+    my ($su) = @targets;
+    while (%{ read_processes(split ' ', read_proc("$su/task/$su/children")) }) {
+        kill 'STOP', $su if read_proc("$su/wchan") =~ /nanosleep/;
+        select undef, undef, undef, $POLL_SECONDS;
+    }
+    kill 'CONT', $su;
+    exit 0;
 }
 
 # Only su needs the host's other processes. Reading them all would make the stop of many applications quadratic.
@@ -97,12 +109,7 @@ sub release_readers {
 }
 
 # A unit's own ExecStop may have signalled su already, which therefore must not run until its children have exited.
-# With the signal 0, su must first pass that signal on. It then sleeps for its 2 s.
-sub pause_su {
-    kill 'STOP', grep { $signal ne '0' || read_proc("$_/wchan") =~ /nanosleep/ } @su;
-}
-
-pause_su();
+kill 'STOP', @su;
 send_signal((grep { !$is_waiting{$_} } keys %is_recipient), newcomers());
 while (%is_waiting || @su) {
     select undef, undef, undef, $POLL_SECONDS;
@@ -110,6 +117,6 @@ while (%is_waiting || @su) {
     release_readers();
     kill 'CONT', grep { $processes->{$_} && !is_su($processes->{$_}) } @su;
     @su = grep { $processes->{$_} && is_su($processes->{$_}) } @su;
-    pause_su(); # systemd's SIGCONT can come after the first STOP.
+    kill 'STOP', @su; # systemd's SIGCONT can come after the first STOP.
 }
 exit 0;

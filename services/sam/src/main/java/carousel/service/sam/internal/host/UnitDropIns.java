@@ -125,7 +125,10 @@ record UnitDropIns(Path stateDirectory, UnitScript script) {
                 + "Environment=CAROUSEL_SAM_UNIT=%n XDG_SESSION_DESKTOP=%n\n"
                 + "SendSIGHUP=no\n"
                 + "RestartKillSignal=SIGCONT\n"
-                + (isOneshot ? "" : "ExecStop=-+/usr/bin/env " + WAITING_COMMAND + "=1 sleep 5\n")
+                + (isOneshot
+                        ? ""
+                        : "ExecStop=-+/usr/bin/env " + WAITING_COMMAND
+                                + "=1 sh -c 'grep -qsx -e su -e runuser /proc/$$MAINPID/comm || exec sleep 5'\n")
                 + NO_STOP_SIGNAL
                 + (isMixed ? WAIT_FOR_ALL : "");
     }

@@ -281,6 +281,21 @@ class ReleaseScriptsTest {
     }
 
     @Test
+    void suIsHeldBeforeTheStopIsRequested() throws Exception {
+        ScriptHost.verify(
+                directory,
+                host -> {
+                    started(host, "service", "ActiveState=active\nKillSignal=18\nMainPID=7\n");
+                    host.write("proc/7/comm", "runuser\n");
+                    host.write("systemd/part.stopped", INACTIVE);
+                    host.define("perl() { echo \"perl $*\" >> calls; }; trap wait EXIT");
+                    assertEquals(0, host.run("unit release ./db 900"));
+                    assertTrue(host.hasCalled("perl ./.stop-order.pl 0 7"));
+                },
+                new Bug("parts", "    hold_su\n", "    true\n"));
+    }
+
+    @Test
     void unitThatSystemdStopsOutOfTurnGetsItsSignalEvenWithoutPerl() throws Exception {
         ScriptHost.verify(
                 directory,
