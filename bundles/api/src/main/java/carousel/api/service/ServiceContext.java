@@ -45,7 +45,10 @@ public interface ServiceContext {
         throw new UnsupportedOperationException("This node cannot send messages on behalf of other nodes.");
     }
 
-    /** Calls {@link carousel.api.totem.Totem#retainForeignSenders}, under the conditions that it states. */
+    /**
+     * Discards this node's unsent messages for all satellites except these. Call it only while the services synchronise
+     * in a ring to which no other member has come with this node.
+     */
     default void retainForeignSenders(Set<Integer> nodeIds) {}
 
     /**

@@ -2,7 +2,6 @@ package carousel.api.totem;
 
 import java.nio.ByteBuffer;
 import java.util.Map;
-import java.util.Set;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** One member of a ring, which runs the Totem protocol. Use it only on the event loop. */
@@ -51,13 +50,6 @@ public interface Totem extends AutoCloseable {
      *     indistinguishable
      */
     boolean multicastAs(int senderNodeId, MessageGroup group, ByteBuffer header, ByteBuffer payload);
-
-    /**
-     * Discards the unsent messages of all nodes outside the ring, except those of the given
-     * nodes. Call it only while the services synchronise in a ring to which no other member has come with this one.
-     * Another member could otherwise be waiting for the rest of a discarded message.
-     */
-    default void retainForeignSenders(Set<Integer> nodeIds) {}
 
     /**
      * Enables or disables the callback {@link TotemListener#tokenSent}, which runs after each token visit. Enabling it

@@ -5,6 +5,7 @@ import carousel.api.config.LoggingConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.crypto.CryptoSettings;
 import carousel.api.diagnosis.Problem;
+import carousel.api.internal.ForeignSenders;
 import carousel.api.internal.RingProgress;
 import carousel.api.internal.ServiceAttachments.Attachment;
 import carousel.api.internal.SubsystemLog;
@@ -424,7 +425,9 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
     }
 
     void retainForeignSenders(Set<Integer> nodeIds) {
-        totem.retainForeignSenders(nodeIds);
+        if (totem instanceof ForeignSenders senders) {
+            senders.retainForeignSenders(nodeIds);
+        }
     }
 
     private boolean sent(boolean sent, ByteBuffer header) {

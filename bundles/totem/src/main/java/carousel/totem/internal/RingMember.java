@@ -1,5 +1,6 @@
 package carousel.totem.internal;
 
+import carousel.api.internal.ForeignSenders;
 import carousel.api.internal.RingProgress;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
@@ -30,7 +31,7 @@ import java.util.Set;
  * Implements {@link Totem}: the operations that the owner of a ring member uses to start, send, query and leave. {@link
  * DatagramIntake} handles incoming datagrams, and {@link RingStates} implements the state transitions.
  */
-public final class RingMember implements Totem, RingProgress {
+public final class RingMember implements Totem, RingProgress, ForeignSenders {
     /**
      * The longest wait before the leave message. A ring that takes longer to deliver or to form is waiting for a timeout,
      * which can exceed the time that the launchers allow for a stop.
