@@ -8,8 +8,9 @@ import carousel.itests.fixture.ProgramRun;
 import carousel.itests.fixture.Soak;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares each answer of {@code ok-to-stop} with what a client sees after the stop, for a table of faults. */
 @Alone
@@ -21,8 +22,10 @@ class PredictionsIT {
     private static final Path TESTS =
             Path.of(System.getProperty("carousel.program")).resolveSibling("itests");
 
-    @Test
-    void everyPredictionComesTrue() throws Exception {
+    /** On a busy machine, the whole table takes longer than a test may run without progress. */
+    @ParameterizedTest
+    @ValueSource(strings = {"*/all", "*[!l]"})
+    void everyPredictionComesTrue(String rows) throws Exception {
         Packages.assumeInstalled(
                 "/usr/bin/python3",
                 "/usr/bin/systemd-nspawn",
@@ -34,7 +37,9 @@ class PredictionsIT {
         List<String> command = List.of(
                 "predictions/run",
                 "--full=" + System.getProperty("full.dir"),
-                "--satellite=" + System.getProperty("satellite.dir"));
+                "--satellite=" + System.getProperty("satellite.dir"),
+                "--only",
+                rows);
         ProgramRun run = ProgramRun.of(TESTS, command, TIMEOUT_SECONDS);
         System.out.print(run.output());
         assumeTrue(run.status() != CANNOT_BOOT, () -> "skipped: no container can boot here: " + run.output());
