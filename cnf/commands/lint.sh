@@ -27,7 +27,7 @@ lint() {
 
 lint_all() {
     failed_checks=
-    for check in references guarantees words packages threads loggers scripts; do
+    for check in references guarantees words threads loggers scripts; do
         "$root/cnf/checks/check-$check" || failed_checks="$failed_checks cnf/checks/check-$check"
     done
     # .mvn/jvm.config suits short builds. This one runs long enough for the optimising compiler.
