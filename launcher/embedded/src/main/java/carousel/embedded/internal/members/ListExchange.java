@@ -46,10 +46,14 @@ final class ListExchange implements AutoCloseable {
     private static final long LISTEN_NANOS = TimeUnit.MILLISECONDS.toNanos(3 * CALL_MILLIS);
     private static final Logger LOG = LibraryLog.LOGGER;
     private static final int CONNECT_TIMEOUT_MILLIS = 1000;
+    private static final int CLOSE_TIMEOUT_SECONDS = 5;
     private static final int MAX_REQUEST_BYTES = 1024;
     private static final int MAX_CONCURRENT_REQUESTS = 32;
     private static final int MAX_REQUESTS_PER_ADDRESS = 8;
     private static final int MAX_CALLERS = 32;
+
+    /** @param accepting completes when no thread uses the socket any more */
+    private record Listener(ServerSocket socket, CompletableFuture<Void> accepting) {}
 
     private final String cluster;
     private final int port;
@@ -71,6 +75,7 @@ final class ListExchange implements AutoCloseable {
     /** The address of the served socket. Requests come from it, so that their recipient can call back. */
     private volatile @Nullable InetSocketAddress ownAddress;
 
+    private volatile @Nullable Listener listener;
     private volatile long listenEndNanos = System.nanoTime();
 
     /**
@@ -93,20 +98,22 @@ final class ListExchange implements AutoCloseable {
         this.faults = faults;
     }
 
-    /** Responds to requests until the socket is closed. */
+    /** Responds to requests until this object or the socket is closed. */
     void serve(ServerSocket server) {
         ownAddress = new InetSocketAddress(server.getInetAddress(), server.getLocalPort());
         listenEndNanos = System.nanoTime() + LISTEN_NANOS;
-        threads.execute(() -> {
-            while (!server.isClosed() && !threads.isShutdown()) {
-                try {
-                    dispatch(server.accept());
-                } catch (IOException e) {
-                    // A lasting error, such as a lack of file descriptors, must not make this thread spin.
-                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
-                }
+        listener = new Listener(server, inBackground(() -> accept(server)));
+    }
+
+    private void accept(ServerSocket server) {
+        while (!server.isClosed() && !threads.isShutdown()) {
+            try {
+                dispatch(server.accept());
+            } catch (IOException e) {
+                // A lasting error, such as a lack of file descriptors, must not make this thread spin.
+                LockSupport.parkNanos(server.isClosed() ? 0 : TimeUnit.MILLISECONDS.toNanos(100));
             }
-        });
+        }
     }
 
     boolean isServing() {
@@ -282,8 +289,24 @@ final class ListExchange implements AutoCloseable {
         }
     }
 
+    /**
+     * Closes the served socket, and blocks until its port is free. The kernel keeps the port until the accepting thread
+     * has woken up, so a node that restarts immediately could otherwise not serve its list.
+     */
     @Override
     public void close() {
         threads.shutdownNow();
+        Listener served = listener;
+        if (served == null) {
+            return;
+        }
+        try {
+            served.socket().close();
+        } catch (IOException e) {
+            LOG.warn("Cannot close {}: {}", served.socket(), e.toString());
+        }
+        served.accepting()
+                .completeOnTimeout(null, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .join();
     }
 }

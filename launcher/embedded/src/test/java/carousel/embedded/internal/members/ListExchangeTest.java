@@ -103,6 +103,20 @@ class ListExchangeTest {
     }
 
     @Test
+    void portIsFreeWhenTheExchangeHasClosed() throws IOException {
+        InetAddress address = InetAddress.getByAddress(new byte[] {127, 0, 0, 3});
+        int port = 0;
+        for (int restart = 0; restart < 200; restart++) {
+            try (ServerSocket server = new ServerSocket(port, 0, address);
+                    ListExchange exchange = server(null)) {
+                port = server.getLocalPort();
+                exchange.serve(server);
+                assertEquals(List.of(LIST), fetch(server, "orders", null));
+            }
+        }
+    }
+
+    @Test
     void oneAddressCannotOccupyAllConnections() throws IOException {
         List<Socket> silent = new ArrayList<>();
         try (ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
