@@ -8,7 +8,8 @@
 # shellcheck disable=SC2154 # the callers set "record", "unit" and its properties
 
 SIGCONT=18
-# With su, it does not wait. systemd's SIGCONT would otherwise come after the 2 s of su, and let it kill its child.
+# This stop command does not wait if the main process is su. systemd's SIGCONT would otherwise come after the 2 s that
+# su gives its child, and su would then kill the child.
 WAITING_COMMAND="ExecStop=-+/usr/bin/env CAROUSEL_SAM_WAIT=1 sh -c \
 'grep -qsx -e su -e runuser /proc/\$\$MAINPID/comm || exec sleep 5'"
 RELOAD_WAIT_SECONDS=10
