@@ -22,7 +22,10 @@ class PredictionsIT {
     private static final Path TESTS =
             Path.of(System.getProperty("carousel.program")).resolveSibling("itests");
 
-    /** On a busy machine, the whole table takes longer than a test may run without progress. */
+    /**
+     * On a busy machine, the whole table takes longer than a test may run without progress. The second pattern selects
+     * all remaining rows, whose names end in "/one" or "/healthy".
+     */
     @ParameterizedTest
     @ValueSource(strings = {"*/all", "*[!l]"})
     void everyPredictionComesTrue(String rows) throws Exception {
