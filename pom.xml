@@ -24,19 +24,19 @@
     <module>bundles/shared/logging</module>
     <module>bundles/shared/bnd-host</module>
     <module>bundles/config</module>
-    <module>bundles/loop</module>
-    <module>bundles/native</module>
+    <module>bundles/event-loop</module>
+    <module>bundles/os</module>
     <module>bundles/knet</module>
     <module>bundles/totem</module>
     <module>itests/simulator</module>
     <module>bundles/engine</module>
-    <module>bundles/blocks</module>
+    <module>bundles/coordination</module>
     <module>launcher/framework</module>
-    <module>bundles/recorder</module>
+    <module>bundles/log-targets</module>
     <module>bundles/shell</module>
-    <module>bundles/deployment</module>
-    <module>bundles/administration</module>
-    <module>bundles/cluster</module>
+    <module>bundles/deploy-directory</module>
+    <module>bundles/deploy-cluster</module>
+    <module>bundles/cluster-config</module>
     <module>bundles/metrics</module>
     <module>bundles/console</module>
     <module>crypto-providers/packet</module>
@@ -82,7 +82,7 @@
     <module>samples/spring-boot</module>
     <module>samples/kubernetes</module>
     <module>launcher/karaf</module>
-    <module>launcher/launcher</module>
+    <module>launcher/standalone</module>
     <module>launcher/demo</module>
     <module>launcher/repository</module>
     <module>itests/reference</module>

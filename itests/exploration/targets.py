@@ -100,7 +100,7 @@ SIMULATORS: tuple[Simulator, ...] = (
     RingSimulator("satellites", "a ring with satellites", 1, 8, ("--satellites", "8", "--minutes", "0.4")),
     SeededTests(
         "raft", "Raft with crashes, disk faults and membership changes", 4, 20,
-        "bundles/blocks", "carousel.blocks.internal.replication.raft",
+        "bundles/coordination", "carousel.blocks.internal.replication.raft",
         (
             "FaultSimulationTest#keepsInvariantsUnderCombinedFaults",
             "FaultSimulationTest#recoversFromAnInterruptedFoundingOrContinuation",
@@ -108,7 +108,7 @@ SIMULATORS: tuple[Simulator, ...] = (
     ),
     SeededTests(
         "locks", "locks, maps, transactions and restores", 2, 3,
-        "bundles/blocks", "carousel.blocks",
+        "bundles/coordination", "carousel.blocks",
         (
             "TransferSimulationTest#fencedTransfersKeepTheSumDuringFaultsAndRestores",
             "DistributedLockTest#tokensAreUniqueAndNoTicketIsLeftUnderRandomPartitions",
@@ -117,7 +117,7 @@ SIMULATORS: tuple[Simulator, ...] = (
     ),
     SeededTests(
         "storage", "Raft's files after a power loss or an error at each operation", 1, 10,
-        "bundles/blocks", "carousel.blocks.internal.storage",
+        "bundles/coordination", "carousel.blocks.internal.storage",
         (
             "DiskStoreCrashTest#keepsSyncedDataAfterPowerLossAtEveryOperation",
             "DiskStoreCrashTest#staysFailedAndReopensAfterAnErrorAtEveryOperation",
@@ -130,7 +130,7 @@ SIMULATORS: tuple[Simulator, ...] = (
     ),
     SeededTests(
         "cluster", "configuration changes", 2, 20,
-        "bundles/cluster", "carousel.cluster.internal.protocol",
+        "bundles/cluster-config", "carousel.cluster.internal.protocol",
         (
             "CrashSimulationTest#convergesAfterCrashesPartitionsDiskFailuresAndConcurrentChanges",
             "CrashSimulationTest#leavesAtMostOneQuorateSideInRandomHistoriesWithUnequalVotes",

@@ -142,7 +142,7 @@ class WorkspaceTest(unittest.TestCase):
 
     def test_comparison_names_a_missing_export(self):
         self.addCleanup(self.bnd, "build", "-P", "bundles")
-        with self.changed("bundles/blocks/bnd.bnd", "Export-Package: .*", ""):
+        with self.changed("bundles/coordination/bnd.bnd", "Export-Package: .*", ""):
             self.bnd("build", "-P", "bundles")
             status, output = self.compare()
         self.assertEqual(1, status)

@@ -31,7 +31,7 @@ class ThreadStartsIT {
     private static final int TIMEOUT_SECONDS = 600;
     private static final Path NATIVE = Path.of(System.getProperty("native.dir"));
     private static final List<String> SOURCES =
-            List.of("bundles", "services", "transports", "launcher/launcher", "launcher/embedded");
+            List.of("bundles", "services", "transports", "launcher/standalone", "launcher/embedded");
 
     /** This library runs in an application. */
     private static final String SAM_CLIENT = "services/sam-client";
