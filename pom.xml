@@ -103,7 +103,7 @@
     <module>itests/growth</module>
     <module>itests/satellites</module>
     <module>itests/benchmarks</module>
-    <module>itests</module>
+    <module>itests/system</module>
   </modules>
 
   <properties>

@@ -5,7 +5,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 ROOT = Path(__file__).resolve().parents[1]
-TESTS = "itests/src/test/java/carousel/itests/"
+TESTS = "itests/system/src/test/java/carousel/itests/"
 
 
 class Part(NamedTuple):

@@ -34,7 +34,7 @@ class PartsTest(unittest.TestCase):
 
     def test_only_test_classes_are_shortened(self):
         """The part "test" would not find a test that a helper or a base class shortens."""
-        files = git("grep", "-l", "-E", r'\bSeeds\.|@Tag\("long"\)', "--", "*.java", ":!itests/src").split()
+        files = git("grep", "-l", "-E", r'\bSeeds\.|@Tag\("long"\)', "--", "*.java", ":!itests/system/src").split()
         hidden = [
             file
             for file in files

@@ -7,7 +7,7 @@
   <artifactId>carousel.itest.simulator</artifactId>
   <properties>
     <carousel.test.compilers>${carousel.optimising}</carousel.test.compilers>
-    <carousel.build.inputs>itests/src/test/resources itests/doubles/src/main/resources</carousel.build.inputs>
+    <carousel.build.inputs>itests/system/src/test/resources itests/doubles/src/main/resources</carousel.build.inputs>
   </properties>
   <dependencies>
     <dependency><groupId>carousel</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>

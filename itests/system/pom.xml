@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>carousel</groupId><artifactId>carousel</artifactId><version>0.9.0</version></parent>
+  <parent><groupId>carousel</groupId><artifactId>carousel</artifactId><version>0.9.0</version><relativePath>../..</relativePath></parent>
   <!-- Tests of assembled distributions: inside a framework (pax-exam) and as processes. -->
   <artifactId>carousel.itests</artifactId>
   <properties>
@@ -14,7 +14,7 @@
     <carousel.matrix>chosen</carousel.matrix>
     <!-- the seed for random swaps of bundles under load -->
     <carousel.swap.seed>1</carousel.swap.seed>
-    <distributions>${project.basedir}/../launcher/distributions</distributions>
+    <distributions>${project.basedir}/../../launcher/distributions</distributions>
     <!-- failsafe itself knows skipITs alone -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
@@ -92,10 +92,10 @@
               <target>
                 <!-- The temporary nodes all use the same ports. java-alone separates them, or makes them take turns. -->
                 <parallel threadCount="2">
-                  <exec executable="${project.basedir}/bin/java-alone"><env key="TEST_JAVA" value="${project.basedir}/../cnf/archive-classes"/><arg value="${distributions}/full/target/node"/><env key="JAVA_HOME" value="${java.home}"/></exec>
-                  <exec executable="${project.basedir}/bin/java-alone"><env key="TEST_JAVA" value="${project.basedir}/../cnf/archive-classes"/><arg value="${distributions}/standard/target/node"/><env key="JAVA_HOME" value="${java.home}"/></exec>
-                  <exec executable="${project.basedir}/bin/java-alone"><env key="TEST_JAVA" value="${project.basedir}/../cnf/archive-classes"/><arg value="${distributions}/satellite/target/node"/><env key="JAVA_HOME" value="${java.home}"/></exec>
-                  <exec executable="${project.basedir}/bin/java-alone"><env key="TEST_JAVA" value="${project.basedir}/../cnf/archive-classes"/><arg value="${distributions}/minimal/target/node"/><env key="JAVA_HOME" value="${java.home}"/></exec>
+                  <exec executable="${project.basedir}/../bin/java-alone"><env key="TEST_JAVA" value="${project.basedir}/../../cnf/archive-classes"/><arg value="${distributions}/full/target/node"/><env key="JAVA_HOME" value="${java.home}"/></exec>
+                  <exec executable="${project.basedir}/../bin/java-alone"><env key="TEST_JAVA" value="${project.basedir}/../../cnf/archive-classes"/><arg value="${distributions}/standard/target/node"/><env key="JAVA_HOME" value="${java.home}"/></exec>
+                  <exec executable="${project.basedir}/../bin/java-alone"><env key="TEST_JAVA" value="${project.basedir}/../../cnf/archive-classes"/><arg value="${distributions}/satellite/target/node"/><env key="JAVA_HOME" value="${java.home}"/></exec>
+                  <exec executable="${project.basedir}/../bin/java-alone"><env key="TEST_JAVA" value="${project.basedir}/../../cnf/archive-classes"/><arg value="${distributions}/minimal/target/node"/><env key="JAVA_HOME" value="${java.home}"/></exec>
                 </parallel>
               </target>
             </configuration>
@@ -121,7 +121,7 @@
         <configuration>
           <!-- a JVM for every test class: frameworks must not meet -->
           <reuseForks>false</reuseForks>
-          <jvm>${project.basedir}/bin/java-alone</jvm>
+          <jvm>${project.basedir}/../bin/java-alone</jvm>
           <!-- nodes do without the second compiler, too, which their lives are too short for -->
           <environmentVariables><TEST_JAVA>${java.home}/bin/java</TEST_JAVA><CAROUSEL_OPTS>-XX:TieredStopAtLevel=1</CAROUSEL_OPTS></environmentVariables>
           <!-- the last ones are not the longest -->
@@ -131,24 +131,24 @@
             <minimal.jar>${distributions}/minimal/target/latest/node.jar</minimal.jar>
             <full.archive>${distributions}/full/target/latest/node.tar.gz</full.archive>
             <minimal.dir>${distributions}/minimal/target/node</minimal.dir>
-            <carousel.program>${project.basedir}/../carousel</carousel.program>
-            <api.jar>${project.basedir}/../bundles/api/target/carousel.api-${project.version}.jar</api.jar>
+            <carousel.program>${project.basedir}/../../carousel</carousel.program>
+            <api.jar>${project.basedir}/../../bundles/api/target/carousel.api-${project.version}.jar</api.jar>
             <standard.dir>${distributions}/standard/target/node</standard.dir>
             <full.dir>${distributions}/full/target/node</full.dir>
             <satellite.dir>${distributions}/satellite/target/node</satellite.dir>
             <packaging.dir>${distributions}/debian</packaging.dir>
-            <distributor.dir>${project.basedir}/../launcher/distributor/target</distributor.dir>
-            <load.jar>${project.basedir}/load/target/carousel.itest.load-${project.version}.jar</load.jar>
-            <tcp.jar>${project.basedir}/../samples/transport-tcp/target/carousel.sample.transport.tcp-${project.version}.jar</tcp.jar>
-            <notify.jar>${project.basedir}/../services/notify/target/carousel.service.notify-${project.version}.jar</notify.jar>
-            <map.jar>${project.basedir}/../samples/map/target/carousel.sample.map-${project.version}.jar</map.jar>
-            <samples.jar>${project.basedir}/../samples/java/target/samples.jar</samples.jar>
-            <boot.jar>${project.basedir}/../samples/spring-boot/target/greeter.jar</boot.jar>
-            <karaf.dir>${project.basedir}/../launcher/karaf/target</karaf.dir>
+            <distributor.dir>${project.basedir}/../../launcher/distributor/target</distributor.dir>
+            <load.jar>${project.basedir}/../load/target/carousel.itest.load-${project.version}.jar</load.jar>
+            <tcp.jar>${project.basedir}/../../samples/transport-tcp/target/carousel.sample.transport.tcp-${project.version}.jar</tcp.jar>
+            <notify.jar>${project.basedir}/../../services/notify/target/carousel.service.notify-${project.version}.jar</notify.jar>
+            <map.jar>${project.basedir}/../../samples/map/target/carousel.sample.map-${project.version}.jar</map.jar>
+            <samples.jar>${project.basedir}/../../samples/java/target/samples.jar</samples.jar>
+            <boot.jar>${project.basedir}/../../samples/spring-boot/target/greeter.jar</boot.jar>
+            <karaf.dir>${project.basedir}/../../launcher/karaf/target</karaf.dir>
             <karaf.features>mvn:carousel/carousel.karaf/${project.version}/xml/features</karaf.features>
-            <docs.dir>${project.basedir}/../docs</docs.dir>
+            <docs.dir>${project.basedir}/../../docs</docs.dir>
             <screenshots.dir>${project.build.directory}/screenshots</screenshots.dir>
-            <native.dir>${project.basedir}/native</native.dir>
+            <native.dir>${project.basedir}/../native</native.dir>
             <carousel.soak.seconds>${carousel.soak.seconds}</carousel.soak.seconds>
             <carousel.matrix>${carousel.matrix}</carousel.matrix>
             <carousel.swap.seed>${carousel.swap.seed}</carousel.swap.seed>
