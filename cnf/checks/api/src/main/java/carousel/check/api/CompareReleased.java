@@ -67,7 +67,7 @@ public final class CompareReleased {
     }
 
     /**
-     * Deletes the named classes and members from an API. It also deletes each class whose outer class is not API,
+     * Deletes the named packages, classes and members from an API. It also deletes each class whose outer class is not API,
      * because bnd counts a public class in a package-private one, although no application can name it.
      */
     private static void prune(Tree.Data parent, List<String> names) {
@@ -92,7 +92,7 @@ public final class CompareReleased {
         if (MEMBERS.contains(type)) {
             return parent + "#" + name.replace("<init>", parent.substring(parent.lastIndexOf('.') + 1));
         }
-        return CLASSES.contains(type) ? name : type + " " + name;
+        return CLASSES.contains(type) || type == Type.PACKAGE ? name : type + " " + name;
     }
 
     private void judge(Baseline.Info info) {
