@@ -10,14 +10,14 @@
   <build>
     <plugins>
       <plugin>
-        <!-- docs/java/README.md has the same groups, and cnf/checks/check-api keeps new classes out of the last one. -->
+        <!-- docs/java/README.md has the same groups. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
-          <excludePackageNames>carousel.api.internal:carousel.api.internal.*</excludePackageNames>
+          <excludePackageNames>carousel.api.internal:carousel.api.internal.*:carousel.api.os:carousel.api.process</excludePackageNames>
           <groups>
             <group><title>For applications</title><packages>carousel.api:carousel.api.cfg:carousel.api.cmap:carousel.api.cpg:carousel.api.node:carousel.api.quorum:carousel.api.sam:carousel.api.satellite</packages></group>
             <group><title>For providers</title><packages>carousel.api.compression:carousel.api.config:carousel.api.crypto:carousel.api.ipc:carousel.api.loop:carousel.api.service:carousel.api.transport</packages></group>
-            <group><title>For the bundles of the node</title><packages>carousel.api.diagnosis:carousel.api.knet:carousel.api.log:carousel.api.maglev:carousel.api.maintenance:carousel.api.os:carousel.api.process:carousel.api.providers:carousel.api.totem</packages></group>
+            <group><title>Value types</title><packages>carousel.api.knet:carousel.api.totem</packages></group>
           </groups>
         </configuration>
       </plugin>

@@ -30,16 +30,6 @@ public interface StatisticsSource {
      * stats.clear.knet}. The default is the empty string, which means that they cannot be reset.
      */
     default String clearName() {
-        return clearWord();
-    }
-
-    /**
-     * Called by the default implementation of {@link #clearName}.
-     *
-     * @deprecated override {@link #clearName}
-     */
-    @Deprecated(since = "0.3.0")
-    default String clearWord() {
         return "";
     }
 
@@ -65,16 +55,6 @@ public interface StatisticsSource {
      * @param listener can be called from any thread and does not block
      */
     default CmapTrack trackKeys(CmapListener listener) {
-        return follow(listener);
-    }
-
-    /**
-     * Called by the default implementation of {@link #trackKeys}.
-     *
-     * @deprecated override {@link #trackKeys}
-     */
-    @Deprecated(since = "0.3.0")
-    default CmapTrack follow(CmapListener listener) {
         throw new UnsupportedOperationException(
                 "The source of " + prefix() + " does not report added and deleted keys.");
     }

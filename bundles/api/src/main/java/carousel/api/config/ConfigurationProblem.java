@@ -9,9 +9,9 @@ import java.io.Serializable;
  * @param line the line number, starting at 1, or 0 if the problem does not belong to one line
  * @param text Corosync's message, without the prefix
  * @param prefix Corosync's prefix, for example {@code parse error in config: }; empty if there is a line number
- * @param speaker the subsystem that logs the problem
+ * @param subsystem the subsystem that logs the problem
  */
-public record ConfigurationProblem(String file, int line, String text, String prefix, Speaker speaker)
+public record ConfigurationProblem(String file, int line, String text, String prefix, Speaker subsystem)
         implements Serializable {
     private static final long serialVersionUID = 1L;
 
@@ -28,22 +28,6 @@ public record ConfigurationProblem(String file, int line, String text, String pr
     /** Creates a problem that {@link Speaker#MAIN} reports. */
     public ConfigurationProblem(String file, int line, String text, String prefix) {
         this(file, line, text, prefix, Speaker.MAIN);
-    }
-
-    /** Returns the log subsystem that reports the problem.  */
-    public Speaker subsystem() {
-        return speaker;
-    }
-
-    /**
-     * Returns the log subsystem that reports the problem.
-     *
-     * @deprecated Use {@link #subsystem}.
-     */
-    @Deprecated(since = "0.3.0")
-    @Override
-    public Speaker speaker() {
-        return speaker;
     }
 
     /** Returns Corosync's format: {@code parser error: FILE:LINE: TEXT}, or the prefix followed by the text. */

@@ -1,7 +1,7 @@
 package carousel.api.config;
 
+import carousel.api.internal.config.AddressText;
 import java.net.InetAddress;
-import java.util.Collections;
 import java.util.SortedMap;
 
 /**
@@ -14,10 +14,4 @@ import java.util.SortedMap;
  * @param hostNames the host names that a running node resolves again while their link is down, by link number
  */
 public record NodeConfiguration(
-        int nodeId, String name, SortedMap<Integer, InetAddress> addresses, SortedMap<Integer, String> hostNames) {
-
-    /** Creates a node whose addresses do not change. */
-    public NodeConfiguration(int nodeId, String name, SortedMap<Integer, InetAddress> addresses) {
-        this(nodeId, name, addresses, Collections.emptySortedMap());
-    }
-}
+        int nodeId, String name, SortedMap<Integer, InetAddress> addresses, SortedMap<Integer, String> hostNames) {}

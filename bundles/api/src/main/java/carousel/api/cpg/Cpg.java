@@ -1,5 +1,7 @@
 package carousel.api.cpg;
 
+import carousel.api.internal.cpg.InternalGroup;
+import carousel.api.internal.cpg.InternalGroupListener;
 import carousel.api.totem.RingId;
 import java.nio.file.Path;
 import java.util.List;
@@ -78,20 +80,7 @@ public interface Cpg {
      *
      * @param executor runs the listener; it must run tasks one at a time and in order
      */
-    default AutoCloseable trackRing(Executor executor, RingListener listener) {
-        return follow(executor, listener);
-    }
-
-    /**
-     * Calls {@link #trackRing}. An implementation must override one of the two methods.
-     *
-     * @deprecated use {@link #trackRing}
-     */
-    @Deprecated(since = "0.3.0")
-    @SuppressWarnings("InlineMeSuggester")
-    default AutoCloseable follow(Executor executor, RingListener listener) {
-        return trackRing(executor, listener);
-    }
+    AutoCloseable trackRing(Executor executor, RingListener listener);
 
     /**
      * Returns a consistent snapshot of all groups, each with its members in ascending order. Fails with LIBRARY if the
@@ -118,9 +107,7 @@ public interface Cpg {
      * member of {@link InternalGroup#SUPERVISORS} needs to wait for them. Corosync daemons are among them. The result
      * is empty unless this is the last ring whose synchronisation has completed.
      */
-    default Set<Integer> nodesWithoutSupervisorState(RingId ring) {
-        return Set.of();
-    }
+    Set<Integer> nodesWithoutSupervisorState(RingId ring);
 
     /**
      * Returns the directory in which this node keeps the data that outlives it, such as the replicated states of its
@@ -128,7 +115,5 @@ public interface Cpg {
      *
      * @throws IllegalStateException if the framework that runs the node has no property {@code carousel.state}
      */
-    default Optional<Path> dataDirectory() {
-        return Optional.empty();
-    }
+    Optional<Path> dataDirectory();
 }

@@ -1,7 +1,6 @@
 package carousel.api.cpg;
 
-import carousel.api.CorosyncException;
-import carousel.api.CorosyncStatus;
+import carousel.api.internal.cpg.InternalGroup;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -51,23 +50,14 @@ public interface CpgSession extends AutoCloseable {
      * @param message the payload between position and limit. It is not copied, so never modify it afterwards
      * @param onFailure receives the exception, on the calling thread or a thread of the shared executor
      */
-    default void send(ByteBuffer message, Consumer<Throwable> onFailure) {
-        var _ = multicast(message).exceptionally(failure -> {
-            onFailure.accept(failure);
-            return null;
-        });
-    }
+    void send(ByteBuffer message, Consumer<Throwable> onFailure);
 
     /**
      * Sends a message to the observers of an {@link InternalGroup} instead of its participants. The sender appears with
      * process id 0. The result is that of {@link #multicast}. It also fails with NOT_SUPPORTED if this session is not a
      * participant, and with TOO_BIG above {@link Cpg#MAX_ATOMIC_MESSAGE_BYTES}.
      */
-    default CompletableFuture<Void> multicastToObservers(ByteBuffer message) {
-        return CompletableFuture.failedFuture(new CorosyncException(
-                CorosyncStatus.NOT_SUPPORTED,
-                "Only a participant of an internal group can send to the group's observers."));
-    }
+    CompletableFuture<Void> multicastToObservers(ByteBuffer message);
 
     /**
      * Sends a message immediately or not at all, without a queue or a future. Call this method only on the node's event
@@ -99,25 +89,20 @@ public interface CpgSession extends AutoCloseable {
      *     cancelled
      * @throws IllegalStateException if called on another thread
      */
-    default CompletableFuture<Void> multicastFragment(FragmentType type, int messageBytes, ByteBuffer fragment) {
-        return CompletableFuture.failedFuture(
-                new CorosyncException(CorosyncStatus.NOT_SUPPORTED, "This session cannot send single fragments."));
-    }
+    CompletableFuture<Void> multicastFragment(FragmentType type, int messageBytes, ByteBuffer fragment);
 
     /**
      * Cancels the message that {@link #multicastFragment} has begun, so that the other members release its fragments.
      * Does nothing if there is no such message. Call this method only on the node's event loop.
      */
-    default void cancelFragments() {}
+    void cancelFragments();
 
     /**
      * Returns whether this session can send and receive datagrams. Its listener must be a {@link DatagramListener}, and
      * its node must use knet or be a satellite of such a node. The result changes only together with the group's
      * membership or the ring, and is valid from the moment that the listener is notified of the session's own join.
      */
-    default boolean supportsDatagrams() {
-        return false;
-    }
+    boolean supportsDatagrams();
 
     /**
      * Sends a datagram to another member over the links, bypassing the ring. This also works while the ring is changing.
@@ -128,31 +113,25 @@ public interface CpgSession extends AutoCloseable {
      * @param datagram the payload between position and limit. It is not copied, so never modify it afterwards
      * @throws IllegalArgumentException if the payload is longer than {@link #MAX_DATAGRAM_BYTES}
      */
-    default void sendDatagram(GroupMember recipient, ByteBuffer datagram) {}
+    void sendDatagram(GroupMember recipient, ByteBuffer datagram);
 
     /**
      * Returns how long this node may be paused or cut off without leaving its groups, or 0 if that is unknown. The
      * result changes only with the configuration.
      */
-    default long toleratedPauseMillis() {
-        return 0;
-    }
+    long toleratedPauseMillis();
 
     /**
      * Returns whether this node's configuration has the section {@code satellites}. A process on a satellite leaves its
      * groups whenever the satellite changes its parent, although it keeps running.
      */
-    default boolean hasSatellites() {
-        return false;
-    }
+    boolean hasSatellites();
 
     /**
      * Returns the name of this node's cluster, or the empty string if it has none. The result is valid from the moment
      * that the listener is notified of the session's own join. The ring admits nodes with other names.
      */
-    default String clusterName() {
-        return "";
-    }
+    String clusterName();
 
     /** The maximum size of a datagram. */
     int MAX_DATAGRAM_BYTES = 32 << 10;

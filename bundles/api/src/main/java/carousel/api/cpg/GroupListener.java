@@ -56,15 +56,5 @@ public interface GroupListener {
      *
      * @param reason a message that explains why the session ended
      */
-    default void sessionEnded(String reason) {
-        ended(reason);
-    }
-
-    /**
-     * Called by the default implementation of {@link #sessionEnded}.
-     *
-     * @deprecated override {@link #sessionEnded}
-     */
-    @Deprecated(since = "0.3.0")
-    default void ended(String reason) {}
+    default void sessionEnded(String reason) {}
 }

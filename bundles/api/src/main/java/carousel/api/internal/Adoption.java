@@ -2,7 +2,7 @@ package carousel.api.internal;
 
 import carousel.api.cmap.CmapValue;
 import carousel.api.config.ClusterConfiguration;
-import carousel.api.config.FailureDetection;
+import carousel.api.internal.config.FailureDetection;
 import java.nio.file.Path;
 
 /**

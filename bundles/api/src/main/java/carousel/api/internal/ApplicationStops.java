@@ -1,6 +1,6 @@
 package carousel.api.internal;
 
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;

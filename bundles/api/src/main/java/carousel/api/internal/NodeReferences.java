@@ -1,7 +1,6 @@
 package carousel.api.internal;
 
-import carousel.api.diagnosis.Problem;
-import carousel.api.node.NodeNames;
+import carousel.api.internal.diagnosis.Problem;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,6 +1,6 @@
 package carousel.api.internal;
 
-import carousel.api.totem.RingStore;
+import carousel.api.internal.totem.RingStore;
 import java.util.Optional;
 
 /** A store that also passes the promises of the quorum lease from a clean stop to the next start. */

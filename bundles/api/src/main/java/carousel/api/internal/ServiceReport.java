@@ -1,15 +1,14 @@
 package carousel.api.internal;
 
-import carousel.api.diagnosis.Problem;
-import carousel.api.maintenance.MaintenanceState;
-import carousel.api.node.NodeNames;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.maintenance.MaintenanceState;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * What one bundle reports about the services that it provides on this node. Immutable.
+ * What one part of a node reports about its problems and about the services that it provides. Immutable.
  *
  * @param own the problems of this node. Their messages do not name it
  * @param shared the problems of the whole cluster, as this node sees them. The list of all nodes has one problem for
@@ -31,6 +30,11 @@ public record ServiceReport(
         this(own, shared, offers, List.of(), List.of());
     }
 
+    /** Returns a report that has only problems of this node. */
+    public static ServiceReport of(List<Problem> own) {
+        return new ServiceReport(List.copyOf(own), List.of(), List.of());
+    }
+
     /** Returns a copy with more problems of the whole cluster. */
     public ServiceReport withShared(List<Problem> more) {
         List<Problem> all = Stream.concat(shared.stream(), more.stream()).toList();
@@ -50,9 +54,17 @@ public record ServiceReport(
             MaintenanceState maintenance,
             boolean needsOffers) {}
 
-    /** The OSGi service of a bundle that provides services of the cluster. Thread-safe. */
+    /**
+     * The OSGi service by which any bundle adds to the status. Thread-safe.
+     *
+     * <p>Only the bundles of the supervisor, the load balancer and the satellites' parent make offers. The engine
+     * predicts no stop of a node on which one of them fails to report.
+     */
     public interface Source {
-        /** Reports without blocking. The engine lists a failure, or a delay of more than 3 s, as a problem. */
+        /**
+         * Reports the present state without blocking. The engine calls this method for every status query, scrape and
+         * sample, on any thread except the event loop. It lists a failure, or a delay of more than 3 s, as a problem.
+         */
         CompletableFuture<ServiceReport> report(Query query);
     }
 }

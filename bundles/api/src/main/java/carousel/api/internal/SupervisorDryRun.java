@@ -1,7 +1,7 @@
 package carousel.api.internal;
 
-import carousel.api.maintenance.Maintenance;
-import carousel.api.maintenance.MaintenanceRequest;
+import carousel.api.internal.maintenance.Maintenance;
+import carousel.api.internal.maintenance.MaintenanceRequest;
 import carousel.api.sam.Sam;
 import java.util.concurrent.CompletableFuture;
 

@@ -60,7 +60,7 @@ public interface IpcClient {
      *
      * @param key identifies the group by {@code equals}
      */
-    default void setFlowGroup(Object key) {}
+    void setFlowGroup(Object key);
 
     /**
      * Returns whether the clients that receive this client's messages (see {@link #setFlowGroup}) have too many unread

@@ -14,32 +14,14 @@ public interface IpcSession {
         /** The response has been sent, or the request has no response. */
         DONE,
         /**
-         * The original name of {@link #RESPONSE_PENDING}.
-         *
-         * @deprecated Use {@link #RESPONSE_PENDING}, which is the same object. Only a case label needs this name.
-         */
-        @Deprecated
-        ANSWER_FOLLOWS,
-        /**
-         * The original name of {@link #NO_CAPACITY}.
-         *
-         * @deprecated Use {@link #NO_CAPACITY}, which is the same object. Only a case label needs this name.
-         */
-        @Deprecated
-        NO_ROOM;
-
-        // The replacements for the deprecated names are fields: new enum constants would break exhaustive switches.
-
-        /**
          * The response will be sent later with {@link IpcClient#respond}. The client's next request waits until then.
          */
-        public static final Progress RESPONSE_PENDING = ANSWER_FOLLOWS;
-
+        RESPONSE_PENDING,
         /**
          * The request was not processed for lack of capacity. It is delivered again after {@link IpcClient#resume}.
          * Until then, flow control makes the client wait (ipc-wire 5.2).
          */
-        public static final Progress NO_CAPACITY = NO_ROOM;
+        NO_CAPACITY
     }
 
     /**

@@ -1,5 +1,6 @@
 package carousel.api.knet;
 
+import carousel.api.internal.knet.Knet;
 import java.nio.ByteBuffer;
 import org.osgi.annotation.versioning.ProviderType;
 

@@ -1,8 +1,10 @@
 package carousel.api.knet;
 
+import carousel.api.internal.knet.KnetListener;
+
 /**
  * The reason why the link manager (knet) dropped a packet or message between cluster nodes. For the packets that the
- * load balancer drops, see the unrelated {@link carousel.api.maglev.DropReason}.
+ * load balancer drops, see the unrelated {@link carousel.api.internal.maglev.DropReason}.
  */
 public enum DropReason {
     /**

@@ -1,5 +1,6 @@
 package carousel.api.knet;
 
+import carousel.api.internal.knet.ConnectivitySettings;
 import java.util.List;
 
 /**

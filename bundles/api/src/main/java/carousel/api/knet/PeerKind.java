@@ -6,11 +6,8 @@ public enum PeerKind {
     UNKNOWN,
     /** A Corosync daemon. */
     COROSYNC,
-    /**
-     * A Carousel node that sends no connectivity reports, because it runs release 0.2.0 or older or uses Corosync's
-     * failure detection timing.
-     */
-    OLDER_CAROUSEL,
+    /** A Carousel node that sends no connectivity reports, because it uses Corosync's failure detection. */
+    CAROUSEL_WITHOUT_REPORTS,
     /** A Carousel node that sends reports. */
     CAROUSEL
 }

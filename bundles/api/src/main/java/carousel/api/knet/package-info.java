@@ -1,12 +1,7 @@
-/**
- * The link manager, which sends datagrams to the other nodes over one or more redundant links.
- *
- * <p>This package serves the node's own bundles. Applications and providers need only the value types that their
- * packages return.
- */
+/** The settings, states and statistics of the links to the other nodes. */
 @Export
 @NullMarked
-@Version("1.5.0")
+@Version("1.6.0")
 package carousel.api.knet;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,6 @@
 package carousel.api.node;
 
 import carousel.api.CorosyncException;
-import carousel.api.CorosyncStatus;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.knet.ConnectivityView;
 import carousel.api.totem.FailoverStatus;
@@ -40,10 +39,7 @@ public interface Node {
      *     if the file is rejected. A change of the encryption is rejected, because all members must make it together
      *     with {@link carousel.api.cfg.Cfg#reload}
      */
-    default CompletableFuture<Void> reloadLocally() {
-        return CompletableFuture.failedFuture(
-                new CorosyncException(CorosyncStatus.NOT_SUPPORTED, "This node does not support a local reload."));
-    }
+    CompletableFuture<Void> reloadLocally();
 
     /**
      * Forms a ring without another node as soon as that node cannot be quorate any more. Call it when a reload has
@@ -52,10 +48,7 @@ public interface Node {
      *
      * @return a future that completes when the change has begun, and fails as for {@link #status}
      */
-    default CompletableFuture<Void> excludeMember(int nodeId) {
-        return CompletableFuture.failedFuture(
-                new CorosyncException(CorosyncStatus.NOT_SUPPORTED, "This node cannot exclude a member."));
-    }
+    CompletableFuture<Void> excludeMember(int nodeId);
 
     /**
      * Keeps the node from joining a ring until another part of its startup has completed, such as opening the sockets
@@ -69,25 +62,13 @@ public interface Node {
      *
      * @param prerequisite completes when startup may continue. There is no timeout
      */
-    default void delayStartUntil(CompletionStage<?> prerequisite) {
-        startsWith(prerequisite);
-    }
-
-    /**
-     * Delays the start like {@link #delayStartUntil}.
-     *
-     * @deprecated Use {@link #delayStartUntil}.
-     */
-    @Deprecated
-    default void startsWith(CompletionStage<?> prerequisite) {}
+    void delayStartUntil(CompletionStage<?> prerequisite);
 
     /**
      * Returns the recorded Totem datagrams that formed the latest rings, oldest first, for diagnosis. The future fails
      * as for {@link #status}.
      */
-    default CompletableFuture<List<RingDatagram>> membershipDatagrams() {
-        return CompletableFuture.completedFuture(List.of());
-    }
+    CompletableFuture<List<RingDatagram>> membershipDatagrams();
 
     /**
      * Disables or enables a link from this node to all its current peers. The setting lasts until the node restarts.
@@ -95,34 +76,24 @@ public interface Node {
      * @return a future that fails as for {@link #status}, with NOT_EXIST if no peer has such a link, and with
      *     NOT_SUPPORTED if the ring does not use knet
      */
-    default CompletableFuture<Void> setLinkEnabled(int linkNumber, boolean enabled) {
-        return CompletableFuture.failedFuture(
-                new CorosyncException(CorosyncStatus.NOT_SUPPORTED, "This node does not support disabling links."));
-    }
+    CompletableFuture<Void> setLinkEnabled(int linkNumber, boolean enabled);
 
     /**
      * Returns the state of failure detection, including quarantined nodes and recent faults. Works without quorum, and
      * fails as {@link #status} does.
      */
-    default CompletableFuture<FailoverStatus> failoverStatus() {
-        return CompletableFuture.completedFuture(FailoverStatus.OFF);
-    }
+    CompletableFuture<FailoverStatus> failoverStatus();
 
     /**
      * Returns the connectivity between the nodes, as they report it. Works without quorum, and fails as {@link #status}
      * does. The view has no reports if the node does not use knet.
      */
-    default CompletableFuture<ConnectivityView> connectivity() {
-        return CompletableFuture.completedFuture(ConnectivityView.NONE);
-    }
+    CompletableFuture<ConnectivityView> connectivity();
 
     /**
      * Ends the quarantine of any node. The future completes when the request is accepted; another node is released as soon
      * as the request reaches it. Fails with NOT_EXIST if the node is not known to be quarantined, and otherwise as {@link
      * #status} does.
      */
-    default CompletableFuture<Void> releaseQuarantine(int nodeId) {
-        return CompletableFuture.failedFuture(new CorosyncException(
-                CorosyncStatus.NOT_EXIST, "Node " + Integer.toUnsignedString(nodeId) + " is not quarantined."));
-    }
+    CompletableFuture<Void> releaseQuarantine(int nodeId);
 }

@@ -1,7 +1,7 @@
 /** Access to the running node, for shells and tools. */
 @Export
 @NullMarked
-@Version("1.4.0")
+@Version("1.5.0")
 package carousel.api.node;
 
 import org.jspecify.annotations.NullMarked;

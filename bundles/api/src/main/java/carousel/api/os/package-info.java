@@ -1,7 +1,8 @@
 /**
- * Operating system features that Java lacks. A service is not registered if the system does not support it.
+ * Errors of files, and the clock that counts a suspend.
  *
- * <p>This package serves the node's own bundles. Applications and providers do not need it.
+ * <p>Applications and providers do not need this package. It keeps its name because the bundle {@code carousel.blocks}
+ * of 0.8.0 imports it, and that bundle stays deployed while the nodes are upgraded.
  */
 @Export
 @NullMarked

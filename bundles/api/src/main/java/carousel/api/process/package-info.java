@@ -1,7 +1,8 @@
 /**
- * Starts threads and programs for the node's bundles.
+ * Threads and child processes that cope with a limit on tasks.
  *
- * <p>This package serves the node's own bundles. Applications and providers do not need it.
+ * <p>Applications and providers do not need this package. It keeps its name because the bundle {@code carousel.blocks}
+ * of 0.8.0 imports it, and that bundle stays deployed while the nodes are upgraded.
  */
 @Export
 @NullMarked

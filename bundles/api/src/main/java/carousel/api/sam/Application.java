@@ -83,227 +83,6 @@ public record Application(
     /** The default for {@link #diskTimeoutMillis}: twice Linux's timeout of a SCSI command, which a path switch awaits. */
     public static final long DEFAULT_DISK_TIMEOUT_MILLIS = 60_000;
 
-    /** Creates settings that accept no risk. */
-    public Application(
-            String name,
-            List<String> command,
-            @Nullable Path workingDirectory,
-            Map<String, String> environment,
-            Health health,
-            long intervalMillis,
-            long startTimeoutMillis,
-            Recovery recovery,
-            boolean needsQuorum,
-            boolean publishesKeys,
-            String warningSignal,
-            long stopTimeoutMillis,
-            RestartRules restarts,
-            boolean hasSpare,
-            String user,
-            String group,
-            boolean isSingleton,
-            String unit,
-            ResourceLimits limits,
-            boolean allowsMountWithoutWatchdog,
-            int fall,
-            long diskTimeoutMillis,
-            boolean reservesDisks) {
-        this(
-                name,
-                command,
-                workingDirectory,
-                environment,
-                health,
-                intervalMillis,
-                startTimeoutMillis,
-                recovery,
-                needsQuorum,
-                publishesKeys,
-                warningSignal,
-                stopTimeoutMillis,
-                restarts,
-                hasSpare,
-                user,
-                group,
-                isSingleton,
-                unit,
-                limits,
-                allowsMountWithoutWatchdog,
-                fall,
-                diskTimeoutMillis,
-                reservesDisks,
-                Set.of());
-    }
-
-    /** Creates settings with the defaults for {@link #fall} and {@link #diskTimeoutMillis}, and without reservations. */
-    public Application(
-            String name,
-            List<String> command,
-            @Nullable Path workingDirectory,
-            Map<String, String> environment,
-            Health health,
-            long intervalMillis,
-            long startTimeoutMillis,
-            Recovery recovery,
-            boolean needsQuorum,
-            boolean publishesKeys,
-            String warningSignal,
-            long stopTimeoutMillis,
-            RestartRules restarts,
-            boolean hasSpare,
-            String user,
-            String group,
-            boolean isSingleton,
-            String unit,
-            ResourceLimits limits,
-            boolean allowsMountWithoutWatchdog) {
-        this(
-                name,
-                command,
-                workingDirectory,
-                environment,
-                health,
-                intervalMillis,
-                startTimeoutMillis,
-                recovery,
-                needsQuorum,
-                publishesKeys,
-                warningSignal,
-                stopTimeoutMillis,
-                restarts,
-                hasSpare,
-                user,
-                group,
-                isSingleton,
-                unit,
-                limits,
-                allowsMountWithoutWatchdog,
-                DEFAULT_FALL,
-                DEFAULT_DISK_TIMEOUT_MILLIS,
-                false);
-    }
-
-    /** Creates the settings of an application whose listed mounts need a watchdog. */
-    public Application(
-            String name,
-            List<String> command,
-            @Nullable Path workingDirectory,
-            Map<String, String> environment,
-            Health health,
-            long intervalMillis,
-            long startTimeoutMillis,
-            Recovery recovery,
-            boolean needsQuorum,
-            boolean publishesKeys,
-            String warningSignal,
-            long stopTimeoutMillis,
-            RestartRules restarts,
-            boolean hasSpare,
-            String user,
-            String group,
-            boolean isSingleton,
-            String unit,
-            ResourceLimits limits) {
-        this(
-                name,
-                command,
-                workingDirectory,
-                environment,
-                health,
-                intervalMillis,
-                startTimeoutMillis,
-                recovery,
-                needsQuorum,
-                publishesKeys,
-                warningSignal,
-                stopTimeoutMillis,
-                restarts,
-                hasSpare,
-                user,
-                group,
-                isSingleton,
-                unit,
-                limits,
-                false);
-    }
-
-    /** Creates the settings of an application that runs a command without limits of its own. */
-    public Application(
-            String name,
-            List<String> command,
-            @Nullable Path workingDirectory,
-            Map<String, String> environment,
-            Health health,
-            long intervalMillis,
-            long startTimeoutMillis,
-            Recovery recovery,
-            boolean needsQuorum,
-            boolean publishesKeys,
-            String warningSignal,
-            long stopTimeoutMillis,
-            RestartRules restarts,
-            boolean hasSpare,
-            String user,
-            String group,
-            boolean isSingleton) {
-        this(
-                name,
-                command,
-                workingDirectory,
-                environment,
-                health,
-                intervalMillis,
-                startTimeoutMillis,
-                recovery,
-                needsQuorum,
-                publishesKeys,
-                warningSignal,
-                stopTimeoutMillis,
-                restarts,
-                hasSpare,
-                user,
-                group,
-                isSingleton,
-                "",
-                ResourceLimits.NONE);
-    }
-
-    /** Creates the settings of an application that runs as the node's user and is not a singleton. */
-    public Application(
-            String name,
-            List<String> command,
-            @Nullable Path workingDirectory,
-            Map<String, String> environment,
-            Health health,
-            long intervalMillis,
-            long startTimeoutMillis,
-            Recovery recovery,
-            boolean needsQuorum,
-            boolean publishesKeys,
-            String warningSignal,
-            long stopTimeoutMillis,
-            RestartRules restarts,
-            boolean hasSpare) {
-        this(
-                name,
-                command,
-                workingDirectory,
-                environment,
-                health,
-                intervalMillis,
-                startTimeoutMillis,
-                recovery,
-                needsQuorum,
-                publishesKeys,
-                warningSignal,
-                stopTimeoutMillis,
-                restarts,
-                hasSpare,
-                "",
-                "",
-                false);
-    }
-
     /**
      * Returns the default settings: the application is healthy while its process exists, is restarted by {@link
      * RestartRules#DEFAULT}, does not need quorum, and is stopped with SIGTERM.
@@ -323,7 +102,17 @@ public record Application(
                 "TERM",
                 STOP_TIMEOUT_OF_UNITS,
                 RestartRules.DEFAULT,
-                false);
+                false,
+                "",
+                "",
+                false,
+                "",
+                ResourceLimits.NONE,
+                false,
+                DEFAULT_FALL,
+                DEFAULT_DISK_TIMEOUT_MILLIS,
+                false,
+                Set.of());
     }
 
     /** Returns the default settings for systemd units, such as {@code nginx.service}. See {@link #unit}. */
@@ -430,28 +219,6 @@ public record Application(
     @Override
     public final String toString() {
         return "Application[name=" + name + ", environment=" + new TreeSet<>(environment.keySet()) + "]";
-    }
-
-    /**
-     * Returns the working directory, or null for the default.
-     *
-     * @deprecated Use {@link #workingDirectory}.
-     */
-    @Deprecated(since = "0.3.0")
-    @SuppressWarnings("InlineMeSuggester") // the API does not depend on Error Prone's annotations
-    public @Nullable Path folder() {
-        return workingDirectory;
-    }
-
-    /**
-     * Returns whether the node publishes cmap keys for the application.
-     *
-     * @deprecated Use {@link #publishesKeys}.
-     */
-    @Deprecated(since = "0.3.0")
-    @SuppressWarnings("InlineMeSuggester") // the API does not depend on Error Prone's annotations
-    public boolean showsKeys() {
-        return publishesKeys;
     }
 
     /** A mutable copy of the settings that the {@code with} methods change. */

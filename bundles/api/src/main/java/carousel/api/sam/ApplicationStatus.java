@@ -44,18 +44,6 @@ public record ApplicationStatus(
         this(name, state, instance, processId, supervisorId, restarts, lastFailure, user, singleton, List.of());
     }
 
-    /** Creates the status of an application that runs as the node's user and is not a singleton. */
-    public ApplicationStatus(
-            String name,
-            State state,
-            int instance,
-            long processId,
-            long supervisorId,
-            long restarts,
-            String lastFailure) {
-        this(name, state, instance, processId, supervisorId, restarts, lastFailure, "", null);
-    }
-
     /** Returns a copy with a different failure reason. */
     public ApplicationStatus withLastFailure(String reason) {
         return new ApplicationStatus(

@@ -19,18 +19,7 @@ public sealed interface Health {
      *
      * @param commandLine the program and its arguments
      */
-    record Command(List<String> commandLine) implements Health {
-        /**
-         * Returns the program and its arguments.
-         *
-         * @deprecated Use {@link #commandLine}.
-         */
-        @Deprecated(since = "0.3.0")
-        @SuppressWarnings("InlineMeSuggester") // the API does not depend on Error Prone's annotations
-        public List<String> words() {
-            return commandLine;
-        }
-    }
+    record Command(List<String> commandLine) implements Health {}
 
     /**
      * The application is healthy if an HTTP request returns a status from 200 to 299.

@@ -16,26 +16,4 @@ public record RestartRules(
         long delayMillis, long maxDelayMillis, long settlingMillis, int limit, Set<Integer> finalStatuses) {
     /** Unlimited restarts, with a delay that grows from 500 ms to 30 s and is reset once an instance has run 60 s. */
     public static final RestartRules DEFAULT = new RestartRules(500, 30_000, 60_000, 0, Set.of());
-
-    /**
-     * Returns the delay before the second consecutive restart.
-     *
-     * @deprecated Use {@link #delayMillis}.
-     */
-    @Deprecated(since = "0.3.0")
-    @SuppressWarnings("InlineMeSuggester") // the API does not depend on Error Prone's annotations
-    public long pauseMillis() {
-        return delayMillis;
-    }
-
-    /**
-     * Returns the maximum delay.
-     *
-     * @deprecated Use {@link #maxDelayMillis}.
-     */
-    @Deprecated(since = "0.3.0")
-    @SuppressWarnings("InlineMeSuggester") // the API does not depend on Error Prone's annotations
-    public long longestPauseMillis() {
-        return maxDelayMillis;
-    }
 }

@@ -1,7 +1,5 @@
 package carousel.api.sam;
 
-import carousel.api.CorosyncException;
-import carousel.api.CorosyncStatus;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.osgi.annotation.versioning.ProviderType;
@@ -62,16 +60,11 @@ public interface Sam {
      * processes have exited. A singleton stays on this node. Fails with INVALID_PARAM for a singleton that is
      * idle on this node, unless it is frozen and this node was its last owner.
      */
-    default CompletableFuture<Void> restart(String name) {
-        return stop(name).thenCompose(stopped -> start(name));
-    }
+    CompletableFuture<Void> restart(String name);
 
     /**
      * Lets this node start a singleton although the other node of a {@code two_node} cluster is unreachable. The caller
      * must know that the other node is down. Fails with INVALID_PARAM unless the singleton waits for this confirmation.
      */
-    default CompletableFuture<Void> takeOver(String name) {
-        return CompletableFuture.failedFuture(
-                new CorosyncException(CorosyncStatus.NOT_SUPPORTED, "This supervisor does not support singletons."));
-    }
+    CompletableFuture<Void> takeOver(String name);
 }

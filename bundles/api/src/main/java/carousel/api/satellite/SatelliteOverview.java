@@ -41,12 +41,7 @@ public record SatelliteOverview(
      * @param description its subject and file
      * @param start the start of its validity
      */
-    public record Certificate(String description, Instant expiry, Instant start) {
-        /** Creates a certificate whose start is unknown, and therefore {@link Instant#EPOCH}. */
-        public Certificate(String description, Instant expiry) {
-            this(description, expiry, Instant.EPOCH);
-        }
-    }
+    public record Certificate(String description, Instant expiry, Instant start) {}
 
     /**
      * The state of automatic rebalancing.

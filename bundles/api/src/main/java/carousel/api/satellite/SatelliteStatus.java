@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param pinnedParentId the parent that an administrator chose with {@link Satellites#move}, or 0
  * @param certificateExpiry the earliest expiry in the certificate chain with which it last connected, or null if that
  *     is unknown or certificates are not used
- * @param release the release with which it last connected, such as {@code 0.8.0} or {@code 0.7.0 or older}. It is empty
- *     if that is unknown, as with a parent of release 0.7.0
+ * @param release the release with which it last connected, such as {@code 0.8.0}, or empty if that is unknown
  * @param certificateStart the start of the validity that ends at {@code certificateExpiry}, or {@link Instant#EPOCH} if
  *     that is unknown
  * @param credentials the join secret or authority with which it last connected, named for an administrator. It is empty
@@ -32,44 +31,6 @@ public record SatelliteStatus(
         String release,
         Instant certificateStart,
         String credentials) {
-
-    /** Creates the state of a satellite whose credentials are unknown. */
-    public SatelliteStatus(
-            int nodeId,
-            String name,
-            String address,
-            int parentId,
-            State state,
-            String reason,
-            int pinnedParentId,
-            @Nullable Instant certificateExpiry,
-            String release) {
-        this(
-                nodeId,
-                name,
-                address,
-                parentId,
-                state,
-                reason,
-                pinnedParentId,
-                certificateExpiry,
-                release,
-                Instant.EPOCH,
-                "");
-    }
-
-    /** Creates the state of a satellite whose release is unknown. */
-    public SatelliteStatus(
-            int nodeId,
-            String name,
-            String address,
-            int parentId,
-            State state,
-            String reason,
-            int pinnedParentId,
-            @Nullable Instant certificateExpiry) {
-        this(nodeId, name, address, parentId, state, reason, pinnedParentId, certificateExpiry, "");
-    }
 
     /** Whether a satellite has a parent, and if not, the kind of reason. */
     public enum State {

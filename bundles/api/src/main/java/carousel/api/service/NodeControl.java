@@ -4,9 +4,9 @@ import carousel.api.cmap.CmapValue;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ConfigurationException;
 import carousel.api.config.ReloadPlan;
+import carousel.api.internal.knet.Knet;
 import carousel.api.knet.Channel;
 import carousel.api.knet.ChannelListener;
-import carousel.api.knet.Knet;
 import carousel.api.node.NodeStatus;
 import carousel.api.totem.Lease;
 import carousel.api.totem.Votes;
@@ -50,15 +50,7 @@ public interface NodeControl {
      *
      * @throws ConfigurationException if no {@code ConfigurationReader} service is available
      */
-    default PendingReload readAgain() throws ConfigurationException {
-        return () -> {
-            try {
-                return CompletableFuture.completedFuture(reload());
-            } catch (ConfigurationException e) {
-                return CompletableFuture.failedFuture(e);
-            }
-        };
-    }
+    PendingReload readAgain() throws ConfigurationException;
 
     /**
      * Changes one configuration key on this node and applies either all resulting changes or none. The file is not
@@ -103,16 +95,14 @@ public interface NodeControl {
     void exit(int status);
 
     /** Reports whether the current ring has enough votes. The quorum service calls this after each count. */
-    default void reportQuorum(boolean quorate) {}
+    void reportQuorum(boolean quorate);
 
     /** Reports the votes to the ring. The quorum service calls this when it is attached, and when they change. */
-    default void reportVotes(Votes votes) {}
+    void reportVotes(Votes votes);
 
     /**
      * Returns the current lease, and the times that apply to the current ring. A service that implements {@link
      * carousel.api.totem.LeaseListener} is notified of each change.
      */
-    default Lease lease() {
-        return Lease.NOT_REQUIRED;
-    }
+    Lease lease();
 }

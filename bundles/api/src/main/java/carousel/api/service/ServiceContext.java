@@ -30,7 +30,7 @@ public interface ServiceContext {
      * @param payload the second part, which may be empty; the buffer is copied and not modified
      * @return false if a synchronisation is running or the queue is full. Retry in {@link ClusterService#synchronised}
      *     or {@link ClusterService#sendQueueAvailable}
-     * @throws IllegalArgumentException if the message is longer than {@link carousel.api.totem.Totem#MAX_MESSAGE_BYTES}
+     * @throws IllegalArgumentException if the message is longer than {@link carousel.api.internal.totem.Totem#MAX_MESSAGE_BYTES}
      */
     boolean multicast(ByteBuffer header, ByteBuffer payload);
 

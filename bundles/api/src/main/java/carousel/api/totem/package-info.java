@@ -1,10 +1,4 @@
-/**
- * The Totem ring protocol, which provides totally ordered messages and extended virtual synchrony over any datagram
- * network.
- *
- * <p>This package serves the node's own bundles. Applications and providers need only the value types that their
- * packages return.
- */
+/** The ids, settings and states of the ring, and its lease. */
 @Export
 @NullMarked
 @Version("1.5.0")

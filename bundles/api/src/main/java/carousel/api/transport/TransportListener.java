@@ -36,20 +36,9 @@ public interface TransportListener {
 
     /**
      * Reports that the peer's port is closed, or that a firewall has rejected a packet. This has the effect of {@link
-     * #unreachable}. The default calls {@link #refused}, for listeners that implement only that
-     * method.
+     * #unreachable}, which the default calls.
      */
     default void portClosed(TransportLink link, String reason) {
-        refused(link, reason);
-    }
-
-    /**
-     * Reports a closed port. The default calls {@link #unreachable}.
-     *
-     * @deprecated use {@link #portClosed}
-     */
-    @Deprecated
-    default void refused(TransportLink link, String reason) {
         unreachable(link, reason);
     }
 
