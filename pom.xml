@@ -39,11 +39,9 @@
     <module>bundles/cluster-config</module>
     <module>bundles/metrics</module>
     <module>bundles/console</module>
-    <module>crypto-providers/packet</module>
     <module>crypto-providers/jce</module>
     <module>crypto-providers/libcrypto</module>
     <module>crypto-providers/bouncycastle</module>
-    <module>compression-providers/message</module>
     <module>compression-providers/zlib</module>
     <module>compression-providers/zstd</module>
     <module>compression-providers/lz4</module>
@@ -143,6 +141,7 @@
     <bouncycastle.lts.version>2.73.14</bouncycastle.lts.version>
     <jmh.version>1.37</jmh.version>
     <jna.version>5.19.1</jna.version>
+    <gson.version>2.15.0</gson.version>
     <jsr305.version>3.0.2</jsr305.version>
     <zstd.version>1.6.0-3</zstd.version>
     <lz4.version>1.17.1</lz4.version>
@@ -170,7 +169,7 @@
       <dependency><groupId>org.snmp4j</groupId><artifactId>snmp4j</artifactId><version>3.13.2</version></dependency>
       <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.http.jetty12</artifactId><version>2.0.10</version></dependency>
       <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.http.servlet-api</artifactId><version>6.1.0</version></dependency>
-      <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.15.0</version></dependency>
+      <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>4.4.1</version></dependency>
       <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><version>4.55.0</version></dependency>
       <dependency><groupId>com.deque.html.axe-core</groupId><artifactId>selenium</artifactId><version>4.14.1</version></dependency>
@@ -371,7 +370,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Adds the long simulations. Naming a test activates it too. The module itests has a profile of the same name. -->
+      <!-- Adds the long simulations. Naming a test activates it too. The module itests/system has a profile of the same name. -->
       <id>all</id>
       <activation><property><name>test</name></property></activation>
       <properties><carousel.unit.excluded>nothing</carousel.unit.excluded></properties>

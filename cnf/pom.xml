@@ -19,39 +19,6 @@
   <build>
     <plugins>
       <plugin>
-        <!-- bnd copies shared packages into a bundle's classes, where they would hide newer ones from the next build. -->
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
-        <executions><execution><id>stale-copies</id><phase>initialize</phase><goals><goal>run</goal></goals>
-          <configuration>
-            <target>
-              <macrodef name="drop-stale">
-                <attribute name="of"/><attribute name="package"/>
-                <sequential>
-                  <condition property="stale.@{package}" value="@{package}/**" else="nothing">
-                    <resourcecount when="greater" count="0">
-                      <fileset dir="${project.build.outputDirectory}" includes="@{package}/**" erroronmissingdir="false">
-                        <different targetdir="${maven.multiModuleProjectDirectory}/@{of}/target/classes"/>
-                      </fileset>
-                    </resourcecount>
-                  </condition>
-                  <delete includeemptydirs="true">
-                    <fileset dir="${project.build.outputDirectory}" includes="${stale.@{package}}" erroronmissingdir="false"/>
-                  </delete>
-                </sequential>
-              </macrodef>
-              <drop-stale of="bundles/shared/common" package="carousel/text"/>
-              <drop-stale of="bundles/shared/common" package="carousel/common"/>
-              <drop-stale of="bundles/shared/replacement" package="carousel/replacement"/>
-              <drop-stale of="bundles/shared/tls" package="carousel/tls"/>
-              <drop-stale of="services/satellite/link" package="carousel/satellite/link"/>
-              <drop-stale of="crypto-providers/packet" package="carousel/crypto/packet"/>
-              <drop-stale of="compression-providers/message" package="carousel/compression/message"/>
-              <drop-stale of="services/sam-client" package="carousel/sam/protocol"/>
-            </target>
-          </configuration>
-        </execution></executions>
-      </plugin>
-      <plugin>
         <groupId>biz.aQute.bnd</groupId><artifactId>bnd-maven-plugin</artifactId>
         <executions><execution><id>bnd</id><goals><goal>bnd-process</goal></goals></execution></executions>
       </plugin>

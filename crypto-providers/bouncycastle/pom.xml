@@ -7,7 +7,7 @@
   <name>Carousel Crypto Bouncy Castle</name>
   <dependencies>
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.crypto.packet</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.text</artifactId><version>${project.version}</version></dependency>
     <!-- bnd.bnd embeds the few classes in use -->
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-lts8on</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.crypto.jce</artifactId><version>${project.version}</version><scope>test</scope></dependency>

@@ -3,11 +3,12 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>carousel</groupId><artifactId>carousel.cnf</artifactId><version>0.9.0</version><relativePath>../../../cnf</relativePath></parent>
-  <!-- TLS authenticated with the cluster key, for links and satellites. Each bundle that uses it embeds a private copy. -->
+  <!-- TLS authenticated with the cluster key, for links and satellites. -->
   <artifactId>carousel.tls</artifactId>
   <name>Carousel TLS</name>
   <dependencies>
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>carousel</groupId><artifactId>carousel.text</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
   </dependencies>
 </project>

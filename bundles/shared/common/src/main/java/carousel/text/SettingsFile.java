@@ -1,18 +1,14 @@
 package carousel.text;
 
 import carousel.text.value.ValueReader;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.Collection;
-import java.util.InvalidPropertiesFormatException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -52,15 +48,12 @@ public record SettingsFile(Map<String, Object> values, List<String> errors, List
      * @throws IOException if the file as a whole cannot be read, or if it has a password that all users can read
      */
     public static SettingsFile read(Path file, Function<String, @Nullable String> properties) throws IOException {
-        byte[] content;
-        try (InputStream in = Files.newInputStream(file)) {
-            content = in.readNBytes(MAX_FILE_BYTES + 1);
+        String text = TextFile.read(file, MAX_FILE_BYTES);
+        // Read as lines, the XML form of Java's properties would silently lose all its settings.
+        if (text.startsWith("<")) {
+            throw new IOException("it begins with <, like XML; write one KEY = VALUE in each line");
         }
-        if (content.length > MAX_FILE_BYTES) {
-            throw new IOException("it has more than " + MAX_FILE_BYTES + " bytes");
-        }
-        boolean isXml = content.length > 0 && content[0] == '<';
-        List<SettingsLine> lines = isXml ? xmlEntries(content) : SettingsLine.split(SettingsEncoding.decode(content));
+        List<SettingsLine> lines = SettingsLine.split(text);
         Optional<SettingsLine> secret = SettingsSecrets.first(lines);
         if (secret.isPresent() && isWorldReadable(file)) {
             // The scripts of the packages look for the first words. A new mode alone is no change for File Install.
@@ -73,27 +66,6 @@ public record SettingsFile(Map<String, Object> values, List<String> errors, List
     private static boolean isWorldReadable(Path file) throws IOException {
         return file.getFileSystem().supportedFileAttributeViews().contains("posix")
                 && Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ);
-    }
-
-    /**
-     * Reads the XML format of {@link Properties}. Each value is quoted, so that later parsing expands its property
-     * references but changes nothing else.
-     */
-    private static List<SettingsLine> xmlEntries(byte[] content) throws IOException {
-        Properties entries = new Properties();
-        try {
-            entries.loadFromXML(new ByteArrayInputStream(content));
-        } catch (InvalidPropertiesFormatException e) {
-            throw new IOException("it begins with < but is not in the XML format of Java properties", e);
-        }
-        return entries.stringPropertyNames().stream()
-                .sorted()
-                .map(key -> new SettingsLine(1, escape(key), '"' + escape(entries.getProperty(key)) + '"', false))
-                .toList();
-    }
-
-    private static String escape(String text) {
-        return text.replace("\\", "\\\\").replace("\"", "\\\"");
     }
 
     /** Returns a component's properties as trimmed strings, without those that the OSGi framework adds. */

@@ -12,9 +12,7 @@ import java.util.regex.Pattern;
  * @param swallowsSetting whether a continuation line looks like a setting of its own
  */
 record SettingsLine(int number, String key, String value, boolean swallowsSetting) {
-    /** Matches leading whitespace, and the byte-order mark that concatenating two files leaves inside a file. */
-    private static final Pattern INDENT = Pattern.compile("^[\\h\\f\ufeff]+");
-
+    private static final Pattern INDENT = Pattern.compile("^[\\h\\f]+");
     private static final Pattern SETTING = Pattern.compile("[\\w.-]+\\h*=.*");
 
     /** Splits a line into key and value. Trailing spaces are not part of the value unless they are escaped. */

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,26 +104,17 @@ class SettingsFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"\n", "\r\n", "\r"})
-    void encodingAndLineEndingDoNotChangeTheValues(String ending) throws IOException {
+    void byteOrderMarkAndLineEndingDoNotChangeTheValues(String ending) throws IOException {
         String text = String.join(ending, "# B\u00fcro", "secret = gr\u00fcne Wiese ", "", "list = a,\\", "  b", "");
         SettingsFile expected = clean(Map.of("secret", "gr\u00fcne Wiese", "list", "a,b"));
         assertEquals(expected, read(text));
-        assertEquals(expected, read(text.getBytes(StandardCharsets.ISO_8859_1)));
-        for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE")) {
-            assertEquals(expected, read(("\ufeff" + text).getBytes(Charset.forName(charset))), charset);
-        }
-    }
-
-    @Test
-    void readsUtf8LinesInAFileThatAlsoHasLatin1Lines() throws IOException {
-        byte[] content = "a=\u00fc\nb=\u00c3\u00bc".getBytes(StandardCharsets.ISO_8859_1);
-        assertEquals(clean(Map.of("a", "\u00fc", "b", "\u00fc")), read(content));
+        assertEquals(expected, read("\ufeff" + text));
     }
 
     @Test
     void rejectsFilesThatAreNotText() {
-        assertUnreadable("zero bytes", "a=1".getBytes(StandardCharsets.UTF_16LE));
-        assertUnreadable("byte-order mark", "\u00ef\u00bb\u00bfa=\u00fc".getBytes(StandardCharsets.ISO_8859_1));
+        assertUnreadable("not UTF-8", "a=1".getBytes(StandardCharsets.UTF_16LE));
+        assertUnreadable("not UTF-8", "a=\u00fc".getBytes(StandardCharsets.ISO_8859_1));
         assertUnreadable("more than", new byte[SettingsFile.MAX_FILE_BYTES + 1]);
         assertUnreadable("XML", "<a>".getBytes(StandardCharsets.UTF_8));
     }
@@ -242,15 +232,6 @@ class SettingsFileTest {
         assertArrayEquals(new String[] {"a", "/opt/c"}, (String[]) values.get("names"));
         assertArrayEquals(new int[] {1, 2}, (int[]) values.get("ports"));
         assertEquals(clean(Map.of("a", "[\"x\"]", "b", "1")), read("a=[\"x\"]\nb=1"));
-    }
-
-    @Test
-    void readsTheXmlFormatOfProperties() throws IOException {
-        assertEquals(clean(Map.of("a", "\"/opt/c\\x\"")), read("""
-                <?xml version="1.0" encoding="UTF-8"?>
-                <!DOCTYPE properties SYSTEM "http://java.sun.com/dtd/properties.dtd">
-                <properties><entry key="a">"${home}\\x"</entry></properties>
-                """));
     }
 
     @Test

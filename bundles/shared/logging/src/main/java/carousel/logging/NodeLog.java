@@ -131,17 +131,6 @@ public final class NodeLog {
     }
 
     /**
-     * Runs a task on the log thread.
-     *
-     * @deprecated use {@link #runAfterQueuedLines}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public CompletableFuture<Void> behind(Runnable task) {
-        return runAfterQueuedLines(task);
-    }
-
-    /**
      * Blocks until all lines that have been logged so far have reached their sinks.
      *
      * @return false on timeout

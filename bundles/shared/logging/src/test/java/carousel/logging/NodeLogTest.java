@@ -236,14 +236,4 @@ class NodeLogTest {
         assertEquals(3, texts().size());
         assertEquals(List.of("trace KNET packet", "warning MAIN careful", "debug NETTY wanted"), recorder.texts());
     }
-
-    @Test
-    @SuppressWarnings("deprecation")
-    void releasedNameStillRunsTasksOnTheLogThread() {
-        List<String> threads = new ArrayList<>();
-        new NodeLog()
-                .behind(() -> threads.add(Thread.currentThread().getName()))
-                .join();
-        assertEquals(List.of("carousel-log"), threads);
-    }
 }

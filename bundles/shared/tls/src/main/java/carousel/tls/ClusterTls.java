@@ -1,6 +1,9 @@
 package carousel.tls;
 
 import carousel.api.process.ThreadPools;
+import carousel.common.certificate.Credentials;
+import carousel.common.certificate.NodeIdentity;
+import carousel.common.certificate.SingleKeyManager;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ImmediateExecutor;
@@ -19,13 +22,6 @@ import javax.net.ssl.X509TrustManager;
 /** TLS 1.3 in which both ends authenticate with the cluster key. Thread-safe. */
 public final class ClusterTls {
     private static final String VERSION = "TLSv1.3";
-
-    /**
-     * The TLS session timeout. It exceeds TLS 1.3's limit of seven days on purpose, because the JDK then issues no
-     * session tickets. A ticket would let a peer resume its session without a certificate check, even after a key
-     * change.
-     */
-    static final int NO_TICKETS_SECONDS = 8 * 24 * 60 * 60;
 
     private final String ownRole;
     private final String peerRole;
@@ -53,7 +49,7 @@ public final class ClusterTls {
         context = SSLContext.getInstance(VERSION);
         identity = new SingleKeyManager(ownKey.clone(), ownRole);
         context.init(new KeyManager[] {identity}, new TrustManager[] {trust}, null);
-        context.getServerSessionContext().setSessionTimeout(NO_TICKETS_SECONDS);
+        context.getServerSessionContext().setSessionTimeout(NodeIdentity.NO_TICKETS_SECONDS);
     }
 
     /**

@@ -1,5 +1,9 @@
 /** Access to the files in a class's own bundle. */
+@Export(attribute = "x-internal:=true")
 @NullMarked
+@Version("0.9.0")
 package carousel.common.bundle;
 
 import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

@@ -1,5 +1,9 @@
 /** Encrypts and authenticates messages. */
+@Export(attribute = "x-internal:=true")
 @NullMarked
+@Version("0.9.0")
 package carousel.common.crypto;
 
 import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

@@ -1,8 +1,8 @@
 package carousel.common.lifecycle;
 
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.ProblemSource;
+import carousel.api.internal.ServiceReport;
 import carousel.api.internal.SubsystemLog;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.api.process.DaemonThreads;
 import carousel.api.process.ThreadStartException;
 import java.io.File;
@@ -63,7 +63,7 @@ public final class TimedCall implements AutoCloseable {
     private final Map<Bundle, Long> usedNanos = new HashMap<>();
     private final Set<Bundle> timedOut = new HashSet<>();
     private long polledNanos;
-    private @Nullable ServiceRegistration<ProblemSource> report;
+    private @Nullable ServiceRegistration<ServiceReport.Source> report;
     private boolean isClosed;
 
     private TimedCall(BundleContext context, @Nullable Bundle subject, String verb, long timeoutSeconds) {
@@ -219,11 +219,13 @@ public final class TimedCall implements AutoCloseable {
                 "Remove its jar, and restart the node. The log shows where it hangs.");
         withdrawReport();
         report = framework.registerService(
-                ProblemSource.class, () -> CompletableFuture.completedFuture(List.of(problem)), null);
+                ServiceReport.Source.class,
+                _ -> CompletableFuture.completedFuture(ServiceReport.of(List.of(problem))),
+                null);
     }
 
     private void withdrawReport() {
-        ServiceRegistration<ProblemSource> registered = report;
+        ServiceRegistration<ServiceReport.Source> registered = report;
         report = null;
         try {
             if (registered != null) {

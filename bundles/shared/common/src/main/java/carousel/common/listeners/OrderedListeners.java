@@ -1,6 +1,6 @@
 package carousel.common.listeners;
 
-import carousel.api.quorum.DirectQuorumListener;
+import carousel.api.internal.DirectQuorumListener;
 import carousel.common.concurrent.SerialExecutor;
 import java.util.IdentityHashMap;
 import java.util.concurrent.Executor;

@@ -1,6 +1,9 @@
 package carousel.common.quorum;
 
-import carousel.api.node.NodeNames;
+import carousel.api.config.QuorumConfiguration;
+import carousel.api.internal.NodeNames;
+import carousel.api.internal.NodeSnapshot;
+import carousel.api.quorum.VotequorumInfo;
 import java.util.Set;
 
 /**
@@ -13,6 +16,24 @@ public record RemainingQuorum(boolean holds, String message) {
             new RemainingQuorum(true, "No quorum provider is configured, so every node is always quorate.");
     public static final RemainingQuorum UNCOUNTED =
             new RemainingQuorum(false, "Quorum cannot be predicted because this node does not count votes.");
+
+    /** Predicts it from a node's snapshot. A satellite knows only its parent's votes, and so predicts nothing. */
+    public static RemainingQuorum without(Set<Integer> nodeIds, NodeSnapshot node) {
+        QuorumConfiguration rules = node.configuration().quorum();
+        VotequorumInfo votes = node.votes();
+        if (rules.provider() == QuorumConfiguration.Provider.NONE) {
+            return NO_PROVIDER;
+        }
+        if (votes == null || node.nodeVotes().isEmpty() || node.parent() != null) {
+            return UNCOUNTED;
+        }
+        return without(
+                nodeIds,
+                QuorumPrediction.of(votes, node.nodeVotes(), rules),
+                votes.flags().contains(VotequorumInfo.Flag.QUORATE),
+                rules.allowDownscale(),
+                node.names());
+    }
 
     /** Predicts it from the votes in effect. {@code downscale} is whether a clean leave may lower the expected votes. */
     public static RemainingQuorum without(

@@ -1,5 +1,9 @@
 /** Encodes the big-endian fields of messages and files. */
+@Export(attribute = "x-internal:=true")
 @NullMarked
+@Version("0.9.0")
 package carousel.common.wire;
 
 import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

@@ -3,9 +3,11 @@ package carousel.text.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import carousel.text.ShellFrame;
+import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -25,11 +27,20 @@ public record Caller(Function<String, @Nullable Object> variables) {
     /** The variable that only the interactive shell sets. A script can have a terminal too. */
     public static final String INTERACTIVE_SHELL = "tool_interactive";
 
-    /**
-     * The variable with a function that sends a frame to the client and returns the payload of its response, or nothing
-     * if the client declines. It has only types of the JDK, because each bundle has its own copy of this class.
-     */
+    /** The variable with the user's working directory. */
+    public static final String DIRECTORY = "tool_directory";
+
+    /** The variable with the standard input of a standalone tool, in hexadecimal. */
+    private static final String INPUT = "tool_input";
+
+    /** The variable with the {@link Client}. */
     public static final String CLIENT = ".client";
+
+    /** The connection to the shell client. */
+    public interface Client {
+        /** Sends a {@link ShellFrame} and returns the payload of the response, or nothing if the user declines. */
+        Optional<byte[]> request(char type, byte[] payload);
+    }
 
     /** Returns the name of the user who runs this process, or who has called it through sudo. */
     public static String userOfProcess(Map<String, String> environment) {
@@ -41,6 +52,17 @@ public record Caller(Function<String, @Nullable Object> variables) {
     public String user() {
         Object user = variables.apply(USER);
         return user == null ? System.getProperty("user.name") : user.toString();
+    }
+
+    /** Returns the base for relative file names: the user's directory if known, otherwise the node's. */
+    public Path directory() {
+        return Path.of(Objects.toString(variables.apply(DIRECTORY), ""));
+    }
+
+    /** Returns the standard input that a standalone tool has forwarded. */
+    public Optional<byte[]> input() {
+        return Optional.ofNullable(variables.apply(INPUT))
+                .map(hex -> HexFormat.of().parseHex(hex.toString()));
     }
 
     public boolean hasTerminal() {
@@ -72,10 +94,7 @@ public record Caller(Function<String, @Nullable Object> variables) {
         return canEdit() ? request(ShellFrame.EDIT, content) : Optional.empty();
     }
 
-    @SuppressWarnings("unchecked") // The shell server stores a function of this type.
     private Optional<byte[]> request(char type, byte[] payload) {
-        return variables.apply(CLIENT) instanceof BiFunction<?, ?, ?> client
-                ? ((BiFunction<Character, byte[], Optional<byte[]>>) client).apply(type, payload)
-                : Optional.empty();
+        return variables.apply(CLIENT) instanceof Client client ? client.request(type, payload) : Optional.empty();
     }
 }

@@ -1,9 +1,7 @@
 package carousel.text.command;
 
-import java.util.function.IntSupplier;
-
 /** Thrown when a command fails. The message is meant for the user. */
-public final class CommandFailure extends Exception implements IntSupplier {
+public final class CommandFailure extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final int status;
@@ -24,12 +22,6 @@ public final class CommandFailure extends Exception implements IntSupplier {
     }
 
     public int status() {
-        return status;
-    }
-
-    /** Returns the exit status, for other bundles that run commands and cannot access this class. */
-    @Override
-    public int getAsInt() {
         return status;
     }
 }

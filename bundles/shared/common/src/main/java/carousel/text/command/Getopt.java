@@ -40,6 +40,24 @@ public record Getopt(List<Option> options, List<String> operands) {
     /** A long option's name, without dashes, and the letter that stands for it in a parsed {@link Option}. */
     public record LongOption(String name, char letter) {}
 
+    public boolean has(char letter) {
+        return options.stream().anyMatch(option -> option.letter() == letter);
+    }
+
+    /** Returns the values of all occurrences of an option that takes one. */
+    public List<String> values(char letter) {
+        return options.stream()
+                .filter(option -> option.letter() == letter)
+                .map(Option::required)
+                .toList();
+    }
+
+    /** Returns the last value of an option, or null if it is missing. */
+    public @Nullable String last(char letter) {
+        List<String> values = values(letter);
+        return values.isEmpty() ? null : values.getLast();
+    }
+
     /**
      * Parses a command's arguments.
      *
@@ -65,6 +83,24 @@ public record Getopt(List<Option> options, List<String> operands) {
             }
         }
         return new Getopt(List.copyOf(options), List.copyOf(operands));
+    }
+
+    /**
+     * Parses like {@link #parse}, but rejects abbreviated names. This is for a program whose script reads some of the
+     * same options, and would miss them.
+     */
+    public static Getopt parseUnabbreviated(
+            String program, String letters, List<LongOption> names, List<String> arguments) throws CommandFailure {
+        for (String argument : arguments) {
+            String name = argument.split("=", 2)[0];
+            if (name.startsWith("--")
+                    && name.length() > 2
+                    && !name.equals(
+                            "--" + find(program, name.substring(2), names).name())) {
+                throw new CommandFailure(program + ": unrecognized option '" + name + "'");
+            }
+        }
+        return parse(program, letters, names, arguments);
     }
 
     private static Option longOption(

@@ -1,12 +1,11 @@
 package carousel.text.health;
 
-import carousel.api.diagnosis.Problem;
-import carousel.text.Json.JsonObject;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.text.Printable;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Formats problems as text or JSON. */
+/** Formats problems as text. */
 public final class ProblemFormat {
     private ProblemFormat() {}
 
@@ -32,22 +31,5 @@ public final class ProblemFormat {
             }
         }
         return String.join("\n", lines);
-    }
-
-    /** Returns one object for each problem. */
-    public static List<JsonObject> json(List<Problem> problems) {
-        return problems.stream()
-                .map(problem -> new JsonObject()
-                        .with("severity", problem.severity().label())
-                        .with("kind", problem.kind())
-                        .with("subject", problem.subject())
-                        .with(
-                                "node_ids",
-                                problem.nodeIds().stream()
-                                        .map(Integer::toUnsignedLong)
-                                        .toList())
-                        .with("message", problem.message())
-                        .with("advice", problem.advice()))
-                .toList();
     }
 }

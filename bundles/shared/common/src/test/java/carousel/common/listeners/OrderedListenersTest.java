@@ -2,7 +2,7 @@ package carousel.common.listeners;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import carousel.api.quorum.DirectQuorumListener;
+import carousel.api.internal.DirectQuorumListener;
 import carousel.api.quorum.QuorumListener;
 import carousel.api.quorum.QuorumState;
 import java.util.ArrayList;

@@ -30,7 +30,6 @@ import org.slf4j.LoggerFactory;
 public final class ConfigurationWriter {
     private static final String BARRIER_PREFIX = "carousel.barrier.";
 
-    /** Each bundle has its own copy of this class, so a barrier's PID also names the counter. */
     private static final AtomicLong BARRIERS = new AtomicLong();
 
     /** A component may use the timeouts of both its stop and its start. */
@@ -107,7 +106,7 @@ public final class ConfigurationWriter {
     }
 
     private static String nextPid() {
-        return BARRIER_PREFIX + BARRIERS.incrementAndGet() + "." + System.identityHashCode(BARRIERS);
+        return BARRIER_PREFIX + BARRIERS.incrementAndGet();
     }
 
     /** Runs a task on the second thread of Config Admin, which calls each managed service once when it is registered. */

@@ -59,7 +59,7 @@ class EmbeddedLibraryTest {
 
         @Override
         protected Class<?> findClass(String name) throws ClassNotFoundException {
-            if (name.startsWith("carousel.api.")) {
+            if (name.startsWith("carousel.api.") || name.startsWith("carousel.compression.message.")) {
                 return Class.forName(name);
             }
             throw new ClassNotFoundException(name);

@@ -35,7 +35,7 @@ final class BundleClassLoader extends URLClassLoader {
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        if (name.startsWith("org.bouncycastle.") || name.startsWith("carousel.crypto.")) {
+        if (name.startsWith("org.bouncycastle.") || name.startsWith("carousel.crypto.bouncycastle.")) {
             Class<?> loaded = findLoadedClass(name);
             return loaded == null ? findClass(name) : loaded;
         }

@@ -1,7 +1,7 @@
 package carousel.transport.sctp.internal;
 
+import carousel.api.internal.SocketMarks;
 import carousel.api.loop.EventLoop;
-import carousel.api.transport.SocketMarks;
 import carousel.api.transport.TransportEndpoint;
 import carousel.api.transport.TransportListener;
 import carousel.api.transport.TransportProvider;

@@ -1,7 +1,7 @@
 package carousel.transport.sctp.internal;
 
+import carousel.api.internal.SocketMarks;
 import carousel.api.internal.SubsystemLog;
-import carousel.api.transport.SocketMarks;
 import carousel.api.transport.TransportSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,8 +1,8 @@
 package carousel.transport.udp.internal;
 
 import carousel.api.internal.SubsystemLog;
-import carousel.api.os.SocketError;
-import carousel.api.os.SocketErrors;
+import carousel.api.internal.os.SocketError;
+import carousel.api.internal.os.SocketErrors;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.epoll.EpollDatagramChannel;

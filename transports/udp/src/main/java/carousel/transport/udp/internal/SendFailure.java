@@ -1,6 +1,6 @@
 package carousel.transport.udp.internal;
 
-import carousel.api.os.SocketError;
+import carousel.api.internal.os.SocketError;
 import io.netty.channel.unix.Errors.NativeIoException;
 import java.net.PortUnreachableException;
 

@@ -1,7 +1,7 @@
 package carousel.transport.udp.internal;
 
 import carousel.api.internal.SubsystemLog;
-import carousel.api.os.SocketErrors;
+import carousel.api.internal.os.SocketErrors;
 import carousel.api.transport.TransportEndpoint;
 import carousel.api.transport.TransportLink;
 import carousel.api.transport.TransportListener;

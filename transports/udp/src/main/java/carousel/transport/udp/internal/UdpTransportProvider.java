@@ -1,8 +1,8 @@
 package carousel.transport.udp.internal;
 
 import carousel.api.internal.SubsystemLog;
+import carousel.api.internal.os.SocketErrors;
 import carousel.api.loop.EventLoop;
-import carousel.api.os.SocketErrors;
 import carousel.api.transport.TransportEndpoint;
 import carousel.api.transport.TransportListener;
 import carousel.api.transport.TransportProvider;
