@@ -1,16 +1,16 @@
 package carousel.cluster.internal;
 
 import carousel.api.cfg.Cfg;
-import carousel.api.config.AddressText;
 import carousel.api.config.ChangeEffect;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ConfigurationException;
-import carousel.api.config.ConfigurationReader;
 import carousel.api.config.InterfaceConfiguration;
 import carousel.api.config.ReloadPlan;
+import carousel.api.internal.NodeNames;
 import carousel.api.internal.NodeReferences;
 import carousel.api.internal.RingEncryption;
-import carousel.api.node.NodeNames;
+import carousel.api.internal.config.AddressText;
+import carousel.api.internal.config.ConfigurationReader;
 import carousel.cluster.internal.net.LocalAddresses;
 import carousel.cluster.internal.protocol.Findings;
 import carousel.cluster.internal.protocol.NodeRuntime.Validation;

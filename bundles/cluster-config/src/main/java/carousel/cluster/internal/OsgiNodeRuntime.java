@@ -5,16 +5,16 @@ import carousel.api.cfg.ReloadResult;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationProblem;
-import carousel.api.config.ConfigurationReader;
 import carousel.api.config.NodeConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.crypto.ClusterSecret;
-import carousel.api.diagnosis.Diagnosis;
 import carousel.api.internal.ApplicationStops;
-import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.NodeSnapshot;
 import carousel.api.internal.StopImpact;
-import carousel.api.maintenance.Maintenance;
-import carousel.api.maintenance.MaintenanceRequest;
+import carousel.api.internal.config.ConfigurationReader;
+import carousel.api.internal.diagnosis.Diagnosis;
+import carousel.api.internal.maintenance.Maintenance;
+import carousel.api.internal.maintenance.MaintenanceRequest;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
 import carousel.api.quorum.NodeVotes;
@@ -174,10 +174,8 @@ record OsgiNodeRuntime(NodeServices services, NodeStore store) implements NodeRu
     @Override
     public StopImpact impactOfRemoval(Set<Integer> nodeIds) {
         try {
-            return NodeServices.await(
-                            services.get(ClusterAssessment.Source.class).assess())
-                    .prediction()
-                    .of(ClusterAssessment.Operation.REMOVAL, nodeIds);
+            return NodeServices.await(services.get(NodeSnapshot.Source.class).take())
+                    .impactOf(NodeSnapshot.Operation.REMOVAL, nodeIds);
         } catch (ClusterException e) {
             return StopImpact.unknown(e.reason());
         }

@@ -3,8 +3,8 @@ package carousel.cluster.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.internal.NodeNames;
 import carousel.api.internal.NodeReferences.Reference;
-import carousel.api.node.NodeNames;
 import carousel.config.internal.CorosyncConfigurationReader;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -21,7 +21,7 @@ import carousel.cluster.internal.store.LocalDisk;
 import carousel.cluster.internal.store.MemberState;
 import carousel.cluster.internal.store.NodeStore;
 import carousel.cluster.internal.store.Revision;
-import carousel.tls.NodeIdentity;
+import carousel.common.certificate.NodeIdentity;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

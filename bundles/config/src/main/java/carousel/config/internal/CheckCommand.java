@@ -3,8 +3,8 @@ package carousel.config.internal;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationProblem;
-import carousel.api.config.FailureDetection;
-import carousel.api.node.ExitStatus;
+import carousel.api.internal.ExitStatus;
+import carousel.api.internal.config.FailureDetection;
 import carousel.api.transport.TransportProvider;
 import carousel.config.internal.check.LinkSections;
 import carousel.config.internal.check.SatelliteFile;
@@ -12,9 +12,9 @@ import carousel.config.internal.grammar.Problems;
 import carousel.config.internal.grammar.Release;
 import carousel.config.internal.installation.MissingBundles;
 import carousel.config.internal.installation.NodeInstallation;
-import carousel.config.internal.installation.ServiceIds;
 import carousel.config.internal.installation.SettingsFileCheck;
 import carousel.config.internal.installation.Validators;
+import carousel.text.command.CommandFailure;
 import java.io.PrintStream;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
@@ -88,8 +88,8 @@ public final class CheckCommand {
         CheckOptions options;
         try {
             options = CheckOptions.parse(home, arguments);
-        } catch (IllegalArgumentException e) {
-            errors.println("carousel check: " + e.getMessage() + " (see \"carousel check --help\")");
+        } catch (CommandFailure e) {
+            errors.println(e.message() + " (see \"carousel check --help\")");
             return USAGE_ERROR;
         }
         if (options.isHelp()) {
@@ -140,7 +140,6 @@ public final class CheckCommand {
         warnings.addAll(missing.warnings(transports));
         List<String> failures = new ArrayList<>(missing.errors());
         warnings.addAll(validators.ofSections(configuration, failures::add, mistakes::add));
-        warnings.addAll(ServiceIds.conflicts(installation, configuration));
         if (missing.usesKnet() && usesDefaultEncryption(configuration.keys())) {
             output.println("note: the file has no crypto_cipher and no crypto_hash, so this node does not encrypt."
                     + " Corosync releases after " + Release.NEWEST + " encrypt by default, so they cannot form a ring"

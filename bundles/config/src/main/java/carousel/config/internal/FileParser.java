@@ -2,16 +2,15 @@ package carousel.config.internal;
 
 import carousel.api.cmap.CmapValue;
 import carousel.api.config.ConfigurationException;
-import carousel.api.config.FailureDetection;
+import carousel.api.internal.config.FailureDetection;
 import carousel.api.os.FileErrors;
 import carousel.config.internal.grammar.ConfigurationKeys;
-import carousel.config.internal.grammar.GrammarParser;
 import carousel.config.internal.grammar.MainFileSections;
 import carousel.config.internal.grammar.Problems;
 import carousel.config.internal.grammar.Release;
+import carousel.config.internal.grammar.SectionDispatcher;
 import carousel.config.internal.grammar.SectionHandler;
 import carousel.config.internal.grammar.UidGidFileTop;
-import carousel.config.internal.grammar.UnsupportedEncoding;
 import carousel.config.internal.host.HostSystem;
 import java.io.IOException;
 import java.io.InputStream;
@@ -95,20 +94,8 @@ final class FileParser {
         if (content.length == 0) {
             problems.note(name + ": the file is empty");
         }
-        UnsupportedEncoding form = UnsupportedEncoding.of(content);
-        if (form != null) {
-            problems.note(name + ": the file " + form.problem());
-            Problems originalProblems = new Problems(name);
-            new GrammarParser(name, originalProblems).parse(content, top.apply(new ConfigurationKeys()));
-            if (!originalProblems.isEmpty()) {
-                // Corosync would stop at the error that the file's encoding causes. Report that error, then parse a
-                // converted copy to find the file's other errors too.
-                problems.addFirstOf(originalProblems);
-                content = form.normalise(content);
-            }
-        }
         isFromEarlierInit = new String(content, StandardCharsets.ISO_8859_1).contains(EARLIER_INIT_COMMENT);
-        return new GrammarParser(name, problems).parse(content, top.apply(keys));
+        return new SectionDispatcher(name, problems).parse(content, top.apply(keys));
     }
 
     private List<Path> uidGidFiles(Path file) {

@@ -3,9 +3,9 @@ package carousel.config.internal;
 import carousel.api.cmap.Icmap;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ConfigurationException;
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.Problem.Severity;
-import carousel.api.diagnosis.ProblemSource;
+import carousel.api.internal.ServiceReport;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem.Severity;
 import carousel.api.node.Node;
 import carousel.api.process.ThreadPools;
 import carousel.config.internal.check.SatelliteFile;
@@ -14,7 +14,6 @@ import carousel.config.internal.reload.FileDifferences;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,10 +31,10 @@ import org.osgi.service.component.annotations.ReferencePolicy;
  */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
-        service = ProblemSource.class,
+        service = ServiceReport.Source.class,
         property = "carousel.problems=file",
         immediate = true)
-public final class FileProblems implements ProblemSource {
+public final class FileProblems implements ServiceReport.Source {
     private static final long DISK_TIMEOUT_MILLIS = 1000;
 
     private final Node node;
@@ -65,11 +64,14 @@ public final class FileProblems implements ProblemSource {
     }
 
     @Override
-    public synchronized CompletionStage<List<Problem>> problems() {
+    public synchronized CompletableFuture<ServiceReport> report(ServiceReport.Query query) {
         if (comparison.isDone() && !isEmbedded) {
             comparison = started.thenCombineAsync(node.configuration(), this::compare, ThreadPools.shared());
         }
-        return comparison.copy().completeOnTimeout(latest, DISK_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        return comparison
+                .copy()
+                .completeOnTimeout(latest, DISK_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .thenApply(ServiceReport::of);
     }
 
     private List<Problem> compare(ClusterConfiguration first, ClusterConfiguration running) {

@@ -16,7 +16,6 @@ import carousel.api.config.ConfigurationException;
 import carousel.api.config.NodeConfiguration;
 import carousel.api.crypto.CryptoSettings;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -68,9 +67,12 @@ class FileEncodingTest {
     }
 
     @Test
-    void decodesWindows1252Names() throws Exception {
-        byte[] named = GOOD.replace("token: 4000", "cluster_name: M\u00fcnchen").getBytes(ISO_8859_1);
-        assertEquals("München", fixture.read(named).clusterName());
+    void acceptsBytesThatAreNotUtf8AndWarnsOutsideComments() throws Exception {
+        String text = "# B\u00fcro\n" + GOOD.replace("token: 4000", "cluster_name: M\u00fcnchen");
+        ClusterConfiguration read = fixture.read(text.getBytes(ISO_8859_1));
+        assertEquals("M\ufffdnchen", read.clusterName());
+        assertEquals(
+                List.of(fixture.file() + ":4: the line is not UTF-8 text; save the file as UTF-8"), read.warnings());
         // An indentation by an old editor before a name in UTF-8.
         byte[] mixed = GOOD.replace("token: 4000", "\u00a0cluster_name: M\u00c3\u00bcnchen")
                 .getBytes(ISO_8859_1);
@@ -92,31 +94,15 @@ class FileEncodingTest {
 
     @ParameterizedTest
     @CsvSource({
-        "UTF-8, true, begins with a byte-order mark; save it as UTF-8 without one",
-        "UTF-16LE, true, is saved in UTF-16; save it as UTF-8 without a byte-order mark",
-        "UTF-16BE, true, is saved in UTF-16; save it as UTF-8 without a byte-order mark",
-        "UTF-16LE, false, is saved in UTF-16; save it as UTF-8 without a byte-order mark"
+        "UTF-8, true, a byte order mark; save the file as UTF-8 without one",
+        "UTF-16LE, true, 'a zero byte; retype the line, or save the file as UTF-8'",
+        "UTF-16BE, true, 'a zero byte; retype the line, or save the file as UTF-8'",
+        "UTF-16LE, false, 'a zero byte; retype the line, or save the file as UTF-8'",
+        "UTF-16BE, false, 'a zero byte; retype the line, or save the file as UTF-8'"
     })
-    void rejectsOtherUnicodeEncodingsWithAdvice(String charset, boolean isMarked, String fault) {
-        String text = (isMarked ? "\ufeff" : "") + GOOD.replace("token: 4000", "token: 3");
-        List<String> problems = problems(text.getBytes(Charset.forName(charset)));
-        // Expects Corosync's message, the file's other errors, and the advice.
-        assertEquals(3, problems.size(), problems::toString);
-        assertTrue(problems.get(0).startsWith("parser error: corosync.conf:"), problems::toString);
-        assertEquals(
-                "parse error in config: The token timeout parameter (3 ms) may not be less than (30 ms).",
-                problems.get(1));
-        assertEquals("corosync.conf: the file " + fault, problems.get(2));
-    }
-
-    @Test
-    void givesAdviceForFileThatLooksEmptyToCorosync() {
-        List<String> problems = problems(GOOD.getBytes(StandardCharsets.UTF_16BE)); // begins each line with a zero byte
-        assertEquals("parse error in config: No interfaces defined", problems.get(0));
-        assertTrue(
-                problems.contains(
-                        "corosync.conf: the file is saved in UTF-16; save it as UTF-8 without a byte-order mark"),
-                problems::toString);
+    void rejectsOtherUnicodeEncodingsWithAdvice(String charset, boolean isMarked, String advice) {
+        List<String> problems = problems(((isMarked ? "\ufeff" : "") + GOOD).getBytes(Charset.forName(charset)));
+        assertTrue(problems.contains("corosync.conf:1: the line contains " + advice), problems::toString);
     }
 
     @Test
@@ -125,7 +111,7 @@ class FileEncodingTest {
         assertEquals(
                 List.of(
                         "parser error: corosync.conf:3: Line too long",
-                        "corosync.conf:3: the line contains a zero byte; retype the line"),
+                        "corosync.conf:3: the line contains a zero byte; retype the line, or save the file as UTF-8"),
                 problems(damaged));
     }
 
@@ -136,8 +122,7 @@ class FileEncodingTest {
     @Test
     void rejectsCarriageReturnLineEndingsWithAdvice() {
         String remedy =
-                "corosync.conf: the file has lines that end with a carriage return alone, as on old Macs; save it with"
-                        + " line feeds (LF, Unix)";
+                "corosync.conf:1: the line contains the character CARRIAGE RETURN (CR) (U+000D); retype the line";
         assertEquals(
                 List.of("parser error: corosync.conf:1: Extra characters after opening bracket '{'", remedy),
                 problems(GOOD.replace('\n', '\r').getBytes(UTF_8)));
@@ -181,7 +166,7 @@ class FileEncodingTest {
         assertEquals(
                 List.of(
                         "parser error: uidgid.d/hacluster:1: uidgid: Can't add subsection different than uidgid",
-                        "uidgid.d/hacluster: the file begins with a byte-order mark; save it as UTF-8 without one"),
+                        "uidgid.d/hacluster:1: the line contains a byte order mark; save the file as UTF-8 without one"),
                 problems(GOOD.getBytes(UTF_8)));
         Files.write(file, "uidgid {\r\n\u00a0uid: root\r\n}".getBytes(ISO_8859_1));
         assertTrue(fixture.read(GOOD).access().userIds().contains(0L));

@@ -94,8 +94,14 @@ class InstallationCheckTest {
     }
 
     private void bundle(String name, String capabilities, Map<String, String> entries) throws IOException {
+        bundle(name, capabilities, entries, Map.of());
+    }
+
+    private void bundle(String name, String capabilities, Map<String, String> entries, Map<String, String> further)
+            throws IOException {
         Manifest manifest = new Manifest();
         Attributes headers = manifest.getMainAttributes();
+        further.forEach(headers::putValue);
         headers.put(Attributes.Name.MANIFEST_VERSION, "1.0");
         headers.putValue("Bundle-SymbolicName", Path.of(name).getFileName() + ";singleton:=true");
         headers.putValue("Provide-Capability", capabilities);
@@ -131,6 +137,24 @@ class InstallationCheckTest {
 
     private void assertClean(String configuration) throws IOException {
         assertEquals(0, check(configuration, "--strict"), () -> errors);
+    }
+
+    @Test
+    void rejectsTransportWhoseBundleNeedsAnotherRelease() throws IOException {
+        String configuration = totem("interface {", "linknumber: 0", "knet_transport: tcp", "}") + NODES;
+        String exports = "carousel.loop;uses:=\"a,b\";version=\"0.9.0\",carousel.api.transport;version=\"1.4.0\"";
+        bundle("bundles/api", "", Map.of(), Map.of("Export-Package", exports));
+        String imports = "carousel.api.transport;version=\"[1.2,2)\",carousel.api.gone;resolution:=optional,io.netty";
+        bundle("deploy/tcp", "carousel.transport;name=tcp", Map.of(), Map.of("Import-Package", imports));
+        assertEquals(0, check(configuration), errors);
+
+        imports += ",carousel.loop;version=\"[1.2,2)\"";
+        bundle("deploy/tcp", "carousel.transport;name=tcp", Map.of(), Map.of("Import-Package", imports));
+        assertEquals(8, check(configuration), errors);
+        assertTrue(
+                errors.contains(
+                        "tcp.jar will not start, because this release lacks its version of the package carousel.loop"),
+                errors);
     }
 
     @Test
@@ -176,7 +200,7 @@ class InstallationCheckTest {
         assertPrinted("totem.transport is udpu, which no bundle of this node offers");
         bundle(
                 "bundles/direct",
-                "osgi.service;objectClass:List<String>=\"a,carousel.api.knet.DirectLinksFactory\"",
+                "osgi.service;objectClass:List<String>=\"a,carousel.api.internal.knet.DirectLinksFactory\"",
                 Map.of());
         assertEquals(0, check(file));
     }

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.cmap.CmapValue;
 import carousel.api.config.ClusterConfiguration;
-import carousel.api.config.FailureDetection;
 import carousel.api.internal.Adoption;
+import carousel.api.internal.config.FailureDetection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.config.AddressText;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ConfigurationException;
-import carousel.api.os.HostNames;
+import carousel.api.internal.config.AddressText;
+import carousel.api.internal.os.HostNames;
 import carousel.config.internal.host.FakeHost;
 import carousel.config.internal.reload.FileDifferences;
 import java.io.IOException;

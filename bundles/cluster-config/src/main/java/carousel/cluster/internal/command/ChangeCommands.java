@@ -18,17 +18,16 @@ import carousel.cluster.internal.store.ListedNode;
 import carousel.cluster.internal.store.NodeStore;
 import carousel.cluster.internal.store.OtherManagers;
 import carousel.cluster.internal.store.Revision;
-import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
 import carousel.text.command.Caller;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
+import carousel.text.json.Json;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,7 +91,7 @@ final class ChangeCommands {
         };
         StopWarnings warnings = new StopWarnings(kills.await(STOP_TIMEOUT));
         if (line.isJson()) {
-            context.print(warnings.addTo(json(result)).text());
+            context.print(json(result, warnings));
         } else {
             warnings.lines().forEach(context::print);
         }
@@ -196,21 +195,20 @@ final class ChangeCommands {
         }
     }
 
-    private JsonObject json(ChangeResult result) {
-        JsonObject json = new JsonObject()
-                .with("result", result.state().name().toLowerCase(Locale.ROOT))
-                .with("previous_config_version", result.base().text().version())
-                .with("config_version", result.next().text().version())
-                .with("new_key", !result.base().key().equals(result.next().key()));
-        return SettingsDiff.between(result.base().text(), result.next().text())
-                .addTo(json)
-                .with(
-                        "effects",
-                        result.effects().stream()
-                                .map(effect -> new JsonObject()
-                                        .with("description", effect.description())
-                                        .with("disruptive", effect.isDisruptive()))
-                                .toList())
-                .with("messages", messages);
+    private String json(ChangeResult result, StopWarnings warnings) {
+        record Outcome(ChangeResult.State result, long previousConfigVersion, long configVersion, boolean newKey) {}
+        record EffectJson(String description, boolean disruptive) {}
+        record Details(List<EffectJson> effects, List<String> messages) {}
+        ConfigText before = result.base().text();
+        ConfigText after = result.next().text();
+        boolean hasNewKey = !result.base().key().equals(result.next().key());
+        List<EffectJson> effects = result.effects().stream()
+                .map(effect -> new EffectJson(effect.description(), effect.isDisruptive()))
+                .toList();
+        return Json.text(Json.merge(
+                new Outcome(result.state(), before.version(), after.version(), hasNewKey),
+                SettingsDiff.between(before, after),
+                new Details(effects, messages),
+                warnings.json()));
     }
 }

@@ -7,12 +7,13 @@ import carousel.cluster.internal.net.JoinToken;
 import carousel.cluster.internal.status.StatusCommand;
 import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.Revision;
-import carousel.text.Json.JsonObject;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
 import carousel.text.command.ToolOutput;
+import carousel.text.json.Json;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.felix.service.command.CommandSession;
@@ -100,7 +101,7 @@ public final class ClusterCommand {
             node.updateListeners();
             output.accept(
                     line.isJson()
-                            ? new JsonObject().with("revoked", count).text()
+                            ? Json.text(Map.of("revoked", count))
                             : "Revoked tokens: " + count + ". The join port of this node is closed.");
             return;
         }
@@ -115,14 +116,15 @@ public final class ClusterCommand {
         boolean adopts = !replaces && !unmanaged.isEmpty();
         String command = token.command(adopts ? "adopt" : "join", revision, localId) + (replaces ? " --replace" : "");
         if (line.isJson()) {
-            output.accept(new JsonObject()
-                    .with("address", revision.node(localId).firstAddress())
-                    .with("port", revision.port())
-                    .with("token", token.text())
-                    .with("ttl_seconds", lifetime.toSeconds())
-                    .with("command", command)
-                    .with("problems", node.listenerProblems())
-                    .text());
+            record Token(
+                    String address, int port, String token, long ttlSeconds, String command, List<String> problems) {}
+            output.accept(Json.text(new Token(
+                    revision.node(localId).firstAddress(),
+                    revision.port(),
+                    token.text(),
+                    lifetime.toSeconds(),
+                    command,
+                    node.listenerProblems())));
             return;
         }
         node.listenerProblems().forEach(problem -> output.accept("Warning: " + problem));

@@ -10,14 +10,12 @@ import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.ConfigText;
 import carousel.cluster.internal.store.LocalDisk;
 import carousel.text.command.Caller;
-import carousel.text.command.CallerDirectory;
 import carousel.text.command.CommandLine;
 import carousel.text.command.ToolOutput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -51,22 +49,22 @@ record CommandContext(
 
     /** Reads a corosync.conf from a file, or from the caller's standard input if the name is "-". */
     ConfigText readText(String name) throws ClusterException {
-        Object input = variables.apply("tool_input");
-        if (!name.equals("-") || input == null) {
-            return component.store().readText(file(name));
-        }
         try {
-            return ConfigText.parse(new Bytes(HexFormat.of().parseHex(input.toString())));
+            Optional<byte[]> input = name.equals("-") ? caller().input() : Optional.empty();
+            if (input.isPresent()) {
+                return ConfigText.parse(new Bytes(input.get()));
+            }
         } catch (IOException | IllegalArgumentException e) {
             throw new ClusterException("Cannot use standard input: " + e.getMessage() + ".");
         }
+        return component.store().readText(file(name));
     }
 
     /** Resolves the name of a file, and rejects one that means another file to the node than to its caller. */
     Path file(String name) throws ClusterException {
         Path file;
         try {
-            file = CallerDirectory.of(variables).resolve(name).toAbsolutePath();
+            file = caller().directory().resolve(name).toAbsolutePath();
         } catch (InvalidPathException e) {
             throw new ClusterException("The node cannot use this file name: " + e.getReason() + ".");
         }

@@ -11,12 +11,13 @@ import carousel.cluster.internal.store.Origin;
 import carousel.cluster.internal.store.RestoredSection;
 import carousel.cluster.internal.store.Revision;
 import carousel.cluster.internal.store.RevisionHistory;
-import carousel.text.Json.JsonObject;
 import carousel.text.TextTable;
 import carousel.text.command.CommandLine;
+import carousel.text.json.Json;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,28 +41,23 @@ final class HistoryCommands {
     }
 
     void history() {
+        record Entry(long configVersion, String time, String node, String user, String command) {}
+        record History(long configVersion, List<Object> history) {}
         TextTable table = new TextTable("Version", "Time", "Node", "User", "Command");
-        List<JsonObject> list = new ArrayList<>();
+        List<Object> list = new ArrayList<>();
         for (RevisionHistory.Entry entry : history.entries(newest)) {
             Origin origin = entry.origin();
-            JsonObject json = new JsonObject().with("config_version", entry.version());
             if (origin.isKnown()) {
                 table.row(entry.version(), origin.time(), origin.node(), origin.user(), origin.action());
-                json.with("time", origin.time())
-                        .with("node", origin.node())
-                        .with("user", origin.user())
-                        .with("command", origin.action());
+                list.add(new Entry(entry.version(), origin.time(), origin.node(), origin.user(), origin.action()));
             } else {
                 table.row(entry.version(), "-", "-", "-", "(made or passed on by Carousel 0.3.0)");
+                list.add(Map.of("config_version", entry.version()));
             }
-            list.add(json);
         }
         context.print(
                 line.isJson()
-                        ? new JsonObject()
-                                .with("config_version", newest.text().version())
-                                .with("history", list)
-                                .text()
+                        ? Json.text(new History(newest.text().version(), list))
                         : table.toString().stripTrailing());
     }
 
@@ -71,10 +67,10 @@ final class HistoryCommands {
             return new Side("config_version " + revision.text().version(), revision, false);
         }
 
-        JsonObject json() {
+        Map<String, Object> json() {
             return isFile
-                    ? new JsonObject().with("file", name)
-                    : new JsonObject().with("config_version", revision.text().version());
+                    ? Map.of("file", name)
+                    : Map.of("config_version", revision.text().version());
         }
     }
 
@@ -87,10 +83,9 @@ final class HistoryCommands {
         Side old = isReversed ? second : first;
         Side now = isReversed ? first : second;
         if (line.isJson()) {
-            context.print(
-                    SettingsDiff.between(old.revision().text(), now.revision().text())
-                            .addTo(new JsonObject().with("old", old.json()).with("new", now.json()))
-                            .text());
+            SettingsDiff diff =
+                    SettingsDiff.between(old.revision().text(), now.revision().text());
+            context.print(Json.text(Json.merge(Map.of("old", old.json()), Map.of("new", now.json()), diff)));
             return;
         }
         context.print("Changes from " + old.name() + " to " + now.name() + ":");
@@ -112,14 +107,20 @@ final class HistoryCommands {
                 .flatMap(key -> newest.text().value("satellites", key).stream())
                 .toList();
         if (line.isJson()) {
-            context.print(new JsonObject()
-                    .with("file", file.toString())
-                    .with("cluster", newest.text().clusterName())
-                    .with("config_version", newest.text().version())
-                    .with("earlier_versions", backup.earlier().size())
-                    .with("has_modes", modes != null)
-                    .with("not_included", others)
-                    .text());
+            record Written(
+                    String file,
+                    String cluster,
+                    long configVersion,
+                    int earlierVersions,
+                    boolean hasModes,
+                    List<String> notIncluded) {}
+            context.print(Json.text(new Written(
+                    file.toString(),
+                    newest.text().clusterName(),
+                    newest.text().version(),
+                    backup.earlier().size(),
+                    modes != null,
+                    others)));
             return;
         }
         context.print("Wrote config_version " + newest.text().version() + " and "

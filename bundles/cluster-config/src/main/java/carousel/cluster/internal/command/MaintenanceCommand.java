@@ -2,24 +2,24 @@ package carousel.cluster.internal.command;
 
 import carousel.api.CorosyncException;
 import carousel.api.config.ClusterConfiguration;
-import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ApplicationStops;
-import carousel.api.internal.ClusterAssessment;
 import carousel.api.internal.ClusterStop;
+import carousel.api.internal.NodeNames;
+import carousel.api.internal.NodeSnapshot;
 import carousel.api.internal.StopImpact;
-import carousel.api.maintenance.Maintenance;
-import carousel.api.maintenance.MaintenanceRequest;
-import carousel.api.maintenance.MaintenanceRequest.Action;
-import carousel.api.maintenance.MaintenanceState;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.maintenance.Maintenance;
+import carousel.api.internal.maintenance.MaintenanceRequest;
+import carousel.api.internal.maintenance.MaintenanceRequest.Action;
+import carousel.api.internal.maintenance.MaintenanceState;
 import carousel.api.node.Node;
-import carousel.api.node.NodeNames;
 import carousel.api.sam.SingletonStatus;
 import carousel.cluster.internal.store.Backup;
 import carousel.common.log.Futures;
-import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
+import carousel.text.json.Json;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +65,7 @@ public final class MaintenanceCommand {
     volatile @Nullable Maintenance maintenance;
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
-    volatile ClusterAssessment.@Nullable Source health;
+    volatile NodeSnapshot.@Nullable Source health;
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     volatile @Nullable ApplicationStops stops;
@@ -111,9 +111,7 @@ public final class MaintenanceCommand {
         }
         List<Problem> killed = kills.await(REPORT_TIMEOUT);
         return line.isJson()
-                ? new StopWarnings(killed)
-                        .addTo(json(request, singletons, names))
-                        .text()
+                ? Json.text(Json.merge(json(request, singletons, names), new StopWarnings(killed).json()))
                 : new StopWarnings(killed).appendTo(text(request, singletons, names));
     }
 
@@ -146,16 +144,15 @@ public final class MaintenanceCommand {
     }
 
     private StopImpact impactOfStandby(int nodeId) throws CommandFailure {
-        ClusterAssessment.Source source = health;
-        Optional<ClusterAssessment> assessment;
+        NodeSnapshot.Source source = health;
+        Optional<NodeSnapshot> snapshot;
         try {
-            assessment = source == null ? Optional.empty() : Futures.tryAwait(source.assess(), HEALTH_TIMEOUT);
+            snapshot = source == null ? Optional.empty() : Futures.tryAwait(source.take(), HEALTH_TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CommandFailure("The command was interrupted. Nothing was changed.");
         }
-        return assessment
-                .map(known -> known.prediction().of(ClusterAssessment.Operation.STANDBY, Set.of(nodeId)))
+        return snapshot.map(known -> known.impactOf(NodeSnapshot.Operation.STANDBY, Set.of(nodeId)))
                 .orElse(StopImpact.unknown("The impact cannot be predicted. The services have not reported."));
     }
 
@@ -211,27 +208,22 @@ public final class MaintenanceCommand {
         return text.toString();
     }
 
-    private static JsonObject json(
-            MaintenanceRequest request, Map<String, SingletonStatus> singletons, NodeNames names) {
-        return new JsonObject()
-                .with("action", request.action().name().toLowerCase(Locale.ROOT))
-                .with("singleton", request.singleton())
-                .with("node", Integer.toUnsignedLong(request.nodeId()))
-                .with("node_name", names.byId().getOrDefault(request.nodeId(), ""))
-                .with(
-                        "singletons",
-                        singletons.entrySet().stream()
-                                .map(singleton -> json(singleton.getKey(), singleton.getValue(), names))
-                                .toList());
-    }
-
-    private static JsonObject json(String name, SingletonStatus status, NodeNames names) {
-        return new JsonObject()
-                .with("name", name)
-                .with("owner", Integer.toUnsignedLong(status.ownerNodeId()))
-                .with("owner_name", names.byId().getOrDefault(status.ownerNodeId(), ""))
-                .with("wait_reason", status.waitReason())
-                .with("phase", status.phase().label());
+    private static Object json(MaintenanceRequest request, Map<String, SingletonStatus> singletons, NodeNames names) {
+        record Singleton(String name, long owner, String ownerName, String waitReason, SingletonStatus.Phase phase) {}
+        record Outcome(Action action, String singleton, long node, String nodeName, List<Singleton> singletons) {}
+        List<Singleton> affected = new ArrayList<>();
+        singletons.forEach((name, status) -> affected.add(new Singleton(
+                name,
+                Integer.toUnsignedLong(status.ownerNodeId()),
+                names.byId().getOrDefault(status.ownerNodeId(), ""),
+                status.waitReason(),
+                status.phase())));
+        return new Outcome(
+                request.action(),
+                request.singleton(),
+                Integer.toUnsignedLong(request.nodeId()),
+                names.byId().getOrDefault(request.nodeId(), ""),
+                affected);
     }
 
     private static <T> T await(CompletableFuture<T> result, Duration timeout) throws CommandFailure {

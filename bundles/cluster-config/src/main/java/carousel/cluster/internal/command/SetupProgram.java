@@ -26,11 +26,11 @@ import carousel.cluster.internal.store.OtherManagers;
 import carousel.cluster.internal.store.RestoredSection;
 import carousel.cluster.internal.store.Revision;
 import carousel.cluster.internal.store.RevisionHistory;
-import carousel.text.Json.JsonObject;
+import carousel.common.certificate.NodeIdentity;
 import carousel.text.command.Caller;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
-import carousel.tls.NodeIdentity;
+import carousel.text.json.Json;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -113,17 +113,26 @@ public final class SetupProgram {
 
     private void printJson(String result, Revision revision, int nodeId, List<String> commands) {
         if (line.isJson()) {
-            System.out.println(new JsonObject()
-                    .with("result", result)
-                    .with("cluster", revision.text().clusterName())
-                    .with("config_version", revision.text().version())
-                    .with("node", revision.name(nodeId))
-                    .with("id", nodeId)
-                    .with("witness", revision.isWitness(nodeId))
-                    .with("started", startsService)
-                    .with("commands", commands)
-                    .with("messages", messages)
-                    .text());
+            record Outcome(
+                    String result,
+                    String cluster,
+                    long configVersion,
+                    String node,
+                    int id,
+                    boolean witness,
+                    boolean started,
+                    List<String> commands,
+                    List<String> messages) {}
+            System.out.println(Json.text(new Outcome(
+                    result,
+                    revision.text().clusterName(),
+                    revision.text().version(),
+                    revision.name(nodeId),
+                    nodeId,
+                    revision.isWitness(nodeId),
+                    startsService,
+                    commands,
+                    messages)));
         }
     }
 

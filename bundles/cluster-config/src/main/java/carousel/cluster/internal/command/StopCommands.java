@@ -1,15 +1,15 @@
 package carousel.cluster.internal.command;
 
-import carousel.api.internal.ClusterAssessment;
 import carousel.api.internal.ClusterStop;
+import carousel.api.internal.NodeNames;
+import carousel.api.internal.NodeSnapshot;
 import carousel.api.internal.ServiceId;
 import carousel.api.internal.StopImpact;
-import carousel.api.node.NodeNames;
 import carousel.cluster.internal.status.StatusCommand;
 import carousel.cluster.internal.store.ClusterException;
-import carousel.text.Json.JsonObject;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
+import carousel.text.json.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,12 +30,12 @@ record StopCommands(
     private static final int NOT_OK_TO_STOP = 2;
 
     void okToStop() throws ClusterException, CommandFailure {
-        ClusterAssessment assessment = status.assess();
-        NodeNames names = assessment.report().names();
+        NodeSnapshot snapshot = status.snapshot();
+        NodeNames names = snapshot.names();
         int nodeId = line.operands().isEmpty()
-                ? assessment.report().diagnosis().localNodeId()
+                ? snapshot.diagnosis().localNodeId()
                 : MaintenanceCommand.nodeId(line.operands().get(0), names);
-        StopImpact impact = assessment.impactOf(nodeId);
+        StopImpact impact = snapshot.impactOf(nodeId);
         if (line.has("--prove") && !impact.provingMoves().isEmpty()) {
             impact = prove(impact.provingMoves(), nodeId, names);
         }
@@ -46,10 +46,7 @@ record StopCommands(
             case UNKNOWN -> name + " must not stop yet, because the result is unknown. ";
         };
         String message = verdict + impact.message();
-        output.accept(
-                line.isJson()
-                        ? json(nodeId, impact, names).with("message", message).text()
-                        : message);
+        output.accept(line.isJson() ? json(nodeId, impact, names, message) : message);
         if (!impact.isSafe()) {
             throw new CommandFailure(NOT_OK_TO_STOP, "");
         }
@@ -67,21 +64,30 @@ record StopCommands(
                 errors.accept(e.message());
             }
         }
-        return status.assess().impactOf(nodeId);
+        return status.snapshot().impactOf(nodeId);
     }
 
-    private static JsonObject json(int nodeId, StopImpact impact, NodeNames names) {
-        List<JsonObject> moves = impact.provingMoves().entrySet().stream()
-                .map(move ->
-                        new JsonObject().with("singleton", move.getKey()).with("node", names.name(move.getValue())))
+    private static String json(int nodeId, StopImpact impact, NodeNames names, String message) {
+        record Move(String singleton, String node) {}
+        record Verdict(
+                long id,
+                boolean okToStop,
+                StopImpact.Answer answer,
+                List<String> stopped,
+                List<String> moved,
+                List<Move> provingMoves,
+                String message) {}
+        List<Move> moves = impact.provingMoves().entrySet().stream()
+                .map(move -> new Move(move.getKey(), names.name(move.getValue())))
                 .toList();
-        return new JsonObject()
-                .withNode("id", nodeId)
-                .with("ok_to_stop", impact.isSafe())
-                .with("answer", impact.answer().label())
-                .with("stopped", labels(impact.stopped()))
-                .with("moved", labels(impact.moved()))
-                .with("proving_moves", moves);
+        return Json.text(new Verdict(
+                Integer.toUnsignedLong(nodeId),
+                impact.isSafe(),
+                impact.answer(),
+                labels(impact.stopped()),
+                labels(impact.moved()),
+                moves,
+                message));
     }
 
     private static List<String> labels(List<ServiceId> services) {
@@ -90,21 +96,19 @@ record StopCommands(
 
     /** Fails unless every configured node is known to have stopped. */
     void stop() throws ClusterException, CommandFailure {
-        ClusterAssessment before = status.assess();
-        NodeNames names = before.report().names();
+        NodeSnapshot before = status.snapshot();
+        NodeNames names = before.names();
         ClusterStop.Result result = maintenance.stopCluster(line.has("--force"));
         Set<Integer> unknown = new TreeSet<>(names.byId().keySet());
         unknown.removeAll(result.stopped());
         unknown.removeAll(result.running());
-        unknown.removeIf(before.report().diagnosis()::hasStoppedCleanly);
+        unknown.removeIf(before.diagnosis()::hasStoppedCleanly);
+        record Nodes(List<Long> stopped, List<Long> running, List<Long> unreachable) {}
         StopWarnings warnings = new StopWarnings(result.kills());
         output.accept(
                 line.isJson()
-                        ? warnings.addTo(new JsonObject()
-                                        .with("stopped", ids(result.stopped()))
-                                        .with("running", ids(result.running()))
-                                        .with("unreachable", ids(unknown)))
-                                .text()
+                        ? Json.text(Json.merge(
+                                new Nodes(ids(result.stopped()), ids(result.running()), ids(unknown)), warnings.json()))
                         : warnings.appendTo("Stopped " + names.list(result.stopped()) + "."));
         if (!result.running().isEmpty()) {
             throw new CommandFailure(

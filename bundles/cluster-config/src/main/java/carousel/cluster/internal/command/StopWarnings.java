@@ -1,9 +1,9 @@
 package carousel.cluster.internal.command;
 
-import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ApplicationStops;
-import carousel.text.Json.JsonObject;
+import carousel.api.internal.diagnosis.Problem;
 import java.util.List;
+import java.util.Map;
 
 /** The kills that a command has caused, and the stops whose outcome it does not know. */
 record StopWarnings(List<Problem> problems) {
@@ -16,18 +16,20 @@ record StopWarnings(List<Problem> problems) {
         return problems.isEmpty() ? text : text + "\n" + String.join("\n", lines());
     }
 
-    JsonObject addTo(JsonObject json) {
-        return json.with("warnings", problems.stream().map(StopWarnings::json).toList());
-    }
-
-    private static JsonObject json(Problem problem) {
-        return new JsonObject()
-                .with("kind", problem.kind())
-                .with("subject", problem.subject())
-                .with(
-                        "nodes",
-                        problem.nodeIds().stream().map(Integer::toUnsignedLong).toList())
-                .with("message", problem.message())
-                .with("advice", problem.advice());
+    /** Returns the member to merge into a command's JSON. */
+    Object json() {
+        record Warning(String kind, String subject, List<Long> nodes, String message, String advice) {}
+        return Map.of(
+                "warnings",
+                problems.stream()
+                        .map(problem -> new Warning(
+                                problem.kind(),
+                                problem.subject(),
+                                problem.nodeIds().stream()
+                                        .map(Integer::toUnsignedLong)
+                                        .toList(),
+                                problem.message(),
+                                problem.advice()))
+                        .toList());
     }
 }

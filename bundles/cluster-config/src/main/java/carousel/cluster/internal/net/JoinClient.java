@@ -1,9 +1,9 @@
 package carousel.cluster.internal.net;
 
-import carousel.api.config.AddressText;
+import carousel.api.internal.config.AddressText;
 import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.ListedNode;
-import carousel.tls.NodeIdentity;
+import carousel.common.certificate.NodeIdentity;
 import java.io.IOException;
 import java.net.UnknownHostException;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package carousel.cluster.internal.net;
 
-import carousel.api.config.AddressText;
+import carousel.api.internal.config.AddressText;
 import carousel.cluster.internal.store.ClusterException;
 import java.io.IOException;
 import java.net.Inet4Address;

@@ -1,7 +1,7 @@
 package carousel.cluster.internal.net;
 
 import carousel.cluster.internal.store.ClusterCodec;
-import carousel.tls.NodeIdentity;
+import carousel.common.certificate.NodeIdentity;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package carousel.cluster.internal.net;
 
-import carousel.api.config.AddressText;
+import carousel.api.internal.config.AddressText;
 import carousel.api.process.ThreadPools;
+import carousel.common.certificate.NodeIdentity;
 import carousel.common.log.LogLimiter;
 import carousel.text.Printable;
-import carousel.tls.NodeIdentity;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;

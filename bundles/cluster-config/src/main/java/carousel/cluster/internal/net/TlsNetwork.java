@@ -8,7 +8,7 @@ import carousel.cluster.internal.protocol.Network;
 import carousel.cluster.internal.store.Bytes;
 import carousel.cluster.internal.store.ClusterMember;
 import carousel.cluster.internal.store.Revision;
-import carousel.tls.NodeIdentity;
+import carousel.common.certificate.NodeIdentity;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;

@@ -55,7 +55,7 @@ final class NamedSettings {
         Map<String, String> settings = new LinkedHashMap<>();
         names.forEach((item, name) -> settings.merge(
                 name,
-                text.exactValue(item),
+                item.value(),
                 (earlier, later) -> REPEATABLE.contains(item.key()) && name.matches("(uidgid|totem)\\..*")
                         ? earlier + ", " + later
                         : later));

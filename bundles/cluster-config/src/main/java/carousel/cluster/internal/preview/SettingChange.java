@@ -1,7 +1,7 @@
 package carousel.cluster.internal.preview;
 
-import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
+import carousel.text.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param after null if the setting is removed
  */
 public record SettingChange(
-        String name, @Nullable String before, @Nullable String after) {
+        @Json.Name("setting") String name,
+        @Json.Name("old") @Nullable String before,
+        @Json.Name("new") @Nullable String after) {
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         if (before != null) {
@@ -24,13 +26,5 @@ public record SettingChange(
                     Printable.of("  + " + name + ": " + after) + (after.equals(before) ? " (the secret changes)" : ""));
         }
         return lines;
-    }
-
-    JsonObject json() {
-        JsonObject json = new JsonObject().with("setting", name);
-        if (before != null) {
-            json.with("old", before);
-        }
-        return after == null ? json : json.with("new", after);
     }
 }

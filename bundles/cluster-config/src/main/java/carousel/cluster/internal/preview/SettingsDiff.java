@@ -3,7 +3,6 @@ package carousel.cluster.internal.preview;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import carousel.cluster.internal.store.ConfigText;
-import carousel.text.Json.JsonObject;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The differences between two files, apart from the keys that the nodes maintain themselves. It is empty only if the
- * files differ in nothing but comments, blank lines, indentation and line endings.
+ * files differ in nothing but comments, blank lines, indentation and line endings. The components are members of the
+ * commands' JSON.
  *
  * @param isRearranged whether the files have equal settings in another order or notation, which can matter too
  */
@@ -70,11 +70,5 @@ public record SettingsDiff(List<SettingChange> changes, boolean isRearranged) {
             lines.add("  the order, grouping or notation of settings");
         }
         return lines;
-    }
-
-    /** Adds the members {@code changes} and {@code rearranged}. */
-    public JsonObject addTo(JsonObject json) {
-        return json.with("changes", changes.stream().map(SettingChange::json).toList())
-                .with("rearranged", isRearranged);
     }
 }

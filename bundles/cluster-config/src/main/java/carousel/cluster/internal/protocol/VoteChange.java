@@ -61,9 +61,8 @@ final class VoteChange {
         List<Integer> outdated = absent.stream()
                 .filter(id -> votesOf(base, id) > 0 && next.nodeIds().contains(id))
                 .toList();
-        // Only --force and release 0.5.0 propose votes without an overlap. If the absent nodes may be quorate with
-        // them,
-        // this partition must not wait with the old ones.
+        // Only --force proposes votes without an overlap. If the absent nodes may be quorate with them, this
+        // partition must not wait with the old ones.
         if (isInterrupted
                 && !outdated.isEmpty()
                 && !votes(next, absent, true).isQuorate()

@@ -1,11 +1,13 @@
 package carousel.cluster.internal.status;
 
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.Problem.Severity;
-import carousel.text.Json.JsonObject;
+import carousel.api.internal.NodeSnapshot;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem.Severity;
 import carousel.text.Printable;
+import carousel.text.json.Json;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -13,9 +15,9 @@ import java.util.stream.Stream;
  *
  * @param summary the first line, without the level and the performance data
  * @param details the further lines
- * @param status the status as JSON
+ * @param status the members that precede those of the check in JSON
  */
-record CheckResult(Level level, String summary, String performance, List<String> details, JsonObject status) {
+record CheckResult(Level level, String summary, String performance, List<String> details, Object status) {
     enum Level {
         OK(0),
         WARNING(1),
@@ -34,12 +36,13 @@ record CheckResult(Level level, String summary, String performance, List<String>
     }
 
     static CheckResult unknown(String reason) {
-        return new CheckResult(Level.UNKNOWN, reason.replace('\n', ' '), "", List.of(), new JsonObject());
+        return new CheckResult(Level.UNKNOWN, reason.replace('\n', ' '), "", List.of(), Map.of());
     }
 
     static CheckResult of(Overview overview) {
-        if (overview.assessment() == null) {
-            return new CheckResult(Level.CRITICAL, Overview.UNKNOWN.message(), "", List.of(), new JsonObject());
+        if (!overview.services().areKnown()) {
+            return new CheckResult(
+                    Level.CRITICAL, NodeSnapshot.Services.UNRESPONSIVE.message(), "", List.of(), Map.of());
         }
         List<Problem> faults =
                 overview.problems().stream().filter(Problem::isFault).toList();
@@ -85,7 +88,8 @@ record CheckResult(Level level, String summary, String performance, List<String>
         return Printable.of(text).replace('|', '/');
     }
 
-    JsonObject json() {
-        return status.with("check", level.name()).with("summary", summary);
+    String json() {
+        record Check(String check, String summary) {}
+        return Json.text(Json.merge(status, new Check(level.name(), summary)));
     }
 }

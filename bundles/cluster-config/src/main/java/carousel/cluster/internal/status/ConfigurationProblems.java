@@ -1,7 +1,7 @@
 package carousel.cluster.internal.status;
 
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.ProblemSource;
+import carousel.api.internal.ServiceReport;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.api.process.ThreadPools;
 import carousel.cluster.internal.ClusterComponent;
 import carousel.cluster.internal.ManagedNode;
@@ -12,7 +12,6 @@ import carousel.cluster.internal.store.Revision;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -20,7 +19,7 @@ import org.osgi.service.component.annotations.Reference;
 
 /** Reports the problems of this node's managed files, such as an edit by hand or a change that needs a restart. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE)
-public final class ConfigurationProblems implements ProblemSource {
+public final class ConfigurationProblems implements ServiceReport.Source {
     private final ClusterComponent component;
 
     @Activate
@@ -33,15 +32,16 @@ public final class ConfigurationProblems implements ProblemSource {
     }
 
     @Override
-    public CompletionStage<List<Problem>> problems() {
+    public CompletableFuture<ServiceReport> report(ServiceReport.Query query) {
         if (!component.isManaged()) {
-            return CompletableFuture.completedFuture(List.of());
+            return CompletableFuture.completedFuture(ServiceReport.NONE);
         }
         return CompletableFuture.supplyAsync(
-                () -> readMessages().stream()
-                        .map(ConfigurationProblems::problem)
-                        .toList(),
-                task -> ThreadPools.startWhenPossible("carousel-cluster-status", task));
+                        () -> readMessages().stream()
+                                .map(ConfigurationProblems::problem)
+                                .toList(),
+                        ThreadPools.shared())
+                .thenApply(ServiceReport::of);
     }
 
     private List<String> readMessages() {

@@ -1,163 +1,167 @@
 package carousel.cluster.internal.status;
 
-import carousel.api.diagnosis.Problem;
-import carousel.api.maglev.BalancerStatus;
-import carousel.api.maintenance.MaintenanceState;
+import carousel.api.internal.NodeNames;
+import carousel.api.internal.NodeSnapshot;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.maglev.Backend;
+import carousel.api.internal.maglev.BalancerStatus;
+import carousel.api.internal.maintenance.MaintenanceState;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.DiskStatus;
 import carousel.api.sam.SingletonStatus;
 import carousel.cluster.internal.ClusterStatus;
 import carousel.cluster.internal.protocol.ConfiguredVotes;
-import carousel.text.Json.JsonObject;
-import carousel.text.health.ProblemFormat;
+import carousel.text.health.ProblemJson;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/** Formats the status as JSON. */
-final class StatusJson {
-    private final Overview overview;
+/** The output of {@code cluster status --json}. A component that is null is left out. */
+record StatusJson(
+        boolean isManaged,
+        String cluster,
+        long localId,
+        boolean isQuorate,
+        @Nullable Long configVersion,
+        @Nullable Boolean isSettled,
+        @Nullable Votes votes,
+        @Nullable Integer validTokens,
+        @Nullable Satellites satellites,
+        List<Node> nodes,
+        List<Application> applications,
+        List<Floating> floating,
+        List<PoolMember> backends,
+        Modes maintenance,
+        List<String> problems,
+        List<ProblemJson> problemDetails) {
 
-    private StatusJson(Overview overview) {
-        this.overview = overview;
-    }
+    record Votes(long expected, long needed, long present) {}
 
-    static JsonObject of(Overview overview) {
-        return new StatusJson(overview).all();
-    }
+    record Satellites(int configured, long connected) {}
 
-    private JsonObject all() {
+    record Node(
+            long id,
+            String name,
+            List<String> addresses,
+            long votes,
+            boolean isInRing,
+            @Nullable String state,
+            @Nullable Long configVersion,
+            boolean isWitness,
+            boolean isOkToStop,
+            boolean isStandby,
+            List<Link> links) {}
+
+    record Link(int link, String state) {}
+
+    record Application(
+            String name,
+            ApplicationStatus.State localState,
+            boolean isSingleton,
+            @Nullable Long owner,
+            @Nullable String ownerName,
+            @Nullable String phase,
+            @Nullable List<DiskStatus> disks) {}
+
+    record Floating(String name, List<String> addresses, long owner, String ownerName) {}
+
+    record PoolMember(
+            String pool, String name, String address, Backend.State state, BalancerStatus.AdminState configuredState) {}
+
+    record Modes(List<String> standby, Set<String> disabled, Set<String> frozen, Map<String, String> preferred) {}
+
+    static StatusJson of(Overview overview) {
         ClusterStatus managed = overview.managed();
         Overview.Votes quorum = overview.quorum();
-        JsonObject json = new JsonObject()
-                .with("managed", managed != null)
-                .with("cluster", overview.clusterName())
-                .withNode("local_id", overview.localId())
-                .with("quorate", quorum != null && quorum.isQuorate());
+        NodeSnapshot.Services services = overview.services();
+        NodeNames names = overview.names();
+        List<Problem> problems = overview.problems();
+        return new StatusJson(
+                managed != null,
+                overview.clusterName(),
+                Integer.toUnsignedLong(overview.localId()),
+                quorum != null && quorum.isQuorate(),
+                managed == null ? null : managed.replies().revision().text().version(),
+                managed == null ? null : managed.isSettled(),
+                votes(managed, quorum),
+                managed == null ? null : managed.validTokens(),
+                overview.satellites().isEmpty()
+                        ? null
+                        : new Satellites(overview.satellites().size(), overview.connectedSatellites()),
+                overview.nodes().stream().map(node -> node(node, overview)).toList(),
+                services.applications().stream()
+                        .map(application -> application(application, names))
+                        .toList(),
+                services.balancer().floating().stream()
+                        .map(one -> new Floating(
+                                one.name(),
+                                one.addresses(),
+                                Integer.toUnsignedLong(one.ownerNodeId()),
+                                ownerName(one.ownerNodeId(), names)))
+                        .toList(),
+                services.balancer().backends().stream()
+                        .map(one -> new PoolMember(
+                                one.pool(), one.name(), one.address(), one.state(), one.configuredState()))
+                        .toList(),
+                modes(services.maintenance(), names),
+                problems.stream()
+                        .filter(Problem::isFault)
+                        .map(problem -> (problem.message() + " " + problem.advice()).strip())
+                        .toList(),
+                ProblemJson.of(problems));
+    }
+
+    private static @Nullable Votes votes(@Nullable ClusterStatus managed, Overview.@Nullable Votes quorum) {
         if (managed != null) {
             ConfiguredVotes votes = managed.votes();
-            json.with("config_version", managed.replies().revision().text().version())
-                    .with("settled", managed.isSettled())
-                    .with("votes", votes(votes.expected(), votes.needed(), votes.present()))
-                    .with("valid_tokens", managed.validTokens());
-        } else if (quorum != null) {
-            json.with("votes", votes(quorum.expected(), quorum.needed(), quorum.present()));
+            return new Votes(votes.expected(), votes.needed(), votes.present());
         }
-        if (!overview.satellites().isEmpty()) {
-            json.with(
-                    "satellites",
-                    new JsonObject()
-                            .with("configured", overview.satellites().size())
-                            .with("connected", overview.connectedSatellites()));
-        }
-        BalancerStatus balancer = overview.balancer();
-        List<Problem> problems = overview.problems();
-        return json.with("nodes", overview.nodes().stream().map(this::node).toList())
-                .with(
-                        "applications",
-                        overview.applications().stream().map(this::application).toList())
-                .with(
-                        "floating",
-                        balancer.floating().stream().map(this::floating).toList())
-                .with(
-                        "backends",
-                        balancer.backends().stream().map(StatusJson::backend).toList())
-                .with("maintenance", maintenance(overview.maintenance()))
-                .with(
-                        "problems",
-                        problems.stream()
-                                .filter(Problem::isFault)
-                                .map(problem -> (problem.message() + " " + problem.advice()).strip())
-                                .toList())
-                .with("problem_details", ProblemFormat.json(problems));
+        return quorum == null ? null : new Votes(quorum.expected(), quorum.needed(), quorum.present());
     }
 
-    private static JsonObject votes(long expected, long needed, long present) {
-        return new JsonObject()
-                .with("expected", expected)
-                .with("needed", needed)
-                .with("present", present);
-    }
-
-    private JsonObject node(Overview.NodeRow node) {
-        JsonObject json = new JsonObject()
-                .withNode("id", node.id())
-                .with("name", node.name())
-                .with("addresses", node.addresses())
-                .with("votes", node.votes())
-                .with("in_ring", node.isInRing());
+    private static Node node(Overview.NodeRow node, Overview overview) {
         ClusterStatus managed = overview.managed();
-        if (managed != null) {
-            json.with("state", managed.state(node.id()));
-            managed.version(node.id()).ifPresent(version -> json.with("config_version", version));
-        }
-        return json.with("witness", node.isWitness())
-                .with("ok_to_stop", overview.impactOf(node.id()).isSafe())
-                .with("standby", overview.maintenance().isStandby(node.id()))
-                .with(
-                        "links",
-                        overview.linksTo(node.id()).stream()
-                                .map(link -> new JsonObject()
-                                        .with("link", link.linkNumber())
-                                        .with("state", Overview.stateOf(link)))
-                                .toList());
+        return new Node(
+                Integer.toUnsignedLong(node.id()),
+                node.name(),
+                node.addresses(),
+                node.votes(),
+                node.isInRing(),
+                managed == null ? null : managed.state(node.id()),
+                managed == null ? null : managed.version(node.id()).orElse(null),
+                node.isWitness(),
+                overview.impactOf(node.id()).isSafe(),
+                overview.services().maintenance().isStandby(node.id()),
+                overview.linksTo(node.id()).stream()
+                        .map(link -> new Link(link.linkNumber(), Overview.stateOf(link)))
+                        .toList());
     }
 
-    private JsonObject application(ApplicationStatus application) {
+    private static Application application(ApplicationStatus application, NodeNames names) {
         SingletonStatus singleton = application.singleton();
-        JsonObject json = new JsonObject()
-                .with("name", application.name())
-                .with("local_state", application.displayedState().name().toLowerCase(Locale.ROOT))
-                .with("singleton", singleton != null);
-        return singleton == null
-                ? json
-                : withOwner(json, singleton.ownerNodeId())
-                        .with("phase", singleton.phase().label())
-                        .with(
-                                "disks",
-                                application.disks().stream()
-                                        .map(StatusJson::disk)
-                                        .toList());
+        if (singleton == null) {
+            return new Application(application.name(), application.displayedState(), false, null, null, null, null);
+        }
+        return new Application(
+                application.name(),
+                application.displayedState(),
+                true,
+                Integer.toUnsignedLong(singleton.ownerNodeId()),
+                ownerName(singleton.ownerNodeId(), names),
+                singleton.phase().label(),
+                application.disks());
     }
 
-    private static JsonObject disk(DiskStatus disk) {
-        return new JsonObject()
-                .with("device", disk.device())
-                .with("protection", disk.protection().label())
-                .with("detail", disk.detail());
+    private static String ownerName(int ownerId, NodeNames names) {
+        return ownerId == 0 ? "" : names.name(ownerId);
     }
 
-    private JsonObject floating(BalancerStatus.Floating floating) {
-        return withOwner(
-                new JsonObject().with("name", floating.name()).with("addresses", floating.addresses()),
-                floating.ownerNodeId());
-    }
-
-    private JsonObject withOwner(JsonObject json, int ownerId) {
-        return json.withNode("owner", ownerId)
-                .with("owner_name", ownerId == 0 ? "" : overview.names().name(ownerId));
-    }
-
-    private static JsonObject backend(BalancerStatus.PoolMember backend) {
-        return new JsonObject()
-                .with("pool", backend.pool())
-                .with("name", backend.name())
-                .with("address", backend.address())
-                .with("state", backend.state())
-                .with("configured_state", backend.configuredState());
-    }
-
-    private JsonObject maintenance(MaintenanceState state) {
-        JsonObject preferred = new JsonObject();
-        state.preferredNodeIds()
-                .forEach((name, id) -> preferred.with(name, overview.names().name(id)));
-        return new JsonObject()
-                .with(
-                        "standby",
-                        state.standbyNodeIds().stream()
-                                .map(overview.names()::name)
-                                .toList())
-                .with("disabled", List.copyOf(state.disabled()))
-                .with("frozen", List.copyOf(state.frozen()))
-                .with("preferred", preferred);
+    private static Modes modes(MaintenanceState state, NodeNames names) {
+        Map<String, String> preferred = new LinkedHashMap<>();
+        state.preferredNodeIds().forEach((name, id) -> preferred.put(name, names.name(id)));
+        return new Modes(
+                state.standbyNodeIds().stream().map(names::name).toList(), state.disabled(), state.frozen(), preferred);
     }
 }

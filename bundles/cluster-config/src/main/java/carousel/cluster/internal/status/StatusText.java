@@ -1,11 +1,11 @@
 package carousel.cluster.internal.status;
 
-import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.NodeNames;
 import carousel.api.internal.ServiceId;
+import carousel.api.internal.maglev.Backend;
+import carousel.api.internal.maglev.BalancerStatus;
+import carousel.api.internal.maintenance.MaintenanceState;
 import carousel.api.knet.LinkStatus;
-import carousel.api.maglev.BalancerStatus;
-import carousel.api.maintenance.MaintenanceState;
-import carousel.api.node.NodeNames;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.SingletonStatus;
 import carousel.cluster.internal.ClusterComponent;
@@ -78,14 +78,15 @@ final class StatusText {
             ConfiguredVotes votes = managed.votes();
             boolean isQuorate = votes.present() >= votes.needed();
             if (actual.equals(new Overview.Votes(isQuorate, votes.present(), votes.expected(), votes.needed()))) {
-                ClusterAssessment assessment = overview.assessment();
+
                 boolean mayAnyStop = overview.nodes().stream()
                         .filter(Overview.NodeRow::isInRing)
                         .map(node -> overview.impactOf(node.id()))
                         .allMatch(impact ->
                                 impact.isSafe() || !impact.provingMoves().isEmpty());
-                int spare =
-                        assessment != null && mayAnyStop ? Math.min(votes.spareNodes(), assessment.spareServers()) : 0;
+                int spare = mayAnyStop
+                        ? Math.min(votes.spareNodes(), overview.services().spareServers())
+                        : 0;
                 return new ConfiguredVotes(votes.expected(), votes.needed(), votes.present(), spare).describe();
             }
         }
@@ -111,7 +112,7 @@ final class StatusText {
                     node.votes(),
                     (node.isInRing() ? "yes" : overview.hasStoppedCleanly(node.id()) ? "no, stopped" : "no")
                             + (node.isWitness() ? ", witness" : "")
-                            + (overview.maintenance().isStandby(node.id()) ? ", standby" : ""),
+                            + (overview.services().maintenance().isStandby(node.id()) ? ", standby" : ""),
                     links(node.id())));
             if (managed != null) {
                 row.add(managed.version(node.id()).map(String::valueOf).orElse("-"));
@@ -132,7 +133,7 @@ final class StatusText {
 
     private String applications() {
         TextTable table = new TextTable("Application", "Kind", "State");
-        for (ApplicationStatus application : overview.applications()) {
+        for (ApplicationStatus application : overview.services().applications()) {
             SingletonStatus singleton = application.singleton();
             String state = application.state().name().toLowerCase(Locale.ROOT).replace('_', ' ');
             if (singleton == null) {
@@ -143,16 +144,17 @@ final class StatusText {
                         "singleton",
                         singleton.describe(names.name(singleton.ownerNodeId())).replaceFirst("^is ", ""));
             } else {
-                boolean isDisabled = overview.maintenance().disabled().contains(application.name());
+                boolean isDisabled =
+                        overview.services().maintenance().disabled().contains(application.name());
                 table.row(application.name(), "singleton", isDisabled ? "disabled" : "DOWN");
             }
         }
-        return overview.applications().isEmpty() ? "" : table.toString();
+        return overview.services().applications().isEmpty() ? "" : table.toString();
     }
 
     private String disks() {
         TextTable table = new TextTable("Disk", "Singleton", "Protection");
-        List<ApplicationStatus> withDisks = overview.applications().stream()
+        List<ApplicationStatus> withDisks = overview.services().applications().stream()
                 .filter(each -> !each.disks().isEmpty())
                 .toList();
         for (ApplicationStatus application : withDisks) {
@@ -163,21 +165,21 @@ final class StatusText {
 
     private String floating() {
         TextTable table = new TextTable("Floating", "Addresses", "Owner");
-        for (BalancerStatus.Floating floating : overview.balancer().floating()) {
+        for (BalancerStatus.Floating floating : overview.services().balancer().floating()) {
             table.row(
                     floating.name(),
                     String.join(",", floating.addresses()),
                     floating.ownerNodeId() == 0 ? "NONE" : names.name(floating.ownerNodeId()));
         }
-        return overview.balancer().floating().isEmpty() ? "" : table.toString();
+        return overview.services().balancer().floating().isEmpty() ? "" : table.toString();
     }
 
     private String pools() {
-        Map<String, List<BalancerStatus.PoolMember>> pools = overview.balancer().backends().stream()
+        Map<String, List<BalancerStatus.PoolMember>> pools = overview.services().balancer().backends().stream()
                 .collect(Collectors.groupingBy(BalancerStatus.PoolMember::pool, TreeMap::new, Collectors.toList()));
         TextTable table = new TextTable("Pool", "Addresses", "Backends");
         pools.forEach((pool, backends) -> {
-            String addresses = overview.balancer().services().stream()
+            String addresses = overview.services().balancer().services().stream()
                     .filter(service -> service.pool().equals(pool))
                     .map(BalancerStatus.Service::address)
                     .distinct()
@@ -190,9 +192,11 @@ final class StatusText {
     /** Counts the backends that are up, and names the first of the others. */
     private static String backends(List<BalancerStatus.PoolMember> backends) {
         List<String> others = backends.stream()
-                .filter(backend -> !backend.state().equals("up"))
+                .filter(backend -> backend.state() != Backend.State.UP)
                 .map(backend -> backend.name() + " "
-                        + (backend.configuredState().equals("disabled") ? "disabled" : backend.state()))
+                        + (backend.configuredState() == BalancerStatus.AdminState.DISABLED
+                                ? "disabled"
+                                : backend.state().name().toLowerCase(Locale.ROOT)))
                 .toList();
         return (backends.size() - others.size()) + " of " + backends.size() + " up"
                 + others.stream()
@@ -204,7 +208,7 @@ final class StatusText {
 
     private String remarks() {
         List<String> lines = new ArrayList<>();
-        List<String> modes = modes(overview.maintenance());
+        List<String> modes = modes(overview.services().maintenance());
         if (!modes.isEmpty()) {
             lines.add("Maintenance: " + String.join("; ", modes) + ".");
         }

@@ -107,13 +107,13 @@ public record Backup(
         out.writeUTF(MAGIC);
         origin.write(out);
         write(out, current);
-        out.writeBoolean(true); // Makes release 0.8.0 hide the restored corosync.conf from other users.
+        out.writeBoolean(true); // For nodes of 0.8.0: hide the restored corosync.conf from other users.
         out.writeShort(earlier.size());
         for (Revision revision : earlier) {
             write(out, revision);
         }
         if (isAdopted) {
-            // Earlier releases read the next bytes as the modes, so unknown modes need a placeholder.
+            // The format has the modes first, so unknown modes need a placeholder.
             (modes == null ? new Modes(List.of(), List.of()) : modes).write(out);
             out.writeBoolean(modes != null);
             out.writeBoolean(isAdopted);

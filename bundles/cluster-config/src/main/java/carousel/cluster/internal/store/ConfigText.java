@@ -3,11 +3,11 @@ package carousel.cluster.internal.store;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import carousel.text.ConfigLine;
+import carousel.text.ConfigParser;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashSet;
@@ -15,24 +15,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable corosync.conf that can be edited. An edit keeps every other byte, including comments, indentation, line
- * endings and text that is not UTF-8. This class knows only the structure; the config bundle validates the content.
+ * endings and text that is not UTF-8. This class uses only the structure; the config bundle validates the content.
  */
 public final class ConfigText {
     public static final int MAX_BYTES = 1 << 20;
 
-    /** Bounds the memory for deeply nested sections. It is well above Corosync's own limit. */
-    private static final int MAX_PATH_LENGTH = 1024;
-
-    /** The bytes of an indentation. Corosync also accepts no-break spaces there. */
-    private static final String BLANKS = " \t\u00c2\u00a0";
-
     private static final Pattern NUMBER = Pattern.compile("[+]?[0-9]{1,18}");
-
-    private static final Pattern LINE_ENDING = Pattern.compile("\r?\n?\\z");
 
     /** A key with its value and the index of its line. */
     public record Item(String key, String value, int line) {}
@@ -50,102 +44,71 @@ public final class ConfigText {
         }
     }
 
-    /** The lines with their line endings. Each character stands for one byte. */
-    private final List<String> lines;
-
+    private final List<ConfigLine> lines = new ArrayList<>();
     private final List<Section> sections = new ArrayList<>();
-
+    /** The first mistake in the syntax. Only an edit can have one, and its validation then rejects it. */
+    private final @Nullable String mistake;
     /** The nodelist, once it has been read. Every request needs it several times. */
     private volatile @Nullable List<ListedNode> nodes;
 
-    private ConfigText(List<String> lines) {
-        this.lines = lines;
+    private ConfigText(byte[] content) {
         Deque<Section> open = new ArrayDeque<>();
-        open.push(new Section("", -1, lines.size(), new ArrayList<>()));
-        for (int index = 0; index < lines.size(); index++) {
-            parseLine(index, open);
+        open.push(new Section("", -1, -1, new ArrayList<>()));
+        ConfigParser parser = new ConfigParser(content);
+        String firstMistake = null;
+        while (parser.hasNext()) {
+            ConfigLine line = parser.next();
+            lines.add(line);
+            switch (line.kind()) {
+                case OPEN -> open.push(new Section(line.path(), line.index(), line.index(), new ArrayList<>()));
+                case ITEM -> open.element().items().add(new Item(line.name(), line.value(), line.index()));
+                case CLOSE -> close(open.pop(), line.index());
+                case OTHER -> {}
+            }
+            if (firstMistake == null && line.error() != null) {
+                String advice = line.advice(true);
+                firstMistake =
+                        "line " + (line.index() + 1) + ": " + line.error() + (advice == null ? "" : "; " + advice);
+            }
         }
-        if (open.size() > 1) {
-            throw new IllegalArgumentException(
-                    "the section in line " + (open.element().first() + 1) + " has no closing brace");
-        }
-        sections.add(open.pop());
+        mistake = firstMistake == null && parser.errorAtEnd() != null
+                ? "the section in line " + (open.element().first() + 1) + " has no closing brace"
+                : firstMistake;
+        close(open.getLast(), lines.size());
     }
 
-    private void parseLine(int index, Deque<Section> open) {
-        String line = trim(lines.get(index));
-        if (line.isEmpty() || line.startsWith("#")) {
-            return;
-        }
-        Section parent = open.element();
-        int colon = line.indexOf(':');
-        if (line.endsWith("{") && parent.path().length() + line.length() <= MAX_PATH_LENGTH) {
-            String name = decode(line.substring(0, line.length() - 1).replace(':', ' '));
-            open.push(new Section(
-                    parent.path().isEmpty() ? name : parent.path() + "." + name, index, index, new ArrayList<>()));
-        } else if (colon >= 0 && line.indexOf('{') < 0) {
-            parent.items().add(new Item(decode(line.substring(0, colon)), decode(line.substring(colon + 1)), index));
-        } else if (line.equals("}") && open.size() > 1) {
-            sections.add(
-                    new Section(parent.path(), parent.first(), index, open.pop().items()));
-        } else {
-            throw new IllegalArgumentException(
-                    "line " + (index + 1) + " is not \"key: value\", \"name {\" or the \"}\" of an open section");
-        }
+    /** @param lines the lines with their line endings, with one character for each byte */
+    private ConfigText(List<String> lines) {
+        this(String.join("", lines).getBytes(ISO_8859_1));
+    }
+
+    private void close(Section section, int last) {
+        sections.add(new Section(section.path(), section.first(), last, section.items()));
     }
 
     /** Parses a file. The exception's message names the mistake, but not the file. */
     public static ConfigText parse(Bytes content) throws IOException {
-        String text = new String(content.array(), ISO_8859_1);
-        if (text.length() > MAX_BYTES) {
+        byte[] bytes = content.array();
+        if (bytes.length > MAX_BYTES) {
             throw new IOException("it has more than " + MAX_BYTES + " bytes");
         }
-        if (text.startsWith("\u00ef\u00bb\u00bf")) {
-            throw new IOException("it begins with a byte-order mark; save it as UTF-8 without one");
+        ConfigText text = new ConfigText(bytes);
+        if (text.mistake != null) {
+            throw new IOException(text.mistake);
         }
-        if (text.indexOf(0) >= 0) {
-            throw new IOException("it contains zero bytes, as UTF-16 does; save it as UTF-8");
-        }
-        if (text.contains("\r") && !text.contains("\n")) {
-            throw new IOException("its lines end with a carriage return alone; save it with line feeds");
-        }
-        try {
-            return new ConfigText(splitLines(text));
-        } catch (IllegalArgumentException e) {
-            throw new IOException(e.getMessage(), e);
-        }
-    }
-
-    private static List<String> splitLines(String text) {
-        List<String> lines = new ArrayList<>();
-        for (int start = 0; start < text.length(); ) {
-            int lineFeed = text.indexOf('\n', start);
-            int end = lineFeed < 0 ? text.length() : lineFeed + 1;
-            lines.add(text.substring(start, end));
-            start = end;
-        }
-        return lines;
-    }
-
-    private static String indent(String line) {
-        int end = 0;
-        while (end < line.length() && BLANKS.indexOf(line.charAt(end)) >= 0) {
-            end++;
-        }
-        return line.substring(0, end);
-    }
-
-    private static String trim(String text) {
-        String plain = text.replace("\u00c2\u00a0", " ");
-        return plain.substring(indent(plain).length()).strip();
-    }
-
-    private static String decode(String bytes) {
-        return new String(trim(bytes).getBytes(ISO_8859_1), UTF_8);
+        return text;
     }
 
     public Bytes bytes() {
-        return new Bytes(String.join("", lines).getBytes(ISO_8859_1));
+        return new Bytes(String.join("", copyOfLines()).getBytes(ISO_8859_1));
+    }
+
+    private List<String> copyOfLines() {
+        return lines.stream().map(ConfigLine::bytes).collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    private Stream<String> linesOf(Section section) {
+        return lines.subList(section.first(), section.last() + 1).stream().map(ConfigLine::bytes);
     }
 
     public List<Section> sections() {
@@ -169,29 +132,6 @@ public final class ConfigText {
         return sections(path).stream()
                 .flatMap(section -> section.value(key).stream())
                 .reduce((earlier, later) -> later);
-    }
-
-    /** Returns an item's value as a node reads it: in UTF-8 or else in windows-1252, and with all inner blanks. */
-    public String exactValue(Item item) {
-        byte[] bytes =
-                LINE_ENDING.matcher(lines.get(item.line())).replaceFirst("").getBytes(ISO_8859_1);
-        String line = new String(bytes, UTF_8);
-        if (!Arrays.equals(bytes, line.getBytes(UTF_8))) {
-            line = new String(bytes, Charset.forName("windows-1252"));
-        }
-        int start = line.indexOf(':') + 1;
-        int end = line.length();
-        while (start < end && isBlank(line.charAt(start))) {
-            start++;
-        }
-        while (end > start && isBlank(line.charAt(end - 1))) {
-            end--;
-        }
-        return line.substring(start, end);
-    }
-
-    private static boolean isBlank(char character) {
-        return character == ' ' || character == '\t' || character == '\u00a0';
     }
 
     /** Returns a numeric value, or the default if it is missing or invalid. */
@@ -221,7 +161,7 @@ public final class ConfigText {
     /** Returns the text of the comments before the first section. */
     List<String> header() {
         return lines.stream()
-                .map(ConfigText::decode)
+                .map(ConfigLine::text)
                 .takeWhile(line -> line.isEmpty() || line.startsWith("#"))
                 .toList();
     }
@@ -233,13 +173,13 @@ public final class ConfigText {
 
     /** Returns whether any line contains an ASCII string. */
     public boolean contains(String text) {
-        return lines.stream().anyMatch(line -> line.contains(text));
+        return lines.stream().anyMatch(line -> line.bytes().contains(text));
     }
 
     /** Replaces an ASCII string in all comments. */
     public ConfigText withCommentReplaced(String old, String replacement) {
         return new ConfigText(lines.stream()
-                .map(line -> trim(line).startsWith("#") ? line.replace(old, replacement) : line)
+                .map(line -> line.isComment() ? line.bytes().replace(old, replacement) : line.bytes())
                 .toList());
     }
 
@@ -269,13 +209,13 @@ public final class ConfigText {
         if (section.value(key).equals(Optional.of(value))) {
             return this;
         }
-        List<String> edited = new ArrayList<>(lines);
+        List<String> edited = copyOfLines();
         String text = key + ": " + value;
         int end = section.first();
         for (Item item : section.items()) {
             end = item.line();
             if (item.key().equals(key)) {
-                edited.set(end, line(section, indent(lines.get(end)), text));
+                edited.set(end, line(section, lines.get(end).indent(), text));
             }
         }
         if (section.value(key).isEmpty()) {
@@ -290,7 +230,7 @@ public final class ConfigText {
     }
 
     public ConfigText without(List<Section> from, String key) {
-        List<String> edited = new ArrayList<>(lines);
+        List<String> edited = copyOfLines();
         from.stream()
                 .flatMap(section -> section.items().stream())
                 .filter(item -> item.key().equals(key))
@@ -300,9 +240,9 @@ public final class ConfigText {
 
     /** Removes a section with the comments inside it, and one blank line before it. */
     public ConfigText without(Section section) {
-        List<String> edited = new ArrayList<>(lines);
+        List<String> edited = copyOfLines();
         boolean followsBlank =
-                section.first() > 0 && lines.get(section.first() - 1).isBlank();
+                section.first() > 0 && lines.get(section.first() - 1).text().isEmpty();
         edited.subList(section.first() - (followsBlank ? 1 : 0), section.last() + 1)
                 .clear();
         return new ConfigText(edited);
@@ -310,7 +250,7 @@ public final class ConfigText {
 
     /** Replaces all sections with a path by those of another file. Both files must have such a section. */
     public ConfigText withSectionsOf(ConfigText other, String path) {
-        List<String> edited = new ArrayList<>(lines);
+        List<String> edited = copyOfLines();
         List<Section> own = sections(path);
         for (int index = own.size() - 1; index >= 0; index--) {
             edited.subList(own.get(index).first(), own.get(index).last() + 1).clear();
@@ -318,7 +258,7 @@ public final class ConfigText {
         edited.addAll(
                 own.get(0).first(),
                 other.sections(path).stream()
-                        .flatMap(section -> other.lines.subList(section.first(), section.last() + 1).stream())
+                        .flatMap(other::linesOf)
                         .map(line -> line.endsWith("\n") ? line : line + "\n")
                         .toList());
         return new ConfigText(edited);
@@ -326,10 +266,10 @@ public final class ConfigText {
 
     /** Appends the sections with a path from another file. */
     public ConfigText withAppended(ConfigText other, String path) {
-        List<String> edited = new ArrayList<>(lines);
+        List<String> edited = copyOfLines();
         for (Section section : other.sections(path)) {
             edited.add(other.line(section, "", ""));
-            edited.addAll(other.lines.subList(section.first(), section.last() + 1));
+            other.linesOf(section).forEach(edited::add);
         }
         edited.replaceAll(line -> line.endsWith("\n") ? line : line + "\n");
         return new ConfigText(edited);
@@ -337,10 +277,11 @@ public final class ConfigText {
 
     /** Inserts a section after another one, with the same name and layout. */
     public ConfigText withSibling(Section sibling, List<String> content) {
-        List<String> added = new ArrayList<>(List.of(line(sibling, "", ""), lines.get(sibling.first())));
+        List<String> added = new ArrayList<>(
+                List.of(line(sibling, "", ""), lines.get(sibling.first()).bytes()));
         content.forEach(text -> added.add(line(sibling, innerIndent(sibling), text)));
-        added.add(lines.get(sibling.last()));
-        List<String> edited = new ArrayList<>(lines);
+        added.add(lines.get(sibling.last()).bytes());
+        List<String> edited = copyOfLines();
         edited.addAll(sibling.last() + 1, added);
         return new ConfigText(edited);
     }
@@ -351,19 +292,19 @@ public final class ConfigText {
         List<String> added = new ArrayList<>(List.of(line(parent, indent, name + " {")));
         content.forEach(text -> added.add(line(parent, indent + indent, text)));
         added.add(line(parent, indent, "}"));
-        List<String> edited = new ArrayList<>(lines);
+        List<String> edited = copyOfLines();
         edited.addAll(parent.last(), added);
         return new ConfigText(edited);
     }
 
     private String innerIndent(Section section) {
         return section.items().isEmpty()
-                ? indent(lines.get(section.first())) + "    "
-                : indent(lines.get(section.items().get(0).line()));
+                ? lines.get(section.first()).indent() + "    "
+                : lines.get(section.items().get(0).line()).indent();
     }
 
     private String line(Section section, String indent, String text) {
-        String ending = lines.get(Math.max(0, section.first())).endsWith("\r\n") ? "\r\n" : "\n";
+        String ending = lines.get(Math.max(0, section.first())).bytes().endsWith("\r\n") ? "\r\n" : "\n";
         return indent + new String(text.getBytes(UTF_8), ISO_8859_1) + ending;
     }
 

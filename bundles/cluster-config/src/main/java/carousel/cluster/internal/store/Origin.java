@@ -16,12 +16,12 @@ import java.util.regex.Pattern;
  * @param action the subcommand with its operands, such as {@code remove node3}
  */
 public record Origin(long timeMillis, String node, String user, String action) implements ClusterCodec.Writer {
-    /** The origin of a revision that a node of release 0.3.0 has made or passed on. */
+    /** The origin of a revision that was stored without one, by release 0.3.0. */
     public static final Origin UNKNOWN = new Origin(0, "", "", "");
 
     private static final int MAX_LENGTH = 256;
 
-    /** The step is part of the action, so that nodes of release 0.5.0 store it and pass it on. */
+    /** The stored form has no field for the step, so it is part of the action. */
     private static final Pattern STEP = Pattern.compile("step ([0-9]+) of ([0-9]+): ");
 
     public static Origin now(String node, String user, String action) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param key the cluster key
  * @param port the TCP port on which members accept each other's requests
  * @param highestNodeId the highest id that a node has had, so that the id of a removed node is not reused
- * @param origin not part of the agreed state or of {@link #equals}, because nodes of release 0.3.0 drop it
+ * @param origin not part of the agreed state or of {@link #equals}, because a stored revision may lack it
  * @param signature the proposer's signature of the agreed state, with which a witness can pass the revision on. It is
  *     empty without a witness and after any edit, and not part of {@link #equals}
  */
@@ -192,7 +192,7 @@ public record Revision(
         return revision == null ? null : revision.readOrigin(in);
     }
 
-    /** Writes the signature of a revision. It follows the fields of release 0.4.0, which ignores it. */
+    /** Writes the signature of a revision. */
     public static void writeSignature(DataOutputStream out, @Nullable Revision revision) throws IOException {
         ClusterCodec.writeBytes(out, revision == null ? Bytes.EMPTY : revision.signature());
     }

@@ -6,25 +6,23 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
-import carousel.api.diagnosis.Diagnosis;
-import carousel.api.diagnosis.HealthReport;
-import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ApplicationStops;
-import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.NodeNames;
+import carousel.api.internal.NodeSnapshot;
 import carousel.api.internal.StopImpact;
-import carousel.api.knet.ConnectivityView;
-import carousel.api.maintenance.Maintenance;
-import carousel.api.maintenance.MaintenanceRequest;
-import carousel.api.maintenance.MaintenanceRequest.Action;
-import carousel.api.maintenance.MaintenanceState;
-import carousel.api.node.NodeNames;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.maintenance.Maintenance;
+import carousel.api.internal.maintenance.MaintenanceRequest;
+import carousel.api.internal.maintenance.MaintenanceRequest.Action;
+import carousel.api.internal.maintenance.MaintenanceState;
 import carousel.api.sam.SingletonStatus;
-import carousel.api.totem.FailoverStatus;
+import carousel.itest.doubles.Snapshots;
 import carousel.text.command.CommandFailure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -47,6 +45,11 @@ class MaintenanceCommandTest {
     void bind() {
         assessStandbyAsUnsafeFor(Set.of());
         command.maintenance = new Maintenance() {
+            @Override
+            public Optional<MaintenanceState> confirmedState() {
+                return Optional.empty();
+            }
+
             @Override
             public MaintenanceState state() {
                 throw new UnsupportedOperationException();
@@ -149,17 +152,13 @@ class MaintenanceCommandTest {
     }
 
     private void assessStandbyAsUnsafeFor(Set<Integer> lastServers) {
-        HealthReport report = HealthReport.of(
-                new Diagnosis(1, NAMES.byId(), List.of(1, 2, 3), ConnectivityView.NONE, FailoverStatus.OFF), List.of());
-        command.health = () -> CompletableFuture.completedFuture(new ClusterAssessment(
-                report,
-                (operation, nodeIds) -> new StopImpact(
-                        operation != ClusterAssessment.Operation.STANDBY || !lastServers.containsAll(nodeIds),
-                        List.of(),
-                        List.of(),
-                        "The cluster would lose singleton db."),
-                Map.of(),
-                0));
+        Snapshots cluster = new Snapshots(NAMES.byId(), 1);
+        command.health = cluster;
+        cluster.prediction = (operation, nodeIds) -> new StopImpact(
+                operation != NodeSnapshot.Operation.STANDBY || !lastServers.containsAll(nodeIds),
+                List.of(),
+                List.of(),
+                "The cluster would lose singleton db.");
     }
 
     @Test
@@ -169,7 +168,12 @@ class MaintenanceCommandTest {
         assertEquals(List.of(), requests);
         run("standby alpha --force");
         run("standby gamma");
-        command.health = () -> CompletableFuture.failedFuture(new IllegalStateException());
+        command.health = new Snapshots(NAMES.byId(), 1) {
+            @Override
+            public CompletableFuture<NodeSnapshot> take() {
+                return CompletableFuture.failedFuture(new IllegalStateException());
+            }
+        };
         assertTrue(failure("standby gamma").startsWith("The impact cannot be predicted."));
         run("standby gamma --force");
         assertEquals(3, requests.size());

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.cluster.internal.JoinListenerTest;
 import carousel.cluster.internal.store.ClusterCodec;
-import carousel.tls.NodeIdentity;
+import carousel.common.certificate.NodeIdentity;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.cluster.internal.store.Bytes;
 import carousel.cluster.internal.store.ConfigText;
 import carousel.config.internal.grammar.ConfigurationKeys;
-import carousel.config.internal.grammar.GrammarParser;
 import carousel.config.internal.grammar.MainFileSections;
 import carousel.config.internal.grammar.Problems;
+import carousel.config.internal.grammar.SectionDispatcher;
 import carousel.config.internal.host.LocalHostSystem;
 import carousel.itest.doubles.Seeds;
 import java.io.IOException;
@@ -132,7 +132,7 @@ class SettingsDiffTest {
     private static Optional<Map<String, String>> effect(byte[] file) {
         ConfigurationKeys keys = new ConfigurationKeys();
         Problems problems = new Problems("file");
-        new GrammarParser("file", problems).parse(file, new MainFileSections(keys, new LocalHostSystem()).top());
+        new SectionDispatcher("file", problems).parse(file, new MainFileSections(keys, new LocalHostSystem()).top());
         return problems.isEmpty() ? Optional.of(new HashMap<>(keys.published())) : Optional.empty();
     }
 
@@ -192,15 +192,16 @@ class SettingsDiffTest {
     }
 
     @Test
-    void everyPairOfValuesDiffersInEveryEncoding() throws IOException {
+    void valuesDifferExactlyIfANodeReadsThemDifferently() throws IOException {
         for (Charset charset : List.of(UTF_8, ISO_8859_1)) {
             for (String before : VALUES) {
                 for (String after : VALUES) {
                     SettingsDiff diff = SettingsDiff.between(
                             text(FILE.replaceFirst("command: run", "command: " + before), charset),
                             text(FILE.replaceFirst("command: run", "command: " + after), charset));
-                    assertEquals(
-                            before.equals(after) ? List.of() : List.of("sam.application[web].command"), diff.names());
+                    boolean isSame = new String(before.getBytes(charset), UTF_8)
+                            .equals(new String(after.getBytes(charset), UTF_8));
+                    assertEquals(isSame ? List.of() : List.of("sam.application[web].command"), diff.names());
                 }
             }
         }

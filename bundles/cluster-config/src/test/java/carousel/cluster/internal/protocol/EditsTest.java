@@ -167,12 +167,12 @@ class EditsTest {
     @Test
     void namesTheCauseForUnreadableFiles() {
         Map.of(
-                        "byte-order mark",
+                        "byte order mark",
                         ("\ufeff" + FILE).getBytes(UTF_8),
-                        "UTF-16",
+                        "save the file as UTF-8",
                         FILE.getBytes(StandardCharsets.UTF_16),
-                        "carriage return",
-                        FILE.replace('\n', '\r').getBytes(UTF_8),
+                        "CARRIAGE RETURN",
+                        "totem {\r}\r".getBytes(UTF_8),
                         "no closing brace",
                         "totem {\n".getBytes(UTF_8),
                         "line 2",

@@ -11,7 +11,7 @@ import carousel.cluster.internal.protocol.SimulatedCluster.Machine;
 import carousel.cluster.internal.store.Bytes;
 import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.Revision;
-import carousel.tls.NodeIdentity;
+import carousel.common.certificate.NodeIdentity;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

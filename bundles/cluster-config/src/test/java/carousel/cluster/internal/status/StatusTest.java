@@ -1,23 +1,28 @@
 package carousel.cluster.internal.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.diagnosis.Diagnosis;
-import carousel.api.diagnosis.HealthReport;
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.Problem.Severity;
-import carousel.api.internal.ClusterAssessment;
 import carousel.api.internal.ServiceId;
 import carousel.api.internal.StopImpact;
-import carousel.api.knet.ConnectivityView;
-import carousel.api.maglev.BalancerStatus;
-import carousel.api.maintenance.MaintenanceState;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem.Severity;
+import carousel.api.internal.maglev.Backend;
+import carousel.api.internal.maglev.BalancerStatus;
+import carousel.api.internal.maintenance.MaintenanceState;
+import carousel.api.quorum.NodeVotes;
+import carousel.api.quorum.QuorumState;
+import carousel.api.quorum.VotequorumInfo;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.SingletonStatus;
+import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.SatelliteStatus;
-import carousel.api.totem.FailoverStatus;
+import carousel.api.totem.RingId;
 import carousel.cluster.internal.ClusterComponent;
+import carousel.itest.doubles.Snapshots;
+import carousel.text.json.Json;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -35,46 +40,41 @@ class StatusTest {
                 name, ApplicationStatus.State.STANDBY, 0, 0, 0, 0, "", "", new SingletonStatus(ownerId, 0, ""));
     }
 
-    private static BalancerStatus.PoolMember backend(String name, String state) {
-        return new BalancerStatus.PoolMember("shop", name, "", state, "up", 1, 0, "none", "", 0, 0);
+    private static BalancerStatus.PoolMember backend(String name, Backend.State state) {
+        return new BalancerStatus.PoolMember(
+                "shop", name, "", state, BalancerStatus.AdminState.UP, 1, 0, BalancerStatus.OwnCheck.NONE, "", 0, 0);
     }
 
     /** Returns a cluster in which the node with id 2 is called node3. */
-    private static Overview overview(Problem... problems) {
-        HealthReport health = new HealthReport(
-                new Diagnosis(
-                        1, Map.of(1, "node1", 2, "node3"), List.of(1, 2), ConnectivityView.NONE, FailoverStatus.OFF),
-                List.of(singleton("db", 0), singleton("web", 2)),
-                new BalancerStatus(
-                        List.of(),
-                        List.of(new BalancerStatus.Service("shop", "192.0.2.80", "tcp", 80, "shop", true, 0)),
-                        List.of(backend("b1", "up"), backend("b2", "draining")),
-                        List.of(new BalancerStatus.Floating("web", List.of("192.0.2.100"), 2, "standby"))),
-                new MaintenanceState(Set.of(1), Set.of("gone"), Set.of("web"), Map.of("web", 2)),
-                List.of(problems));
-        return new Overview(
-                "demo",
-                1,
-                List.of(
-                        new Overview.NodeRow(1, "node1", List.of("192.0.2.1"), 1, true, false),
-                        new Overview.NodeRow(2, "node3", List.of("192.0.2.3"), 1, true, false)),
-                new Overview.Votes(true, 2, 2, 2),
+    private static Snapshots cluster() {
+        Snapshots cluster = new Snapshots(Map.of(1, "node1", 2, "node3"), 1);
+        cluster.clusterName = "demo";
+        cluster.quorum = new QuorumState(true, true, new RingId(1, 4), cluster.members);
+        cluster.votes = new VotequorumInfo(
+                new NodeVotes(1, NodeVotes.State.MEMBER, 1, 2, NodeVotes.DeviceFlags.NONE), 2, 2, 2, Set.of(), 0, "");
+        cluster.applications = List.of(singleton("db", 0), singleton("web", 2));
+        cluster.balancer = new BalancerStatus(
                 List.of(),
-                new ClusterAssessment(
-                        health,
-                        (operation, nodeIds) -> nodeIds.contains(2)
-                                ? new StopImpact(
-                                        false, List.of(new ServiceId(ServiceId.Kind.SINGLETON, "web")), List.of(), "")
-                                : StopImpact.unknown(""),
-                        Map.of(),
-                        0),
-                null,
-                List.of());
+                List.of(new BalancerStatus.Service("shop", "192.0.2.80", "tcp", 80, "shop", true, 0)),
+                List.of(backend("b1", Backend.State.UP), backend("b2", Backend.State.DRAINING)),
+                List.of(new BalancerStatus.Floating(
+                        "web", List.of("192.0.2.100"), 2, BalancerStatus.Role.STANDBY, List.of())));
+        cluster.maintenance = new MaintenanceState(Set.of(1), Set.of("gone"), Set.of("web"), Map.of("web", 2));
+        cluster.prediction = (_, nodeIds) -> nodeIds.contains(2)
+                ? new StopImpact(false, List.of(new ServiceId(ServiceId.Kind.SINGLETON, "web")), List.of(), "")
+                : StopImpact.unknown("");
+        return cluster;
+    }
+
+    private static Overview overview(Problem... problems) {
+        Snapshots cluster = cluster();
+        cluster.problems = List.of(problems);
+        return new Overview(cluster.get(), null);
     }
 
     /** Returns a cluster with one satellite for each of these parents, where 0 stands for none. */
     private static Overview fleet(int... parentIds) {
-        Overview ring = overview();
+        Snapshots cluster = cluster();
         List<SatelliteStatus> satellites = Arrays.stream(parentIds)
                 .mapToObj(id -> new SatelliteStatus(
                         1001,
@@ -84,9 +84,17 @@ class StatusTest {
                         id == 0 ? SatelliteStatus.State.UNREACHABLE : SatelliteStatus.State.CONNECTED,
                         "",
                         0,
-                        null))
+                        null,
+                        "",
+                        Instant.EPOCH,
+                        ""))
                 .toList();
-        return new Overview("demo", 1, ring.nodes(), ring.quorum(), List.of(), ring.assessment(), null, satellites);
+        cluster.satellites = new SatelliteOverview(
+                satellites,
+                List.of(),
+                new SatelliteOverview.Rebalancing(SatelliteOverview.Rebalancing.State.ON, "", 0),
+                List.of());
+        return new Overview(cluster.get(), null);
     }
 
     @Test
@@ -94,7 +102,7 @@ class StatusTest {
         assertEquals("Satellites: 3 of 3 connected; 1 to node1, 2 to node3.", thirdLine(fleet(2, 1, 2)));
         assertEquals("Satellites: 1 of 2 connected; 1 to node3.", thirdLine(fleet(0, 2)));
         assertEquals("Satellites: 0 of 1 connected.", thirdLine(fleet(0)));
-        String json = StatusJson.of(fleet(0, 2)).line();
+        String json = Json.line(StatusJson.of(fleet(0, 2)));
         assertTrue(json.contains("\"satellites\": {\"configured\": 2, \"connected\": 1}"), json);
     }
 
@@ -110,7 +118,7 @@ class StatusTest {
 
                 Id  Name   Addresses  Votes  In ring       Links
                  1  node1  192.0.2.1      1  yes, standby  this node
-                 2  node3  192.0.2.3      1  yes           -
+                 2  node3  192.0.2.2      1  yes           -
 
                 Application  Kind       State
                 db           singleton  DOWN
@@ -134,7 +142,7 @@ class StatusTest {
 
     @Test
     void keepsTheProblemsInJsonAsStrings() {
-        String json = StatusJson.of(overview(DOWN, NOTE)).line();
+        String json = Json.line(StatusJson.of(overview(DOWN, NOTE)));
         for (String part : List.of(
                 "\"managed\": false",
                 "\"problems\": [\"Singleton db is down | really. Start it.\"]",
@@ -143,6 +151,48 @@ class StatusTest {
                 "\"standby\": [\"node1\"], \"disabled\": [\"gone\"], \"frozen\": [\"web\"]")) {
             assertTrue(json.contains(part), json);
         }
+    }
+
+    @Test
+    void printsEveryMemberOfTheCheckInJson() {
+        Snapshots cluster = cluster();
+        cluster.problems = List.of(DOWN);
+        cluster.maintenance = new MaintenanceState(Set.of(1), Set.of(), Set.of("web"), Map.of("web", 2));
+        assertEquals("""
+                {
+                  "managed": false,
+                  "cluster": "demo",
+                  "local_id": 1,
+                  "quorate": true,
+                  "votes": {"expected": 2, "needed": 2, "present": 2},
+                  "nodes": [
+                    {"id": 1, "name": "node1", "addresses": ["192.0.2.1"], "votes": 1, "in_ring": true, "witness": false, "ok_to_stop": false, "standby": true, "links": []},
+                    {"id": 2, "name": "node3", "addresses": ["192.0.2.2"], "votes": 1, "in_ring": true, "witness": false, "ok_to_stop": false, "standby": false, "links": []}
+                  ],
+                  "applications": [
+                    {"name": "db", "local_state": "standby", "singleton": true, "owner": 0, "owner_name": "", "phase": "down", "disks": []},
+                    {"name": "web", "local_state": "standby", "singleton": true, "owner": 2, "owner_name": "node3", "phase": "running", "disks": []}
+                  ],
+                  "floating": [
+                    {"name": "web", "addresses": ["192.0.2.100"], "owner": 2, "owner_name": "node3"}
+                  ],
+                  "backends": [
+                    {"pool": "shop", "name": "b1", "address": "", "state": "up", "configured_state": "up"},
+                    {"pool": "shop", "name": "b2", "address": "", "state": "draining", "configured_state": "up"}
+                  ],
+                  "maintenance": {
+                    "standby": ["node1"],
+                    "disabled": [],
+                    "frozen": ["web"],
+                    "preferred": {"web": "node3"}
+                  },
+                  "problems": ["Singleton db is down | really. Start it."],
+                  "problem_details": [
+                    {"severity": "critical", "kind": "singleton_down", "subject": "db", "node_ids": [], "message": "Singleton db is down | really.", "advice": "Start it."}
+                  ],
+                  "check": "CRITICAL",
+                  "summary": "Singleton db is down | really."
+                }""", CheckResult.of(new Overview(cluster.get(), null)).json());
     }
 
     @Test
@@ -162,8 +212,16 @@ class StatusTest {
 
     @Test
     void aNodeThatDoesNotRespondIsCritical() {
-        Overview silent = new Overview("", 0, List.of(), null, List.of(), null, null, List.of());
+        Overview silent = new Overview(null, null);
         assertEquals(2, CheckResult.of(silent).level().exitStatus());
         assertTrue(StatusText.of(silent).contains("Faults:\n- The state of the services is unknown"));
+    }
+
+    @Test
+    void showsTheRingButIsCriticalIfTheServicesAreUnknown() {
+        Overview ring = new Overview(cluster().takeWithoutServices().join(), null);
+        assertEquals(2, CheckResult.of(ring).level().exitStatus());
+        assertFalse(ring.impactOf(1).isSafe());
+        assertTrue(StatusText.of(ring).contains("2 of 2 votes present"));
     }
 }

@@ -2,9 +2,9 @@ package carousel.config.internal.check;
 
 import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
-import carousel.api.config.FailureDetection;
 import carousel.api.config.InterfaceConfiguration;
 import carousel.api.internal.NodeReferences;
+import carousel.api.internal.config.FailureDetection;
 import carousel.api.knet.CompressionSettings;
 import carousel.api.knet.KnetSettings;
 import carousel.api.totem.TotemSettings;

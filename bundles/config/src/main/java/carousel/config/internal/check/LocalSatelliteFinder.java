@@ -1,6 +1,6 @@
 package carousel.config.internal.check;
 
-import carousel.api.config.AddressText;
+import carousel.api.internal.config.AddressText;
 import carousel.config.internal.grammar.Problems;
 import carousel.config.internal.host.HostSystem;
 import carousel.text.net.SatelliteSection;

@@ -1,7 +1,7 @@
 package carousel.config.internal.check;
 
 import carousel.api.internal.SubsystemLog;
-import carousel.api.os.HostNames;
+import carousel.api.internal.os.HostNames;
 import carousel.api.process.ThreadPools;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package carousel.config.internal.check;
 
-import carousel.api.config.AddressText;
 import carousel.api.config.NodeConfiguration;
+import carousel.api.internal.config.AddressText;
 import carousel.config.internal.grammar.Problems;
 import carousel.text.net.AddressLiteral;
 import java.net.Inet4Address;

@@ -1,6 +1,6 @@
 package carousel.config.internal.check;
 
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.config.internal.keys.QuorumKeys;
 import carousel.text.net.SatelliteSection;
 import java.util.NavigableMap;

@@ -89,9 +89,8 @@ final class KnownKeys {
             APPLICATION,
             "name command class arguments class_path java_options working_dir health interval start_timeout recovery"
                     + " quorum cmap warn_signal stop_timeout restart_delay restart_max_delay restart_settling"
-                    + " restart_limit final_statuses spare user group singleton folder restart_pause"
-                    + " restart_longest_pause unit memory_max tasks_max mount_without_watchdog fall disk_timeout"
-                    + " disk_reservation accept_risks",
+                    + " restart_limit final_statuses spare user group singleton unit memory_max tasks_max"
+                    + " mount_without_watchdog fall disk_timeout disk_reservation accept_risks",
             "satellites",
             "secretfile extra_secretfile certfile keyfile cafile rebalance rebalance_delay rebalance_rate",
             SATELLITE,

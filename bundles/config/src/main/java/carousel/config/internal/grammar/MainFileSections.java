@@ -1,6 +1,7 @@
 package carousel.config.internal.grammar;
 
 import carousel.config.internal.host.HostSystem;
+import carousel.text.ConfigLine;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -56,7 +57,7 @@ public final class MainFileSections {
 
         @Override
         public void item(String key, String value) throws InvalidLineException {
-            KeyRules.store(keys, path, key, GrammarParser.join(path, key), value);
+            KeyRules.store(keys, path, key, ConfigLine.join(path, key), value);
         }
 
         @Override

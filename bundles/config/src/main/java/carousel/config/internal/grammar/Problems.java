@@ -3,7 +3,7 @@ package carousel.config.internal.grammar;
 import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationProblem;
 import carousel.api.config.ConfigurationProblem.Speaker;
-import carousel.api.node.ExitStatus;
+import carousel.api.internal.ExitStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -172,13 +172,6 @@ public final class Problems {
 
     public List<String> notes() {
         return notes;
-    }
-
-    /** Adds the first problem of {@code others}, if there is one. */
-    public void addFirstOf(Problems others) {
-        if (!others.problems.isEmpty()) {
-            add(others.exitStatus, others.problems.get(0));
-        }
     }
 
     public boolean isEmpty() {

@@ -1,6 +1,7 @@
 package carousel.config.internal.grammar;
 
 import carousel.config.internal.keys.TotemKeys;
+import carousel.text.ConfigLine;
 import carousel.text.value.Spelling;
 import java.util.List;
 import java.util.Set;
@@ -111,12 +112,12 @@ final class SpellingCheck {
                     + "; it belongs in " + parents(owners);
         }
         List<String> siblings = KnownKeys.sections().stream()
-                .filter(known -> known.equals(GrammarParser.join(parent, lastName(known))))
+                .filter(known -> known.equals(ConfigLine.join(parent, lastName(known))))
                 .map(SpellingCheck::lastName)
                 .toList();
         String near = Spelling.nearest(name, siblings);
         if (near != null) {
-            return "the section " + path + unknownIn(GrammarParser.join(parent, near)) + "; did you mean " + near + "?";
+            return "the section " + path + unknownIn(ConfigLine.join(parent, near)) + "; did you mean " + near + "?";
         }
         String unknown = isOwn(parent) ? UNKNOWN_TO_CAROUSEL : " is unknown";
         return KnownKeys.isOpen(parent) ? null : "the section " + path + unknown + " and has no effect" + advice(path);

@@ -1,8 +1,8 @@
 package carousel.config.internal.host;
 
 import carousel.api.internal.SubsystemLog;
-import carousel.api.os.HostNames;
-import carousel.api.os.JvmResolver;
+import carousel.api.internal.os.HostNames;
+import carousel.api.internal.os.JvmResolver;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package carousel.config.internal.host;
 
-import carousel.api.os.HostNames;
+import carousel.api.internal.os.HostNames;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;

@@ -3,7 +3,7 @@ package carousel.config.internal.installation;
 import carousel.api.compression.CompressionProvider;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.crypto.CryptoProvider;
-import carousel.api.knet.DirectLinksFactory;
+import carousel.api.internal.knet.DirectLinksFactory;
 import carousel.api.service.ClusterService;
 import carousel.config.internal.check.OfferedModels;
 import carousel.config.internal.check.SatelliteFile;

@@ -21,13 +21,13 @@ public final class NodeInstallation {
 
     private final Directories directories;
     private final List<BundleJar> distributed;
-    private final List<BundleJar> deployed;
+    private final List<BundleJar> deployed = new ArrayList<>();
     private final List<Path> settingsFiles = new ArrayList<>();
 
     /**
      * Reads the directories. One that does not exist counts as empty.
      *
-     * @param warnings receives a message for each directory that cannot be read
+     * @param warnings receives a message for each directory that cannot be read, and each bundle that cannot start
      */
     public NodeInstallation(Directories directories, Consumer<String> warnings) {
         this.directories = directories;
@@ -41,7 +41,13 @@ public final class NodeInstallation {
         // them.
         Stream.of("administration", "deployed")
                 .forEach(name -> jars.addAll(files(directories.state.resolve(name), warning -> {})));
-        deployed = bundles(jars);
+        for (BundleJar bundle : bundles(jars)) {
+            bundle.missingPackage(distributed)
+                    .ifPresentOrElse(
+                            name -> warnings.accept(bundle.file() + " will not start, because this release lacks its"
+                                    + " version of the package " + name + "; replace it with a build for this release"),
+                            () -> deployed.add(bundle));
+        }
         settingsFiles.removeIf(NodeInstallation::isJar);
     }
 

@@ -1,7 +1,6 @@
 package carousel.config.internal.reload;
 
 import carousel.api.cmap.CmapValue;
-import carousel.api.config.AddressText;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ConfigurationException;
 import carousel.api.config.InterfaceConfiguration;
@@ -9,8 +8,9 @@ import carousel.api.config.NodeConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.config.ReloadPlan.KeyChange;
 import carousel.api.config.ReloadPlan.LinkChange;
+import carousel.api.internal.NodeNames;
 import carousel.api.internal.RingEncryption;
-import carousel.api.node.NodeNames;
+import carousel.api.internal.config.AddressText;
 import carousel.config.internal.check.ConfigurationMap;
 import carousel.config.internal.grammar.Problems;
 import carousel.text.net.SatelliteSection;

@@ -1,10 +1,10 @@
 package carousel.config.internal.reload;
 
 import carousel.api.config.ClusterConfiguration;
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.Problem.Severity;
+import carousel.api.internal.NodeNames;
 import carousel.api.internal.NodeReferences;
-import carousel.api.node.NodeNames;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem.Severity;
 import carousel.config.internal.check.WitnessKeys;
 import carousel.config.internal.keys.QuorumKeys;
 import carousel.config.internal.keys.TotemKeys;

@@ -1,10 +1,10 @@
 package carousel.config.internal.reload;
 
 import carousel.api.config.ClusterConfiguration;
-import carousel.api.config.ConfigurationDraft;
 import carousel.api.config.ConfigurationException;
 import carousel.api.config.ReloadPlan;
 import carousel.api.crypto.CryptoSettings;
+import carousel.api.internal.config.ConfigurationDraft;
 import carousel.config.internal.check.NameLookup;
 import carousel.config.internal.check.NameTable;
 import java.util.Optional;

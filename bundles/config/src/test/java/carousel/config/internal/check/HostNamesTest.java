@@ -11,13 +11,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cmap.CmapValue;
-import carousel.api.config.AddressText;
 import carousel.api.config.ClusterConfiguration;
-import carousel.api.config.ConfigurationDraft;
 import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationProblem;
 import carousel.api.config.ReloadPlan;
-import carousel.api.os.HostNames;
+import carousel.api.internal.config.AddressText;
+import carousel.api.internal.config.ConfigurationDraft;
+import carousel.api.internal.os.HostNames;
 import carousel.config.internal.CorosyncConfigurationReader;
 import carousel.config.internal.ReaderFixture;
 import carousel.config.internal.host.HostSystem;

@@ -3,7 +3,7 @@ package carousel.config.internal.check;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import carousel.api.config.AddressText;
+import carousel.api.internal.config.AddressText;
 import carousel.config.internal.host.FakeHost;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package carousel.config.internal.host;
 
-import carousel.api.os.HostNames;
+import carousel.api.internal.os.HostNames;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
